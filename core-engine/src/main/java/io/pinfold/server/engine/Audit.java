@@ -28,7 +28,7 @@ final class Audit {
 
     /** A change is about to be answered. */
     void answered(PendingRequest pending) {
-        write(pending, pending.logged ? Result.SUCCESS : Result.FAILURE);
+        write(pending, pending.decision.logged() ? Result.SUCCESS : Result.FAILURE);
     }
 
     /** A connection closed. The changes that it waited for get no answer, but may have been made. */
@@ -132,14 +132,15 @@ final class Audit {
     }
 
     private static String reason(PendingRequest pending) {
-        if (pending.failedMulti != null) {
-            for (OpResult result : pending.failedMulti) {
+        List<OpResult> results = pending.decision.failedMulti();
+        if (results != null) {
+            for (OpResult result : results) {
                 if (result instanceof OpResult.Failed failed && failed.code() != ErrorCode.OK) {
                     return failed.code().name();
                 }
             }
         }
-        return pending.refusal.name();
+        return pending.decision.refusal().name();
     }
 
     private static String text(Request.Reconfig request) {

@@ -169,7 +169,7 @@ final class ClientRequestProcessor {
             commits.fail(connection, e);
         }
         if (forLeader != null) {
-            submit(forLeader); // not caught: a failure here means that the state of the member is broken
+            leaderChannel.submit(forLeader); // not caught: a failure here means that the state of the member is broken
         }
     }
 
@@ -266,7 +266,7 @@ final class ClientRequestProcessor {
             return;
         }
         PendingRequest pending = new PendingRequest(Kind.CREDENTIALS, connection, xid, request, heapBytes());
-        pending.refusal = code;
+        pending.decision = Decision.refused(0, code, 0);
         commits.park(pending);
     }
 
@@ -277,16 +277,8 @@ final class ClientRequestProcessor {
             return;
         }
         PendingRequest pending = new PendingRequest(Kind.REFUSED, connection, xid, null, heapBytes());
-        pending.refusal = refusal;
+        pending.decision = Decision.refused(0, refusal, 0);
         commits.park(pending);
-    }
-
-    /** Gets a request decided. If its session is not open yet, the channel submits it when that is decided. */
-    private void submit(PendingRequest pending) {
-        commits.park(pending);
-        if (pending.connection.sessionId != 0 || pending.kind.isGreeting()) {
-            leaderChannel.submit(pending);
-        }
     }
 
     // ---- the log ----

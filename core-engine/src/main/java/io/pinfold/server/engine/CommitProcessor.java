@@ -110,14 +110,14 @@ final class CommitProcessor {
         if (!connection.isOpen()) {
             return false;
         }
-        decision.to(pending);
+        pending.decision = decision;
         outstanding.grow(pending, decision.bytes());
         if (pending.kind.isGreeting() && !attach(pending)) {
             return false;
         }
-        if (pending.kind == Kind.PING && pending.refusal != ErrorCode.OK) {
+        if (pending.kind == Kind.PING && decision.refusal() != ErrorCode.OK) {
             replies.closeOrderly(connection, SESSION_CLOSED);
-        } else if (!pending.logged && pending.zxid <= tree.lastZxid()) {
+        } else if (!decision.logged() && decision.zxid() <= tree.lastZxid()) {
             finish(pending, List.of());
         } else {
             outstanding.await(pending);
@@ -127,18 +127,19 @@ final class CommitProcessor {
 
     private boolean attach(PendingRequest pending) {
         Connection connection = pending.connection;
-        if (pending.refusal != ErrorCode.OK) {
-            handshakes.reject(connection, pending.sessionId);
+        long sessionId = pending.kind == Kind.ATTACH ? pending.sessionId : pending.decision.sessionId();
+        if (pending.decision.refusal() != ErrorCode.OK) {
+            handshakes.reject(connection, sessionId);
             return false;
         }
-        Integer first = tree.sessions().timeoutMillis(pending.sessionId);
+        Integer first = tree.sessions().timeoutMillis(sessionId);
         if (pending.kind == Kind.ATTACH && (first == null || first < connection.timeoutMillis)) {
             replies.close(connection, "this server did not know the session yet");
             return false;
         }
-        connection.sessionId = pending.sessionId;
-        connection.attachedZxid = pending.zxid;
-        connections.attach(pending.sessionId, connection);
+        connection.sessionId = sessionId;
+        connection.attachedZxid = pending.decision.zxid();
+        connections.attach(sessionId, connection);
         return true;
     }
 
@@ -151,7 +152,7 @@ final class CommitProcessor {
     }
 
     private void undo(PendingRequest pending) {
-        pending.undecide();
+        pending.decision = Decision.NONE;
         pending.seq = 0;
         if (pending.kind.isGreeting()) {
             connections.detach(pending.connection);
@@ -169,16 +170,15 @@ final class CommitProcessor {
      */
     void applied(long zxid, long before, @Nullable TxnRecord txn, List<OpResult> results) {
         boolean found = false;
-        PendingRequest first = outstanding.poll(zxid);
-        while (first != null) {
-            boolean otherEpoch = first.zxid >>> 32 != zxid >>> 32;
-            if (first.logged ? first.zxid != zxid : otherEpoch && first.zxid > before) {
+        for (PendingRequest first = outstanding.poll(zxid); first != null; first = outstanding.poll(zxid)) {
+            Decision decision = first.decision;
+            boolean otherEpoch = decision.zxid() >>> 32 != zxid >>> 32;
+            if (decision.logged() ? decision.zxid() != zxid : otherEpoch && decision.zxid() > before) {
                 undo(first); // the entry, or the one on which a refusal rests, was lost with its leader
             } else {
-                found |= first.logged;
-                finish(first, first.logged ? results : List.of());
+                found |= decision.logged();
+                finish(first, decision.logged() ? results : List.of());
             }
-            first = outstanding.poll(zxid);
         }
         if (!found && txn != null) {
             match(txn, results);
@@ -203,7 +203,7 @@ final class CommitProcessor {
         }
         boolean refused = false;
         for (PendingRequest pending : connection.waiting) {
-            if (pending.kind != Kind.WRITE || pending.decided || pending.seq == 0) {
+            if (pending.kind != Kind.WRITE || pending.isDecided() || pending.seq == 0) {
                 continue;
             }
             if (pending.xid != txn.cxid()) {
@@ -212,9 +212,7 @@ final class CommitProcessor {
                 replies.close(connection, "the leader was lost before it said why it refused an earlier request");
                 return;
             } else {
-                pending.decided = true;
-                pending.logged = true;
-                pending.zxid = txn.zxid();
+                pending.decision = Decision.logged(txn.zxid(), txn.sessionId(), 0);
                 finish(pending, results);
                 return;
             }
@@ -242,7 +240,7 @@ final class CommitProcessor {
             drain(pending.connection);
         } else if (pending.kind == Kind.PING && head != null && head.isUnfinishedReconfig()) {
             answerOutOfTurn(pending);
-        } else if (pending.logged && pending.isChange() && isOvertaking(pending)) {
+        } else if (pending.decision.logged() && pending.isChange() && isOvertaking(pending)) {
             replies.close(pending.connection, "the leader was lost before it answered an earlier request");
         }
     }
@@ -273,7 +271,7 @@ final class CommitProcessor {
     private void drain(Connection connection) {
         while (connection.isOpen()) {
             PendingRequest head = connection.waiting.peekFirst();
-            if (head == null || head.kind.isDecided() && !head.done) {
+            if (head == null || head.kind.needsLeader() && !head.done) {
                 if (connection.over) {
                     replies.closeOrderly(connection, SESSION_CLOSED);
                 }

@@ -22,6 +22,14 @@ record Decision(
         @Nullable List<OpResult> failedMulti,
         long sessionId,
         int bytes) {
+    /** Stands for a decision that is not made yet; compared by identity. */
+    static final Decision NONE = accepted(0, 0);
+
+    /** The request is an entry of the log. */
+    static Decision logged(long zxid, long sessionId, int bytes) {
+        return new Decision(zxid, true, ErrorCode.OK, null, sessionId, bytes);
+    }
+
     /** The request has no entry of its own, and succeeds once everything up to a zxid is applied. */
     static Decision accepted(long zxid, long sessionId) {
         return new Decision(zxid, false, ErrorCode.OK, null, sessionId, 0);
@@ -29,16 +37,5 @@ record Decision(
 
     static Decision refused(long zxid, ErrorCode refusal, long sessionId) {
         return new Decision(zxid, false, refusal, null, sessionId, 0);
-    }
-
-    void to(PendingRequest pending) {
-        pending.decided = true;
-        pending.zxid = zxid;
-        pending.logged = logged;
-        pending.refusal = refusal;
-        pending.failedMulti = failedMulti;
-        if (sessionId != 0) {
-            pending.sessionId = sessionId;
-        }
     }
 }

@@ -166,12 +166,12 @@ final class LeaderChannel {
                 .forEach(pending -> connections.close(
                         pending.connection,
                         "the leader was lost during a change of the members, so the result is unknown"));
-        undecided.removeIf(pending -> !pending.connection.isOpen() || pending.done || pending.decided);
+        undecided.removeIf(pending -> !pending.connection.isOpen() || pending.done || pending.isDecided());
         undecided.forEach(pending -> pending.seq = 0);
         for (PendingRequest pending : inOrder(undecided)) {
             // A request behind a greeting may have been submitted when that was decided.
-            if (pending.seq == 0 && (pending.kind.isGreeting() || pending.connection.sessionId != 0)) {
-                submit(pending);
+            if (pending.seq == 0) {
+                answerWhenApplied(pending, ask(pending));
             }
         }
     }
@@ -193,12 +193,25 @@ final class LeaderChannel {
 
     // ---- requests ----
 
-    /** Gets a request decided, now or when there is a leader. */
+    /**
+     * The way of a write, and of every other request that the leader decides. Nothing blocks: a decision that is not known at once
+     * comes to {@link #decided}, and the reply is written when {@link StateMachine} applies the zxid that the decision names.
+     */
     void submit(PendingRequest pending) {
+        commits.park(pending); // it waits behind the earlier requests of its connection
+        Decision decision = ask(pending); // the leader refuses it, or proposes a transaction
+        answerWhenApplied(pending, decision); // which is when a majority has that on disk
+    }
+
+    /** {@return the leader's decision; null if it comes later, or if the request must wait for its session or for a leader} */
+    private @Nullable Decision ask(PendingRequest pending) {
+        if (pending.connection.sessionId == 0 && !pending.kind.isGreeting()) {
+            return null;
+        }
         pending.seq = PendingRequest.NOT_SENT;
         if (state != State.OPEN || leaderEndpoint == null) {
             held.add(pending);
-            return;
+            return null;
         }
         pending.submitted(tree);
         long seq = nextSeq++;
@@ -206,9 +219,8 @@ final class LeaderChannel {
         if (decision == null) {
             pending.seq = seq;
             sent.put(seq, pending);
-        } else {
-            decided(pending, decision);
         }
+        return decision;
     }
 
     private ForwardedRequest forwarded(PendingRequest pending, long seq) {
@@ -229,15 +241,16 @@ final class LeaderChannel {
     void decided(long seq, Decision decision) {
         PendingRequest pending = sent.remove(seq);
         if (pending != null) {
-            decided(pending, decision);
+            answerWhenApplied(pending, decision);
         }
     }
 
-    private void decided(PendingRequest pending, Decision decision) {
-        if (commits.decided(pending, decision) && pending.kind.isGreeting()) {
+    /** The decision about a greeting also lets the requests go on that waited for the session. */
+    private void answerWhenApplied(PendingRequest pending, @Nullable Decision decision) {
+        if (decision != null && commits.decided(pending, decision) && pending.kind.isGreeting()) {
             for (PendingRequest next : new ArrayList<>(pending.connection.waiting)) {
-                if (next.kind.isDecided() && !next.decided && next.seq == 0 && !next.kind.isGreeting()) {
-                    submit(next);
+                if (next.kind.needsLeader() && !next.isDecided() && next.seq == 0 && !next.kind.isGreeting()) {
+                    answerWhenApplied(next, ask(next));
                 }
             }
         }

@@ -244,7 +244,7 @@ final class LeaderConnector {
 
     private static Kind kind(int number) throws MalformedFrameException {
         for (Kind kind : Kind.values()) {
-            if (kind.number == number && kind.isDecided()) {
+            if (kind.number == number && kind.needsLeader()) {
                 return kind;
             }
         }

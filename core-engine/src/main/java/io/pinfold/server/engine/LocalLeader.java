@@ -2,7 +2,6 @@ package io.pinfold.server.engine;
 
 import io.pinfold.ErrorCode;
 import io.pinfold.server.consensus.Replica;
-import io.pinfold.server.engine.DeferredDecisions.Decided;
 import io.pinfold.server.engine.PendingRequest.Kind;
 import io.pinfold.server.tree.Caller;
 import io.pinfold.server.tree.DataTree;
@@ -13,6 +12,8 @@ import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.wire.Request;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,10 @@ final class LocalLeader implements LeaderEndpoint {
     private final ContainerManager containers;
     private final Reconfiguration reconfiguration;
     private final WriteScheduler writes = new WriteScheduler();
-    private final DeferredDecisions deferred = new DeferredDecisions();
+    /** Decisions that wait until a quorum confirms that this member still leads, by the turn that asked. */
+    private final HashMap<Long, List<Decided>> unconfirmed = new HashMap<>();
+    /** Requests whose decision takes several entries of the log. */
+    private final List<ForwardedRequest> undecided = new ArrayList<>();
     /** Requests that wait until it is clear whether this member goes on leading. */
     private final ArrayDeque<ForwardedRequest> held = new ArrayDeque<>();
     /** Requests of sessions that may move to other connections. */
@@ -42,8 +46,13 @@ final class LocalLeader implements LeaderEndpoint {
     /** Proposed transactions that are not applied yet, so that they need not be decoded. */
     private final ArrayDeque<TxnRecord> underWay = new ArrayDeque<>();
 
+    /** The token of the next confirmation. */
+    private long round = 1;
+
     private long now;
     private long wallMillis;
+
+    private record Decided(ForwardedRequest request, Decision decision) {}
 
     LocalLeader(
             EngineOptions options,
@@ -196,7 +205,7 @@ final class LocalLeader implements LeaderEndpoint {
             default -> answer(request, sessions.check(request, now));
         };
         if (decision == null) {
-            deferred.untilKnown(request);
+            undecided.add(request);
             return null;
         }
         if (decision.logged()) {
@@ -205,7 +214,7 @@ final class LocalLeader implements LeaderEndpoint {
         if (replica.servesAlone()) {
             return request.kind() == Kind.ATTACH ? move(request) : decision;
         }
-        deferred.untilConfirmed(request, decision);
+        unconfirmed.computeIfAbsent(round, token -> new ArrayList<>()).add(new Decided(request, decision));
         return null;
     }
 
@@ -273,14 +282,6 @@ final class LocalLeader implements LeaderEndpoint {
         return refusal == ErrorCode.OK ? null : answer(forwarded, refusal);
     }
 
-    /** {@return the decision about a request that takes several entries, or null while it is unknown} */
-    @Nullable
-    Decision outcome(ForwardedRequest forwarded) {
-        return forwarded.request() instanceof Request.Reconfig
-                ? reconfiguration.outcome(forwarded.sessionId())
-                : sessions.closeOutcome(forwarded.sessionId());
-    }
-
     private Decision propose(TxnRecord txn) {
         byte[] payload = TxnCodec.encode(txn);
         long zxid = replica.propose(payload);
@@ -289,12 +290,12 @@ final class LocalLeader implements LeaderEndpoint {
                     "Prepared as 0x" + Long.toHexString(txn.zxid()) + " but logged as 0x" + Long.toHexString(zxid));
         }
         underWay.add(txn);
-        return new Decision(zxid, true, ErrorCode.OK, null, txn.sessionId(), payload.length);
+        return Decision.logged(zxid, txn.sessionId(), payload.length);
     }
 
     /** A quorum has confirmed that this member leads. */
     void confirmed(long token) {
-        for (Decided one : deferred.confirmed(token)) {
+        for (Decided one : Objects.requireNonNullElse(unconfirmed.remove(token), List.<Decided>of())) {
             if (one.request().kind() == Kind.ATTACH) {
                 moving.add(one.request());
             } else {
@@ -305,7 +306,7 @@ final class LocalLeader implements LeaderEndpoint {
     }
 
     void unconfirmed(long token) {
-        deferred.unconfirmed(token);
+        unconfirmed.remove(token);
     }
 
     // ---- the log ----
@@ -347,12 +348,24 @@ final class LocalLeader implements LeaderEndpoint {
         reap();
         sessions.continueClosing(tree.lastZxid(), wallMillis);
         sendKnown();
-        deferred.confirm(replica);
+        if (unconfirmed.containsKey(round)) {
+            replica.readIndex(round++);
+        }
     }
 
     /** Sends the decisions that took several entries: before those about later entries, and before the next change of the members begins. */
     private void sendKnown() {
-        deferred.known(this).forEach(one -> send(one.request(), one.decision()));
+        if (undecided.isEmpty()) {
+            return;
+        }
+        List<Decided> known = new ArrayList<>();
+        undecided.removeIf(request -> {
+            Decision outcome = request.request() instanceof Request.Reconfig
+                    ? reconfiguration.outcome(request.sessionId())
+                    : sessions.closeOutcome(request.sessionId());
+            return outcome != null && known.add(new Decided(request, outcome));
+        });
+        known.forEach(one -> send(one.request(), one.decision()));
     }
 
     /** {@return whether another turn can decide waiting requests} */
@@ -386,6 +399,6 @@ final class LocalLeader implements LeaderEndpoint {
 
     @Override
     public String toString() {
-        return deferred + " held=" + held.size();
+        return "unconfirmed=" + unconfirmed.size() + " held=" + held.size();
     }
 }

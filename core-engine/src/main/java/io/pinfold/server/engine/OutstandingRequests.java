@@ -30,7 +30,7 @@ final class OutstandingRequests {
      * changes, because the leader must confirm them.
      */
     private final PriorityQueue<PendingRequest> forState =
-            new PriorityQueue<>(Comparator.comparingLong(pending -> pending.zxid));
+            new PriorityQueue<>(Comparator.comparingLong(pending -> pending.decision.zxid()));
 
     /** Connections that are not read, the longest first. */
     private final LinkedHashSet<Connection> paused = new LinkedHashSet<>();
@@ -45,7 +45,7 @@ final class OutstandingRequests {
 
     /** Adds a decided request that waits for the log. */
     void await(PendingRequest pending) {
-        (pending.logged ? forLog : forState).add(pending);
+        (pending.decision.logged() ? forLog : forState).add(pending);
     }
 
     /** Queues a request behind the earlier ones of its connection. Pauses the connection if there are too many. */
@@ -117,9 +117,10 @@ final class OutstandingRequests {
     PendingRequest poll(long appliedZxid) {
         PendingRequest change = forLog.peek();
         PendingRequest other = forState.peek();
-        Queue<PendingRequest> next = other == null || change != null && change.zxid <= other.zxid ? forLog : forState;
+        Queue<PendingRequest> next =
+                other == null || change != null && change.decision.zxid() <= other.decision.zxid() ? forLog : forState;
         PendingRequest first = next.peek();
-        return first == null || first.zxid > appliedZxid ? null : next.poll();
+        return first == null || first.decision.zxid() > appliedZxid ? null : next.poll();
     }
 
     /** Removes and returns the decided requests whose transactions are not in the log. */
@@ -145,7 +146,7 @@ final class OutstandingRequests {
     private void count(PendingRequest pending, int sign) {
         if (!pending.connection.stalled) {
             long heap = (long) sign * pending.bytes;
-            int one = pending.kind.isDecided() ? sign : 0;
+            int one = pending.kind.needsLeader() ? sign : 0;
             bytes += heap;
             ordered += one;
             UserLoad user = pending.connection.user;
@@ -182,7 +183,7 @@ final class OutstandingRequests {
 
     /**
      * Resumes paused connections that have few requests left, the longest paused first. A user gets only as many back in a turn as
-     * there is room for: the first ones would otherwise take the room of the others again and again. {@return whether there are more,
+     * the limit allows: the first ones would otherwise take the share of the others again and again. {@return whether there are more,
      * for another turn}
      */
     boolean resume() {
@@ -190,7 +191,7 @@ final class OutstandingRequests {
             return false;
         }
         turn++;
-        long room = options.maxOutstanding() - ordered;
+        long free = options.maxOutstanding() - ordered;
         long most = 16 * (options.maxOutstandingBytes() - bytes) / options.maxOutstandingBytes();
         boolean more = false;
         for (Iterator<Connection> all = paused.iterator(); all.hasNext(); ) {
@@ -206,7 +207,7 @@ final class OutstandingRequests {
                 user.resumed = 0;
                 user.expected = 0;
             }
-            if (user.resumed > 0 && (user.resumed >= most || user.expected + connection.burst > room)) {
+            if (user.resumed > 0 && (user.resumed >= most || user.expected + connection.burst > free)) {
                 more = true;
                 continue;
             }

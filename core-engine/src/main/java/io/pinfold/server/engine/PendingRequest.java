@@ -1,7 +1,6 @@
 package io.pinfold.server.engine;
 
 import io.pinfold.AuthId;
-import io.pinfold.ErrorCode;
 import io.pinfold.OpResult;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.wire.Request;
@@ -38,8 +37,7 @@ final class PendingRequest {
             this.number = number;
         }
 
-        /** Whether the leader decides. */
-        boolean isDecided() {
+        boolean needsLeader() {
             return number != 0;
         }
 
@@ -72,28 +70,13 @@ final class PendingRequest {
 
     private byte @Nullable [] submittedMembership;
 
-    // ---- the decision ----
-
-    boolean decided;
-    /**
-     * The request can be answered when everything up to this zxid is applied. If it is {@link #logged}, this is its own
-     * transaction.
-     */
-    long zxid;
-
-    boolean logged;
-    ErrorCode refusal = ErrorCode.OK;
-
-    @Nullable
-    List<OpResult> failedMulti;
-    /** The session that the connection opens or continues. */
+    /** The session that the connection asks to continue. */
     long sessionId;
-
-    int timeoutMillis;
-
-    // ---- the end ----
-
+    /** It can be answered when the zxid of this decision is applied. */
+    Decision decision = Decision.NONE;
+    /** Whether that has happened, with these results. */
     boolean done;
+
     List<OpResult> results = List.of();
 
     PendingRequest(Kind kind, Connection connection, int xid, @Nullable Request request, int bytes) {
@@ -133,12 +116,7 @@ final class PendingRequest {
                 && (submittedEpoch == tree.lastZxid() >>> 32 || submittedMembership != tree.membership());
     }
 
-    /** Forgets a decision that was lost with its leader. */
-    void undecide() {
-        decided = false;
-        logged = false;
-        zxid = 0;
-        refusal = ErrorCode.OK;
-        failedMulti = null;
+    boolean isDecided() {
+        return decision != Decision.NONE;
     }
 }

@@ -149,7 +149,7 @@ final class ReadResponder {
         }
         int mark = replies.beginReply(connection, xid);
         JuteWriter out = connection.out;
-        makeRoom(out, node);
+        ensureCapacity(out, node);
         if (withStat) {
             ReplyBodyCodec.writeChildren(out, node, node);
         } else {
@@ -159,7 +159,7 @@ final class ReadResponder {
     }
 
     /** Allocates the buffer for a long list at once. Growing it in steps would take three times as much memory. */
-    private static void makeRoom(JuteWriter out, Znode node) {
+    private static void ensureCapacity(JuteWriter out, Znode node) {
         if (node.childCount() > MANY_CHILDREN) {
             out.ensure((int) Math.min(Integer.MAX_VALUE / 2, node.nameBytes() + STAT_BYTES));
         }

@@ -80,7 +80,6 @@ public final class RecentChanges {
     private long sessionId;
     private long timeMillis;
     private boolean isSessionOver;
-    private @Nullable Ephemeral ephemeral;
 
     /** Says whose the changes are that follow. */
     void applying(TxnRecord txn) {
@@ -90,12 +89,7 @@ public final class RecentChanges {
         isSessionOver = txn.closesSession() || txn.beginsEnd();
     }
 
-    /** Says which znode is created or deleted next. */
-    void concerning(Znode node) {
-        ephemeral = isComplete && node.ephemeralOwner() != 0 ? Ephemeral.of(node, isSessionOver) : null;
-    }
-
-    void add(Type type, String path, List<Acl> acl) {
+    void add(Type type, String path, Znode node) {
         if (!isComplete || type == Type.DATA_CHANGED && recorded.size() >= MOST_WITH_DATA) {
             return;
         }
@@ -103,8 +97,9 @@ public final class RecentChanges {
             forget();
             return;
         }
-        boolean isConcerned = type == Type.CREATED || type == Type.DELETED;
-        recorded.add(new Change(type, path, acl, zxid, sessionId, timeMillis, isConcerned ? ephemeral : null));
+        boolean isEphemeral = (type == Type.CREATED || type == Type.DELETED) && node.ephemeralOwner() != 0;
+        Ephemeral ephemeral = isEphemeral ? Ephemeral.of(node, isSessionOver) : null;
+        recorded.add(new Change(type, path, node.acl(), zxid, sessionId, timeMillis, ephemeral));
     }
 
     /** The tree became another one. */

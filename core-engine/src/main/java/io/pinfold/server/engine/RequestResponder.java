@@ -1,5 +1,7 @@
 package io.pinfold.server.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pinfold.AuthId;
 import io.pinfold.ErrorCode;
 import io.pinfold.OpResult;
@@ -83,11 +85,11 @@ final class RequestResponder {
         note(pending.connection, op, pending.xid, pending.arrivedNanos, pending.kind == Kind.WRITE, now);
         switch (pending.kind) {
             case CREATE_SESSION, ATTACH -> handshakes.welcome(pending.connection);
-            case SYNC, PING, READ -> read(pending);
-            case WRITE -> write(pending);
+            case SYNC, PING, READ -> read(pending.connection, pending.identities, pending.xid, requireNonNull(request));
+            case WRITE -> write(pending, requireNonNull(request));
             case CREDENTIALS ->
-                authentication.answer(pending.connection, pending.xid, pending.request, pending.refusal);
-            case REFUSED -> refuse(pending.connection, pending.xid, pending.refusal);
+                authentication.answer(pending.connection, pending.xid, pending.request, pending.decision.refusal());
+            case REFUSED -> refuse(pending.connection, pending.xid, pending.decision.refusal());
         }
     }
 
@@ -97,18 +99,17 @@ final class RequestResponder {
         connection.traffic.onAnswered(op, xid, tree.lastZxid(), arrivedNanos, now);
     }
 
-    private void write(PendingRequest pending) {
-        Request request = pending.request;
+    private void write(PendingRequest pending, Request request) {
+        Connection connection = pending.connection;
+        List<OpResult> failed = pending.decision.failedMulti();
         audit.answered(pending);
-        if (request != null && pending.logged) {
-            writeResults(pending.connection, pending.xid, request, pending.results);
-        } else if (request instanceof Request.Multi multi && pending.failedMulti != null) {
+        if (pending.decision.logged()) {
+            writeResults(connection, pending.xid, request, pending.results);
+        } else if (failed != null && request instanceof Request.Multi) {
             // a refused multi is answered with success, and an error for each operation
-            int mark = replies.beginReply(pending.connection, pending.xid);
-            ReplyFieldCodec.writeMultiResults(pending.connection.out, multi.ops(), pending.failedMulti);
-            pending.connection.out.endFrame(mark);
-        } else if (request != null) {
-            replies.reply(pending.connection, pending.xid, pending.refusal);
+            writeResults(connection, pending.xid, request, failed);
+        } else {
+            replies.reply(connection, pending.xid, pending.decision.refusal());
         }
     }
 
@@ -137,12 +138,6 @@ final class RequestResponder {
             }
         } else if (result instanceof OpResult.DataSet set) {
             ReplyFieldCodec.writeStat(out, set.stat());
-        }
-    }
-
-    private void read(PendingRequest pending) {
-        if (pending.request != null) {
-            read(pending.connection, pending.identities, pending.xid, pending.request);
         }
     }
 

@@ -1,5 +1,10 @@
 package io.pinfold.server.engine;
 
+import static io.pinfold.WatchEvent.Type.NODE_CHILDREN_CHANGED;
+import static io.pinfold.WatchEvent.Type.NODE_CREATED;
+import static io.pinfold.WatchEvent.Type.NODE_DATA_CHANGED;
+import static io.pinfold.WatchEvent.Type.NODE_DELETED;
+
 import io.pinfold.Acl;
 import io.pinfold.ErrorCode;
 import io.pinfold.WatchEvent;
@@ -8,7 +13,6 @@ import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.TreeListener;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.server.watch.EventSink;
-import io.pinfold.server.watch.MissedChange;
 import io.pinfold.server.watch.WatchCounts;
 import io.pinfold.server.watch.WatchIndex;
 import io.pinfold.wire.JuteWriter;
@@ -17,7 +21,9 @@ import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.BiPredicate;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,7 +91,7 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
         return isBeyondLimit(List.of(path));
     }
 
-    /** {@return whether the limit does not allow these watches} A client that reconnects may need the room of its old connection. */
+    /** {@return whether the limit does not allow these watches} A client that reconnects may need the share of its old connection. */
     private boolean isBeyondLimit(List<String> paths) {
         boolean beyond = index.isBeyond(limit, paths);
         while (beyond && index.isSweeping()) {
@@ -132,42 +138,36 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     }
 
     @Override
-    public void concerning(Znode node) {
-        recent.concerning(node);
-    }
-
-    @Override
-    public void created(String path, List<Acl> acl, List<Acl> aclOfParent) {
-        nodeAcl = acl;
-        parentAcl = aclOfParent;
-        recent.add(RecentChanges.Type.CREATED, path, acl);
+    public void created(String path, Znode node, Znode parent) {
+        nodeAcl = node.acl();
+        parentAcl = parent.acl();
+        recent.add(RecentChanges.Type.CREATED, path, node);
         index.created(path, this);
     }
 
     @Override
-    public void deleted(String path, List<Acl> acl, List<Acl> aclOfParent) {
-        nodeAcl = acl;
-        parentAcl = aclOfParent;
-        recent.add(RecentChanges.Type.DELETED, path, acl);
+    public void deleted(String path, Znode node, Znode parent) {
+        nodeAcl = node.acl();
+        parentAcl = parent.acl();
+        recent.add(RecentChanges.Type.DELETED, path, node);
         index.deleted(path, this);
     }
 
     @Override
-    public void dataChanged(String path, List<Acl> acl) {
-        nodeAcl = acl;
-        recent.add(RecentChanges.Type.DATA_CHANGED, path, acl);
+    public void dataChanged(String path, Znode node) {
+        nodeAcl = node.acl();
+        recent.add(RecentChanges.Type.DATA_CHANGED, path, node);
         index.dataChanged(path, this);
     }
 
-    /** Who may no longer read the znode hears of it once more: what he knows is not kept up to date any longer. */
+    /** A client that may no longer read the znode hears of it once more: what it knows is not kept up to date any longer. */
     @Override
-    public void aclChanged(String path, List<Acl> before, List<Acl> acl) {
-        recent.add(RecentChanges.Type.ACL_CHANGED, path, acl);
+    public void aclChanged(String path, Znode node, List<Acl> before) {
+        recent.add(RecentChanges.Type.ACL_CHANGED, path, node);
         index.hidden(path, new EventSink<>() {
             @Override
             public boolean mayHear(Connection connection, WatchEvent.Type type) {
-                return authorizer.permits(before, Acl.READ, connection.identities)
-                        && !authorizer.permits(acl, Acl.READ, connection.identities);
+                return authorizer.permits(before, Acl.READ, connection.identities) && !mayRead(connection, node);
             }
 
             @Override
@@ -179,7 +179,7 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
 
     @Override
     public boolean mayHear(Connection connection, WatchEvent.Type type) {
-        List<Acl> acl = type == WatchEvent.Type.NODE_CHILDREN_CHANGED ? parentAcl : nodeAcl;
+        List<Acl> acl = type == NODE_CHILDREN_CHANGED ? parentAcl : nodeAcl;
         return authorizer.permits(acl, Acl.READ, connection.identities);
     }
 
@@ -224,105 +224,74 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     }
 
     void check(Connection connection, int xid, Request.CheckWatches request) {
-        answer(connection, xid, request.type(), request.path(), this::contains);
+        answer(connection, xid, request.type(), index.contains(request.path(), connection, request.type()));
     }
 
     void remove(Connection connection, int xid, Request.RemoveWatches request) {
-        answer(connection, xid, request.type(), request.path(), this::removed);
+        answer(connection, xid, request.type(), index.remove(request.path(), connection, request.type()));
     }
 
-    /** The common part of {@code checkWatches} and {@code removeWatches}. */
-    private void answer(
-            Connection connection, int xid, int type, String path, BiPredicate<Connection, TypedPath> found) {
-        ErrorCode code = ErrorCode.OK;
-        if (!WatchIndex.isWatcherType(type)) {
-            code = ErrorCode.MARSHALLING_ERROR;
-        } else if (!found.test(connection, new TypedPath(path, type))) {
-            code = ErrorCode.NO_WATCHER;
-        }
-        replies.reply(connection, xid, code);
+    private void answer(Connection connection, int xid, int type, boolean found) {
+        ErrorCode missing = WatchIndex.isWatcherType(type) ? ErrorCode.NO_WATCHER : ErrorCode.MARSHALLING_ERROR;
+        replies.reply(connection, xid, found ? ErrorCode.OK : missing);
     }
 
-    private boolean contains(Connection connection, TypedPath watch) {
-        return index.contains(watch.path, connection, watch.type);
-    }
-
-    private boolean removed(Connection connection, TypedPath watch) {
-        return index.remove(watch.path, connection, watch.type);
-    }
-
-    private record TypedPath(String path, int type) {}
-
-    /**
-     * Restores the watches of a client that reconnected, and sends the events that it missed. Sets all watches or none.
-     */
-    void restore(Connection connection, int xid, Request.SetWatches request) {
-        if (refuse(connection, xid, List.of(request.data(), request.exist(), request.child()))) {
-            return;
-        }
-        restoreOneShot(connection, request.relativeZxid(), request.data(), request.exist(), request.child());
-        replies.reply(connection, xid, ErrorCode.OK);
-    }
-
-    void restore(Connection connection, int xid, Request.SetWatches2 request) {
-        if (refuse(
+    void restore(Connection connection, int xid, Request.SetWatches old) {
+        restore(
                 connection,
                 xid,
-                List.of(
+                new Request.SetWatches2(
+                        old.relativeZxid(), old.data(), old.exist(), old.child(), List.of(), List.of()));
+    }
+
+    /**
+     * Restores the watches of a client that reconnected, and sends the events that it missed. Sets all watches or none. Each path counts
+     * as a new watch, although a few may already exist or fire at once.
+     */
+    void restore(Connection connection, int xid, Request.SetWatches2 request) {
+        List<String> all = Stream.of(
                         request.data(),
                         request.exist(),
                         request.child(),
                         request.persistent(),
-                        request.persistentRecursive()))) {
+                        request.persistentRecursive())
+                .flatMap(List::stream)
+                .toList();
+        if (isBeyondLimit(all)) {
+            replies.reply(connection, xid, ErrorCode.NO_ROOM);
             return;
         }
-        restoreOneShot(connection, request.relativeZxid(), request.data(), request.exist(), request.child());
-        for (String path : request.persistent()) {
-            index.addPersistent(path, connection);
-        }
-        for (String path : request.persistentRecursive()) {
-            index.addRecursive(path, connection);
-        }
+        long seen = request.relativeZxid();
+        applying(UNKNOWN_ZXID);
+        restore(
+                connection,
+                request.data(),
+                index::addData,
+                node -> node == null ? NODE_DELETED : node.mzxid() > seen ? NODE_DATA_CHANGED : null);
+        restore(connection, request.exist(), index::addData, node -> node == null ? null : NODE_CREATED);
+        restore(
+                connection,
+                request.child(),
+                index::addChild,
+                node -> node == null ? NODE_DELETED : node.pzxid() > seen ? NODE_CHILDREN_CHANGED : null);
+        request.persistent().forEach(path -> index.addPersistent(path, connection));
+        request.persistentRecursive().forEach(path -> index.addRecursive(path, connection));
         replies.reply(connection, xid, ErrorCode.OK);
     }
 
-    /** Counts each path as a new watch, although a few may already exist or fire at once. */
-    private boolean refuse(Connection connection, int xid, List<List<String>> wanted) {
-        if (isBeyondLimit(wanted.stream().flatMap(List::stream).toList())) {
-            replies.reply(connection, xid, ErrorCode.NO_ROOM);
-            return true;
-        }
-        return false;
-    }
-
-    private void restoreOneShot(
-            Connection connection, long seen, List<String> data, List<String> exist, List<String> child) {
-        applying(UNKNOWN_ZXID);
-        for (String path : data) {
+    /** Sends the event that each one-shot watch missed, or else sets the watch again. */
+    private void restore(
+            Connection connection,
+            List<String> paths,
+            BiConsumer<String, Connection> watch,
+            Function<@Nullable Znode, WatchEvent.@Nullable Type> missedEvent) {
+        for (String path : paths) {
             Znode node = tree.get(path);
-            WatchEvent.Type missed = MissedChange.ofData(node != null, node == null ? 0 : node.mzxid(), seen);
+            WatchEvent.Type missed = missedEvent.apply(node);
             if (missed != null && mayRead(connection, node)) {
                 deliver(connection, missed, path);
             } else {
-                index.addData(path, connection);
-            }
-        }
-        for (String path : exist) {
-            Znode node = tree.get(path);
-            WatchEvent.Type missed = MissedChange.ofExistence(node != null);
-            if (missed != null && mayRead(connection, node)) {
-                deliver(connection, missed, path);
-            } else {
-                index.addData(path, connection);
-            }
-        }
-        for (String path : child) {
-            Znode node = tree.get(path);
-            WatchEvent.Type missed = MissedChange.ofChildren(node != null, node == null ? 0 : node.pzxid(), seen);
-            if (missed != null && mayRead(connection, node)) {
-                deliver(connection, missed, path);
-            } else {
-                index.addChild(path, connection);
+                watch.accept(path, connection);
             }
         }
     }

@@ -19,11 +19,9 @@ final class WriteScheduler {
     private final FairQueue<Write> waiting = new FairQueue<>();
     private final HashMap<Source, Writer> writers = new HashMap<>();
     /** Proposed transactions that are not applied yet. */
-    private final ArrayDeque<Proposed> underWay = new ArrayDeque<>();
+    private final ArrayDeque<Decision> underWay = new ArrayDeque<>();
 
     private long bytesUnderWay;
-
-    private record Proposed(long zxid, long bytes) {}
 
     /** A connection of a member. */
     private record Source(int member, long connection) {
@@ -66,7 +64,7 @@ final class WriteScheduler {
             return LEAST;
         }
         long bytes = LEAST + decision.bytes();
-        underWay.add(new Proposed(decision.zxid(), bytes));
+        underWay.add(decision);
         bytesUnderWay += bytes;
         return bytes;
     }
@@ -88,10 +86,10 @@ final class WriteScheduler {
         return !waiting.isEmpty() && bytesUnderWay < MOST_UNDER_WAY;
     }
 
-    /** Ends a turn: decides as many waiting writes as there is room for. */
+    /** Ends a turn: decides as many waiting writes as may be under way. */
     void next(long appliedZxid, ToLongFunction<ForwardedRequest> decide) {
-        for (Proposed first = underWay.peek(); first != null && first.zxid <= appliedZxid; first = underWay.peek()) {
-            bytesUnderWay -= underWay.remove().bytes;
+        for (Decision first = underWay.peek(); first != null && first.zxid() <= appliedZxid; first = underWay.peek()) {
+            bytesUnderWay -= LEAST + underWay.remove().bytes();
         }
         waiting.serve(MOST_UNDER_WAY - bytesUnderWay, write -> {
             if (--write.writer.writes == 0) {

@@ -176,7 +176,7 @@ public final class DataTree {
             node.data(text);
             node.version = -1; // as in Apache ZooKeeper
             node.mzxid = zxid;
-            listener.dataChanged(SYSTEM_CONFIG, node.acl);
+            listener.dataChanged(SYSTEM_CONFIG, node);
         }
     }
 
@@ -250,8 +250,7 @@ public final class DataTree {
         parent.children().created = op.parentCreated();
         parent.children().pzxid = txn.zxid();
         quotas.created(path, node, this);
-        listener.concerning(node);
-        listener.created(path, acl, parent.acl);
+        listener.created(path, node, parent);
         return new OpResult.Created(path, node.stat());
     }
 
@@ -274,8 +273,7 @@ public final class DataTree {
         if (node.ephemeralOwner() != 0) {
             sessions.removeEphemeral(node.ephemeralOwner(), path);
         }
-        listener.concerning(node);
-        listener.deleted(path, node.acl, parent.acl);
+        listener.deleted(path, node, parent);
     }
 
     private OpResult setData(Txn.SetData op, TxnRecord txn, TreeListener listener) {
@@ -288,7 +286,7 @@ public final class DataTree {
         node.version = op.version();
         node.mzxid = txn.zxid();
         node.mtime = txn.timeMillis();
-        listener.dataChanged(op.path(), node.acl);
+        listener.dataChanged(op.path(), node);
         return new OpResult.DataSet(node.stat());
     }
 
@@ -298,7 +296,7 @@ public final class DataTree {
         List<Acl> before = node.acl;
         node.acl = shared(op.acl(), node.parent);
         node.aversion = op.aversion();
-        listener.aclChanged(op.path(), before, node.acl);
+        listener.aclChanged(op.path(), node, before);
         return new OpResult.DataSet(node.stat());
     }
 
@@ -366,13 +364,13 @@ public final class DataTree {
     /**
      * Indexes all znodes anew. For many, this is much faster than one by one.
      *
-     * @param room for how many znodes there is room before the index grows
+     * @param capacity how many znodes the index takes before it grows
      * @return a znode that has the same path as another one, or null if there is none
      */
     @Nullable
-    Znode indexAll(int room) {
+    Znode indexAll(int capacity) {
         Znode twice = null;
-        nodes = new ZnodesByPath(room);
+        nodes = new ZnodesByPath(capacity);
         for (Znode node = root; node != null; node = node.nextInPreOrder()) {
             if (!nodes.add(node)) {
                 twice = node;

@@ -4,6 +4,7 @@ import io.pinfold.Acl;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
+import io.pinfold.wire.ReplyFieldCodec;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
 
@@ -58,7 +59,7 @@ final class SnapshotRecordFormat {
         out.writeByte(NODE);
         out.writeBuffer(node.encodedPath());
         node.writeData(out);
-        TxnCodec.writeAcl(out, node.acl);
+        ReplyFieldCodec.writeAcls(out, node.acl);
         out.writeByte((byte) node.kind().number());
         out.writeLong(node.ephemeralOwner());
         out.writeLong(node.czxid);
@@ -88,7 +89,7 @@ final class SnapshotRecordFormat {
     static void readNode(JuteReader in, ObjIntConsumer<ZnodeState> consumer) throws MalformedFrameException {
         String path = TxnCodec.readPath(in);
         byte[] data = in.readBuffer();
-        List<Acl> acl = TxnCodec.readAcl(in);
+        List<Acl> acl = ReplyFieldCodec.readAcls(in);
         NodeKind kind = TxnCodec.readKind(in);
         long owner = in.readLong();
         if (kind == NodeKind.EPHEMERAL != (owner != 0)) {

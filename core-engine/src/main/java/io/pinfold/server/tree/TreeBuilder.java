@@ -39,7 +39,7 @@ public final class TreeBuilder {
     private String lastParentPath = "";
     private @Nullable String twice;
     private int nodes;
-    private int room;
+    private int capacity;
     private byte[] membership = new byte[0];
 
     private record NumberedState(ZnodeState state, int ordinal) {}
@@ -128,8 +128,8 @@ public final class TreeBuilder {
     }
 
     private void indexNew(DataTree tree) {
-        if (nodes > room) {
-            room = 4 * nodes;
+        if (nodes > capacity) {
+            capacity = 4 * nodes;
             index(tree);
         } else {
             for (Znode node : unindexed) {
@@ -142,7 +142,7 @@ public final class TreeBuilder {
     }
 
     private void index(DataTree tree) {
-        Znode second = tree.indexAll(room);
+        Znode second = tree.indexAll(capacity);
         if (second != null) {
             twice = second.path();
         }
@@ -165,7 +165,7 @@ public final class TreeBuilder {
         if (built == null) {
             throw new MalformedFrameException("There is no root");
         }
-        room = nodes;
+        capacity = nodes;
         index(built);
         if (twice != null) {
             throw new MalformedFrameException("There is the znode " + twice + " twice");

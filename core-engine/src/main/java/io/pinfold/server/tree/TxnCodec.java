@@ -66,7 +66,7 @@ public final class TxnCodec {
             out.writeByte(CREATE);
             out.writeString(create.path());
             out.writeBuffer(create.data());
-            writeAcl(out, create.acl());
+            ReplyFieldCodec.writeAcls(out, create.acl());
             out.writeByte(create.kind().number());
             out.writeLong(create.parentCreated());
             if (create.kind() == NodeKind.TTL) {
@@ -78,7 +78,7 @@ public final class TxnCodec {
         } else if (txn instanceof Txn.SetAcl set) {
             out.writeByte(SET_ACL);
             out.writeString(set.path());
-            writeAcl(out, set.acl());
+            ReplyFieldCodec.writeAcls(out, set.acl());
             out.writeInt(set.aversion());
         } else if (txn instanceof Txn.Check check) {
             out.writeByte(CHECK);
@@ -135,7 +135,7 @@ public final class TxnCodec {
             case CREATE -> readCreate(in);
             case DELETE -> new Txn.Delete(readPath(in));
             case SET_DATA -> new Txn.SetData(readPath(in), in.readBuffer(), in.readInt());
-            case SET_ACL -> new Txn.SetAcl(readPath(in), readAcl(in), in.readInt());
+            case SET_ACL -> new Txn.SetAcl(readPath(in), ReplyFieldCodec.readAcls(in), in.readInt());
             case CHECK -> new Txn.Check(readPath(in));
             case MULTI -> new Txn.Multi(readOperations(in));
             case CREATE_SESSION -> new Txn.CreateSession(in.readInt());
@@ -147,7 +147,7 @@ public final class TxnCodec {
     private static Txn readCreate(JuteReader in) throws MalformedFrameException {
         String path = readPath(in);
         byte[] data = in.readBuffer();
-        List<Acl> acl = readAcl(in);
+        List<Acl> acl = ReplyFieldCodec.readAcls(in);
         NodeKind kind = readKind(in);
         return new Txn.Create(path, data, acl, kind, in.readLong(), kind == NodeKind.TTL ? in.readLong() : 0);
     }
@@ -176,14 +176,6 @@ public final class TxnCodec {
             throw new MalformedFrameException("\"" + path + "\" is not a path");
         }
         return path;
-    }
-
-    static void writeAcl(JuteWriter out, List<Acl> acl) {
-        ReplyFieldCodec.writeAcls(out, acl);
-    }
-
-    static List<Acl> readAcl(JuteReader in) throws MalformedFrameException {
-        return ReplyFieldCodec.readAcls(in);
     }
 
     static NodeKind readKind(JuteReader in) throws MalformedFrameException {

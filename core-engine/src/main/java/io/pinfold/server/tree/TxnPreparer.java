@@ -30,16 +30,6 @@ public final class TxnPreparer {
     private long lastZxid;
 
     /** Makes one whose transactions follow a zxid. */
-    public TxnPreparer(DataTree tree, long lastZxid) {
-        this(tree, lastZxid, Authorizer.OPEN, DEFAULT_MAX_TXN_BYTES);
-    }
-
-    /** Makes one whose transactions follow a zxid. */
-    public TxnPreparer(DataTree tree, long lastZxid, Authorizer authorizer, int maxTxnBytes) {
-        this(tree, lastZxid, new TxnPreparerOptions(authorizer, true, maxTxnBytes, false, false, path -> {}));
-    }
-
-    /** Makes one whose transactions follow a zxid. */
     public TxnPreparer(DataTree tree, long lastZxid, TxnPreparerOptions options) {
         this.lastZxid = lastZxid;
         this.maxTxnBytes = options.maxTxnBytes();

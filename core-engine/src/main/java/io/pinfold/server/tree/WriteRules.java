@@ -124,7 +124,7 @@ final class WriteRules {
             return refuse(ErrorCode.QUOTA_EXCEEDED);
         }
         NodeKind kind = CreateRules.kind(request);
-        if (kind == NodeKind.EPHEMERAL && !hasRoomForEphemeral(path, caller.sessionId())) {
+        if (kind == NodeKind.EPHEMERAL && !mayOwnAnother(path, caller.sessionId())) {
             return refuse(ErrorCode.NO_ROOM);
         }
         long ttlMillis = kind == NodeKind.TTL ? request.ttlMillis() : 0;
@@ -139,9 +139,9 @@ final class WriteRules {
 
     /**
      * The transaction that ends a session names all of its ephemeral znodes, and must not become too long to be kept. The
-     * server itself has no session, and so no room for any.
+     * server itself has no session, and so owns none.
      */
-    private boolean hasRoomForEphemeral(String path, long sessionId) {
+    private boolean mayOwnAnother(String path, long sessionId) {
         long bytes = pending.sessions().ephemeralBytes(sessionId) + TxnCodec.size(path);
         return sessionId != 0 && bytes + CLOSE_SESSION_BYTES <= maxTxnBytes;
     }

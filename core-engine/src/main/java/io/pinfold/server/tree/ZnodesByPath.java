@@ -37,9 +37,9 @@ final class ZnodesByPath {
 
     private int size;
 
-    /** Creates an empty table with room for so many znodes. */
-    ZnodesByPath(int room) {
-        pages = new Znode[Math.max(1, (room + PAGE_SIZE - 1) / PAGE_SIZE)][PAGE_SIZE];
+    /** Creates an empty table that takes so many znodes before it grows. */
+    ZnodesByPath(int capacity) {
+        pages = new Znode[Math.max(1, (capacity + PAGE_SIZE - 1) / PAGE_SIZE)][PAGE_SIZE];
         buckets = pages.length * PAGE_SIZE;
         whole = Integer.highestOneBit(buckets);
     }

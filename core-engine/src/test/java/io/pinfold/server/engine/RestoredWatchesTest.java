@@ -99,6 +99,25 @@ class RestoredWatchesTest {
     }
 
     @Test
+    void childWatchWithoutAChangeIsSetAgain() {
+        create("/a");
+        long seen = create("/a/b");
+        assertEquals(List.of("-8 0"), restore(seen, List.of(), List.of(), List.of("/a")));
+
+        create("/a/c");
+
+        assertEquals(List.of("event NODE_CHILDREN_CHANGED /a"), returning.received());
+    }
+
+    @Test
+    void childWatchReportsADeletion() {
+        long seen = create("/a");
+        write(new Request.Delete("/a", -1));
+
+        assertEquals(List.of("event NODE_DELETED /a", "-8 0"), restore(seen, List.of(), List.of(), List.of("/a")));
+    }
+
+    @Test
     void persistentWatchesAreSetAgainAndReportNoMissedChange() {
         long seen = create("/a");
         create("/a/b");
@@ -174,7 +193,7 @@ class RestoredWatchesTest {
     }
 
     @Test
-    void reconnectedClientGetsTheRoomOfItsOldConnection() {
+    void reconnectedClientGetsTheShareOfItsOldConnection() {
         EngineHarness large = withManyWatches();
         Client client = large.session();
         Client again = large.session();

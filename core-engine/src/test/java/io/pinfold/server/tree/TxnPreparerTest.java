@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class TxnPreparerTest {
     private final DataTree tree = new DataTree();
     private final List<TxnRecord> inFlight = new ArrayList<>();
-    private TxnPreparer preparer = new TxnPreparer(tree, 0);
+    private TxnPreparer preparer = preparer(Authorizer.OPEN, TxnPreparer.DEFAULT_MAX_TXN_BYTES);
     private long session;
 
     @BeforeEach
@@ -297,7 +297,7 @@ class TxnPreparerTest {
 
     @Test
     void ephemeralIsRefusedIfItsSessionCouldNotEndInOneTransaction() {
-        preparer = new TxnPreparer(tree, tree.lastZxid(), Authorizer.OPEN, 2000);
+        preparer = preparer(Authorizer.OPEN, 2000);
         int count = 0;
         while (true) {
             PrepareResult result = create("/some-ephemeral-" + count, 1);
@@ -320,7 +320,7 @@ class TxnPreparerTest {
 
     @Test
     void transactionThatIsTooLongForTheLogIsRefused() {
-        preparer = new TxnPreparer(tree, tree.lastZxid(), Authorizer.OPEN, 2000);
+        preparer = preparer(Authorizer.OPEN, 2000);
         assertRefused(ErrorCode.BAD_ARGUMENTS, prepare(new Request.SetData("/", new byte[2000], -1)));
         Request set = new Request.SetData("/", new byte[900], -1);
         PrepareResult multi = prepare(new Request.Multi(List.of(set, set, set)));
@@ -343,7 +343,7 @@ class TxnPreparerTest {
         };
         accept(create(OpCode.CREATE, "/a", 0, -1, Acl.READ_ONLY, session));
         drain();
-        preparer = new TxnPreparer(tree, tree.lastZxid(), deny, TxnPreparer.DEFAULT_MAX_TXN_BYTES);
+        preparer = preparer(deny, TxnPreparer.DEFAULT_MAX_TXN_BYTES);
         assertRefused(ErrorCode.NO_AUTH, create("/a", 0));
         assertRefused(ErrorCode.NO_AUTH, prepare(new Request.Delete("/missing", 0)));
         assertRefused(ErrorCode.NO_AUTH, prepare(new Request.SetData("/a", null, 7)));
@@ -416,5 +416,12 @@ class TxnPreparerTest {
         Znode node = tree.get(path);
         assertNotNull(node, path);
         return node;
+    }
+
+    private TxnPreparer preparer(Authorizer authorizer, int maxTxnBytes) {
+        return new TxnPreparer(
+                tree,
+                tree.lastZxid(),
+                new TxnPreparerOptions(authorizer, true, maxTxnBytes, false, false, quota -> {}));
     }
 }
