@@ -355,13 +355,17 @@ final class ClientCore {
         environment.close();
     }
 
-    /** A bug in the client must not stop the loop, which other clients share. */
     private void guarded(Runnable step) {
         try {
             step.run();
         } catch (RuntimeException e) {
-            LOG.error("client-failed client={}", settings.name(), e);
+            failed(e);
         }
+    }
+
+    /** A bug in the client must not stop the loop, which other clients share. */
+    private void failed(RuntimeException bug) {
+        LOG.error("client-failed client={}", settings.name(), bug);
     }
 
     /** Receives the events of one connection for the session. */
@@ -379,7 +383,11 @@ final class ClientCore {
 
         @Override
         public void received(byte[] bytes, int offset, int length) {
-            guarded(() -> session.received(connection, environment.nanoTime(), bytes, offset, length));
+            try {
+                session.received(connection, environment.nanoTime(), bytes, offset, length);
+            } catch (RuntimeException e) {
+                failed(e);
+            }
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.pinfold.framework;
 
 import io.pinfold.PinfoldException;
+import io.pinfold.framework.ContenderActions.Grant;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -347,24 +348,6 @@ final class Contender {
         }
     }
 
-    /** The grant could not be accepted, because nothing proves that the session is alive. Lists again. */
-    void grantDoubted() {
-        if (phase == Phase.HELD) {
-            phase = Phase.RANKING;
-            pause();
-        }
-    }
-
-    /** The grant could not be accepted, because its session is no longer the client's current one. */
-    void grantStale() {
-        if (phase == Phase.HELD && own != null) {
-            deadSessions = with(deadSessions, own.owner());
-            actions.delete(own.name()); // otherwise it would block the queue until the server expires the session
-            own = null;
-            startOver();
-        }
-    }
-
     /** The caller no longer wants the place. */
     void withdraw() {
         leave();
@@ -486,8 +469,17 @@ final class Contender {
         }
         unwatchPredecessor();
         phase = Phase.HELD;
-        actions.grant(mine.name(), mine.czxid(), mine.owner());
+        Grant grant = actions.grant(mine.name(), mine.czxid(), mine.owner());
         watchOwn();
+        if (grant == Grant.DOUBTED) {
+            phase = Phase.RANKING;
+            pause();
+        } else if (grant == Grant.STALE) {
+            deadSessions = with(deadSessions, mine.owner());
+            actions.delete(mine.name()); // otherwise it would block the queue until the server expires the session
+            own = null;
+            startOver();
+        }
     }
 
     private void watchOwn() {

@@ -7,6 +7,16 @@ import io.pinfold.PinfoldException;
  * contender's inputs, so they must not give it another one at once.
  */
 interface ContenderActions {
+    /** What became of a grant. */
+    enum Grant {
+        /** The place is held until the contender is withdrawn or loses it. */
+        ACCEPTED,
+        /** Nothing proves that the session is alive. */
+        DOUBTED,
+        /** The session of the znode is no longer the client's current one. */
+        STALE
+    }
+
     /** Creates {@code request} (the server appends the sequence) and lists the directory, sent together. */
     void enlist(String guid, String request, int round);
 
@@ -37,8 +47,8 @@ interface ContenderActions {
     /** Deletes the znode, with retries until it is deleted. */
     void delete(String name);
 
-    /** The place is held. */
-    void grant(String name, long czxid, long owner);
+    /** Offers the place to the caller. */
+    Grant grant(String name, long czxid, long owner);
 
     /** Another contender holds the place, and this one does not wait. */
     void refuse();

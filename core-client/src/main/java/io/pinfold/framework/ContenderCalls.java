@@ -1,8 +1,6 @@
 package io.pinfold.framework;
 
-import io.pinfold.AuthFailedException;
 import io.pinfold.ClientClosedException;
-import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.NoNodeException;
 import io.pinfold.OutcomeUnknownException;
@@ -12,78 +10,59 @@ import io.pinfold.Stat;
 import io.pinfold.WatchEvent;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
+import io.pinfold.client.ClientObserver;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.Created;
 import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
+import io.pinfold.client.Session;
+import io.pinfold.client.SessionState;
+import io.pinfold.client.Subscription;
 import io.pinfold.client.Watcher;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what a {@link Contender} wants with calls of a client, and passes replies and events to it as inputs.
+ * Does what a {@link Contender} wants with calls of a client, passes replies and events to it as inputs, and gives its result to the
+ * caller's {@link PendingAcquire}.
  *
- * <p>Confined to the contention's executor, with two exceptions. Replies and events arrive on any thread and go to
- * {@link Steps} at once. Any thread may {@linkplain #giveBack release} a lease.
+ * <p>Confined to its steps, which run one at a time and in order. Replies, events and states of the session arrive during the client's own
+ * work, and each becomes one step. Any thread may withdraw the contender or {@linkplain #giveBack release} its lease.
  */
 final class ContenderCalls implements ContenderActions {
     private static final Duration PAUSE_FIRST = Duration.ofMillis(50);
     private static final int PAUSE_DOUBLINGS_MAX = 5;
     private static final byte[] NO_DATA = {};
 
-    /** Accepts inputs for the contender, and gives them to it one at a time and in order. */
-    @FunctionalInterface
-    interface Steps {
-        void take(Runnable input);
-    }
-
-    /** The result of a contention, for the caller. */
-    interface Outcome {
-        void reached();
-
-        /** The server refuses for now; the attempt goes on. */
-        void delayed(PinfoldException cause);
-
-        /** Other contenders come first. */
-        void queued();
-
-        void grant(String name, long czxid, long owner);
-
-        void refuse();
-
-        void fail(PinfoldException cause);
-
-        void lose();
-
-        void dataChanged(byte[] data);
-
-        /** Passes on the data of the predecessor's znode. */
-        void predecessorRead(byte[] data);
-
-        /** Nothing more will come.
-         *
-         * @param deletion completes when the znode is gone; already complete if there is none
-         */
-        void done(CompletableFuture<Void> deletion);
-    }
-
+    private final RecipeClient client;
     private final PlaceTerms placeOptions;
     private final AsyncClient async;
     private final SharedListings listings;
     private final LocalPlaces places;
     private final LivePlaces livePlaces;
     private final EntryLimiter entries;
-    private final Executor executor;
+
     private final ClientRuntime runtime;
     private final Contender contender;
-    private final Steps steps;
-    private final Outcome outcome;
+    private final SerialExecutor steps;
+    /** Makes a step of what the client delivers. */
+    private final Executor inputs;
+
+    private final PendingAcquire<Lease> pending;
     private final CreateOptions options;
+    /** Completes when the contender has no znode left. */
+    private final CompletableFuture<Void> gone = new CompletableFuture<>();
+
+    private volatile Consumer<PinfoldException> onRefused = cause -> {};
+    private @Nullable Subscription listening;
+    private @Nullable HeldLease lease;
+    private byte @Nullable [] unseenData;
 
     private @Nullable String predecessor;
     private @Nullable Watcher predecessorWatcher;
@@ -102,38 +81,78 @@ final class ContenderCalls implements ContenderActions {
      */
     private volatile @Nullable CompletableFuture<Void> givenBack;
 
-    ContenderCalls(
-            RecipeClient client,
-            Executor executor,
-            PlaceTerms placeOptions,
-            boolean waits,
-            Steps steps,
-            Outcome outcome) {
+    /**
+     * Creates a contender that does nothing before {@link #begin}.
+     *
+     * @param waits whether to wait for other holders and through failures
+     * @param isInline whether steps run during the client's own work, instead of on its callback executor
+     */
+    ContenderCalls(RecipeClient client, PlaceTerms placeOptions, boolean waits, boolean isInline) {
+        this.client = client;
         this.placeOptions = placeOptions;
-        this.async = client.async(executor);
+        this.async = client.async(Runnable::run);
         this.listings = SharedListings.of(client);
         this.places = LocalPlaces.of(client);
         this.livePlaces = LivePlaces.of(client);
         this.entries = EntryLimiter.of(client);
-        this.executor = executor;
         this.runtime = client.runtime();
         this.contender = new Contender(placeOptions.names(), placeOptions.ranking(), waits, runtime::newGuid, this);
-        this.steps = steps;
-        this.outcome = outcome;
-        this.options = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL)
-                .withAcl(placeOptions.acl())
-                .withParents();
+        this.steps = new SerialExecutor(isInline ? Runnable::run : runtime.callbackExecutor());
+        this.inputs = isInline ? steps::executeInline : steps;
+        this.pending = new PendingAcquire<>(client, placeOptions.directory(), Lease::close, this::withdraw);
+        this.options =
+                CreateOptions.EPHEMERAL_SEQUENTIAL.withAcl(placeOptions.acl()).withParents();
+        if (placeOptions.isObserved()) {
+            pending.observed();
+        }
     }
 
-    Contender contender() {
-        return contender;
+    // For the caller, on any thread.
+
+    /** Sends the first requests from the calling thread. */
+    void begin() {
+        steps.executeInline(() -> {
+            listening = client.addSessionListener(
+                    (session, state) -> inputs.execute(() -> onSession(session, state)), Runnable::run);
+            contender.enter();
+        });
     }
+
+    PendingAcquire<Lease> pending() {
+        return pending;
+    }
+
+    CompletableFuture<Void> gone() {
+        return gone;
+    }
+
+    void onRefused(Consumer<PinfoldException> action) {
+        onRefused = action;
+    }
+
+    private void withdraw() {
+        steps.executeInline(contender::withdraw);
+    }
+
+    /**
+     * Deletes the lease's znode from the releasing thread, without waiting for earlier steps. Later requests of that thread follow the
+     * deletion, so its next attempt does not find its own old znode.
+     */
+    private void giveBack(String name, Session owner) {
+        SessionState state = owner.state();
+        if (state == SessionState.CONNECTED || state == SessionState.SUSPENDED) {
+            givenBack = async.deleteGuaranteed(path(name));
+        }
+        withdraw();
+    }
+
+    // What the contender wants.
 
     @Override
     public void enlist(String guid, String request, int round) {
         if (!contender.waits()) {
             create(guid, request, round);
-        } else if (entries.enter(() -> steps.take(() -> enlistLater(guid, request, round)))) {
+        } else if (entries.enter(() -> inputs.execute(() -> enlistLater(guid, request, round)))) {
             createWithinLimit(guid, request, round);
         }
     }
@@ -154,7 +173,7 @@ final class ContenderCalls implements ContenderActions {
     private CompletableFuture<Created> create(String guid, String request, int round) {
         CompletableFuture<Created> creation = async.create(path(request), placeOptions.data(), options);
         CompletableFuture<PlaceListing> listing = listings.list(placeOptions.directory());
-        creation.whenComplete((created, failure) -> steps.take(() -> onCreated(guid, created, failure)));
+        creation.whenComplete((created, failure) -> inputs.execute(() -> onCreated(guid, created, failure)));
         takeListing(listing, round);
         return creation;
     }
@@ -168,44 +187,47 @@ final class ContenderCalls implements ContenderActions {
     public void resolve(int round) {
         // Wait for the sync: after a lost connection each call is repeated on its own, and the listing could arrive
         // first.
-        async.sync(placeOptions.directory()).whenComplete((synced, failure) -> {
-            if (failure == null) {
-                takeListing(listings.list(placeOptions.directory()), round);
-            } else {
-                steps.take(() -> onListed(round, null, failure));
-            }
-        });
+        String directory = placeOptions.directory();
+        takeListing(async.sync(directory).thenCompose(synced -> listings.list(directory)), round);
     }
 
     private void takeListing(CompletableFuture<PlaceListing> listing, int round) {
-        listing.whenComplete(
-                (children, failure) -> executor.execute(() -> steps.take(() -> onListed(round, children, failure))));
+        listing.whenComplete((children, failure) -> inputs.execute(() -> {
+            if (children != null) {
+                pending.answered();
+                contender.listed(round, children);
+            } else if (Failures.causeOf(failure) instanceof NoNodeException) {
+                contender.listed(round, List.of());
+            } else {
+                readFailed(round, failure);
+            }
+        }));
     }
 
     @Override
     public void identify(String name, int round) {
         async.exists(path(name), null)
-                .whenComplete((stat, failure) -> steps.take(() -> onIdentified(round, stat, failure)));
+                .whenComplete((stat, failure) -> inputs.execute(() -> onIdentified(round, stat, failure)));
     }
 
     @Override
     public void checkPredecessor(String name) {
         livePlaces
                 .lately(async, placeOptions.directory(), List.of(name))
-                .whenComplete((live, failure) -> steps.take(() -> onPredecessorChecked(name, live, failure)));
+                .whenComplete((live, failure) -> inputs.execute(() -> onPredecessorChecked(name, live, failure)));
     }
 
     @Override
     public void watchPredecessor(String name) {
         Watcher watcher = predecessorWatcher;
         if (watcher == null || !name.equals(predecessor)) {
-            watcher = event -> onPredecessorEvent(name, event);
+            watcher = event -> inputs.execute(() -> onPredecessorEvent(name, event));
             predecessor = name;
             predecessorWatcher = watcher;
             predecessorPlace = places.find(name);
         }
         async.get(path(name), watcher)
-                .whenComplete((node, failure) -> steps.take(() -> onPredecessorRead(name, node, failure)));
+                .whenComplete((node, failure) -> inputs.execute(() -> onPredecessorRead(name, node, failure)));
     }
 
     @Override
@@ -223,18 +245,18 @@ final class ContenderCalls implements ContenderActions {
     public void watchOwn(String name) {
         Watcher watcher = ownWatcher;
         if (watcher == null || !name.equals(own)) {
-            watcher = event -> onOwnEvent(name, event);
+            watcher = event -> inputs.execute(() -> onOwnEvent(name, event));
             own = name;
             ownWatcher = watcher;
         }
         async.get(path(name), watcher)
-                .whenComplete((node, failure) -> steps.take(() -> onOwnRead(name, node, failure)));
+                .whenComplete((node, failure) -> inputs.execute(() -> onOwnRead(name, node, failure)));
     }
 
     @Override
     public void pause(int round, int setbacks) {
         if (setbacks <= 1) {
-            steps.take(() -> contender.pauseOver(round));
+            inputs.execute(() -> contender.pauseOver(round));
         } else {
             after(setbacks - 2, () -> contender.pauseOver(round));
         }
@@ -246,44 +268,61 @@ final class ContenderCalls implements ContenderActions {
         deletion = begun == null ? async.deleteGuaranteed(path(name)) : begun;
     }
 
-    /**
-     * Deletes the lease's znode from the releasing thread, without waiting for the executor. Later requests of that
-     * thread follow the deletion, so its next attempt does not find its own old znode. The caller must also withdraw
-     * the contender.
-     */
-    void giveBack(String name) {
-        givenBack = async.deleteGuaranteed(path(name));
-    }
-
     @Override
-    public void grant(String name, long czxid, long owner) {
+    public Grant grant(String name, long czxid, long owner) {
         if (placeOptions.ranking().isExclusive()) {
             localName = name;
             places.add(name).becomeFirst();
         }
-        outcome.grant(name, czxid, owner);
+        Session session = client.session();
+        if (session.id() != owner) {
+            return Grant.STALE;
+        }
+        if (session.remaining().isZero()) {
+            return Grant.DOUBTED;
+        }
+        ClientObserver observer = placeOptions.isObserved() ? runtime.observer() : ClientObserver.NONE;
+        lease = new HeldLease(path(name), czxid, session, runtime, observer, () -> giveBack(name, session), gone);
+        if (pending.grant(lease)) {
+            lease.watchClock();
+            tellOfData();
+        }
+        return Grant.ACCEPTED;
+    }
+
+    private void tellOfData() {
+        byte[] data = unseenData;
+        if (lease != null && data != null) {
+            unseenData = null;
+            placeOptions.onDataChanged().accept(lease, data);
+        }
     }
 
     @Override
     public void refuse() {
-        outcome.refuse();
+        pending.refuse();
     }
 
     @Override
     public void fail(PinfoldException cause) {
-        outcome.fail(cause);
+        pending.fail(cause);
     }
 
     @Override
     public void lose() {
-        outcome.lose();
+        if (lease != null) {
+            lease.nodeDeleted();
+        }
     }
 
     @Override
     public void done() {
         own = null;
         forgetPlace();
-        outcome.done(deletion);
+        if (listening != null) {
+            listening.close();
+        }
+        deletion.whenComplete((nothing, failure) -> inputs.execute(() -> gone.complete(null)));
     }
 
     private void forgetPlace() {
@@ -297,7 +336,7 @@ final class ContenderCalls implements ContenderActions {
 
     private void onCreated(String guid, @Nullable Created created, @Nullable Throwable failure) {
         if (created != null) {
-            outcome.reached();
+            pending.answered();
             Stat stat = created.stat();
             String name = ZnodePath.name(created.path());
             if (placeOptions.ranking().isExclusive()) {
@@ -315,7 +354,8 @@ final class ContenderCalls implements ContenderActions {
             // The server may delete the empty parent repeatedly while we create the znode; that is no reason to give
             // up.
             if (cause.code() == ErrorCode.NO_ROOM) {
-                outcome.delayed(cause);
+                pending.delayed(cause);
+                onRefused.accept(cause);
             }
             contender.createFailed(guid, cause);
         } else {
@@ -323,16 +363,6 @@ final class ContenderCalls implements ContenderActions {
         }
     }
 
-    private void onListed(int round, @Nullable PlaceListing children, @Nullable Throwable failure) {
-        if (children != null) {
-            outcome.reached();
-            contender.listed(round, children);
-        } else if (Failures.causeOf(failure) instanceof NoNodeException) {
-            contender.listed(round, List.of());
-        } else {
-            readFailed(round, failure);
-        }
-    }
 
     private void onIdentified(int round, @Nullable Optional<Stat> stat, @Nullable Throwable failure) {
         if (stat == null) {
@@ -368,8 +398,8 @@ final class ContenderCalls implements ContenderActions {
             if (!node.stat().isEphemeral()) {
                 contender.predecessorIsNoPlace(name);
             } else if (name.equals(predecessor)) {
-                outcome.queued();
-                outcome.predecessorRead(node.data() == null ? NO_DATA : node.data());
+                pending.queued();
+                placeOptions.onPredecessorRead().accept(node.data() == null ? NO_DATA : node.data());
             }
             return;
         }
@@ -379,8 +409,8 @@ final class ContenderCalls implements ContenderActions {
         } else if (Failures.mayPass(cause)) {
             after(0, () -> contender.predecessorUnwatched(name));
         } else if (cause instanceof QuotaExceededException) {
-            outcome.queued();
-            after(PAUSE_DOUBLINGS_MAX, () -> contender.predecessorUnwatched(name)); // no room for the watch
+            pending.queued();
+            after(PAUSE_DOUBLINGS_MAX, () -> contender.predecessorUnwatched(name)); // the limit of watches is reached
         } else {
             contender.predecessorHidden(name, cause);
         }
@@ -393,7 +423,8 @@ final class ContenderCalls implements ContenderActions {
         if (node != null) {
             byte[] data = node.data();
             if (node.version() > 0) {
-                outcome.dataChanged(data == null ? NO_DATA : data);
+                unseenData = data == null ? NO_DATA : data;
+                tellOfData();
             }
             return;
         }
@@ -402,30 +433,48 @@ final class ContenderCalls implements ContenderActions {
             contender.ownDeleted(name);
         } else if (Failures.mayPass(cause)) {
             after(0, () -> watchOwnAgain(name));
-        } else if (!(cause instanceof ClientClosedException || cause instanceof AuthFailedException)) {
-            after(PAUSE_DOUBLINGS_MAX, () -> watchOwnAgain(name)); // the server may have room for the watch later
+        } else if (!BackgroundWork.isEndedBy(cause)) {
+            after(PAUSE_DOUBLINGS_MAX, () -> watchOwnAgain(name)); // the server may accept the watch later
         }
     }
 
-    // Events, on the client's callback executor.
+    // Events.
 
     private void onPredecessorEvent(String name, WatchEvent event) {
         if (event.type() == WatchEvent.Type.NODE_DELETED) {
-            steps.take(() -> {
-                LocalPlaces.Entry place = predecessorPlace;
-                boolean wasFirst = place != null && place.isFirst() && name.equals(predecessor);
-                contender.predecessorGone(name, wasFirst);
-            });
+            boolean wasFirst = predecessorPlace != null && predecessorPlace.isFirst() && name.equals(predecessor);
+            contender.predecessorGone(name, wasFirst);
         } else if (event.type() == WatchEvent.Type.NODE_DATA_CHANGED) {
-            steps.take(() -> contender.predecessorUnwatched(name));
+            contender.predecessorUnwatched(name);
         }
     }
 
     private void onOwnEvent(String name, WatchEvent event) {
         if (event.type() == WatchEvent.Type.NODE_DELETED) {
-            steps.take(() -> contender.ownDeleted(name));
+            contender.ownDeleted(name);
         } else if (event.type() == WatchEvent.Type.NODE_DATA_CHANGED) {
-            steps.take(() -> watchOwnAgain(name));
+            watchOwnAgain(name);
+        }
+    }
+
+    private void onSession(Session session, SessionState state) {
+        if (state == SessionState.CONNECTED) {
+            contender.sessionResumed();
+        } else if (state == SessionState.EXPIRED) {
+            contender.sessionExpired(session.id());
+            refreshLeaseState();
+        } else if (state == SessionState.CLOSED) {
+            String directory = placeOptions.directory();
+            contender.closed(
+                    new ClientClosedException(directory, "Cannot use " + directory + ": its client was closed"));
+            refreshLeaseState();
+        }
+    }
+
+    /** A lease notices the end of its session when it is asked. */
+    private void refreshLeaseState() {
+        if (lease != null) {
+            lease.state();
         }
     }
 
@@ -437,7 +486,7 @@ final class ContenderCalls implements ContenderActions {
 
     private void after(int doublings, Runnable input) {
         Duration pause = PAUSE_FIRST.multipliedBy(1L << Math.min(doublings, PAUSE_DOUBLINGS_MAX));
-        runtime.schedule(pause, () -> steps.take(input));
+        runtime.schedule(pause, () -> steps.executeInline(input));
     }
 
     private String path(String name) {

@@ -2,22 +2,14 @@ package io.pinfold.framework;
 
 import static java.util.Objects.requireNonNull;
 
-import io.pinfold.ClientClosedException;
 import io.pinfold.ConnectionLostException;
 import io.pinfold.PinfoldException;
-import io.pinfold.ZnodePath;
-import io.pinfold.client.ClientObserver;
 import io.pinfold.client.RecipeClient;
-import io.pinfold.client.Session;
-import io.pinfold.client.SessionState;
-import io.pinfold.client.Subscription;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to get a place in a queue of ephemeral sequential znodes; the basis of locks and elections. It runs in
@@ -31,36 +23,13 @@ import org.jspecify.annotations.Nullable;
  * determines the caller's answer.
  */
 public final class Contention {
-    private final RecipeClient client;
-    private final PlaceTerms options;
-    private final Contender contender;
     private final ContenderCalls calls;
-    private final SerialExecutor executor;
     private final PendingAcquire<Lease> pending;
-    /** Completes when this contention has no znode left. */
-    private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
-    private volatile Consumer<PinfoldException> onRefused = cause -> {};
-    // Confined to the executor.
-    private @Nullable HeldLease lease;
-    private byte @Nullable [] unseenData;
-    private @Nullable Subscription listening;
-    /**
-     * The next input of the contender after a grant that could not be accepted. It must come first: until then the
-     * contender counts itself as the holder, and a holder ignores the end of the session and of the client.
-     */
-    private @Nullable Runnable untaken;
-
-    private Contention(RecipeClient client, PlaceTerms options, boolean waits, Executor steps) {
-        this.client = client;
-        this.options = options;
-        this.executor = new SerialExecutor(steps);
-        this.calls = new ContenderCalls(client, executor, options, waits, this::step, new CallersOutcome());
-        this.contender = calls.contender();
-        this.pending = new PendingAcquire<>(client, options.directory(), Lease::close, () -> step(contender::withdraw));
-        if (options.isObserved()) {
-            pending.observed();
-        }
+    private Contention(RecipeClient client, PlaceTerms options, boolean waits, boolean isInline) {
+        this.calls = new ContenderCalls(client, requireNonNull(options, "options"), waits, isInline);
+        this.pending = calls.pending();
+        calls.begin();
     }
 
     /**
@@ -71,7 +40,7 @@ public final class Contention {
      * @return the attempt under way
      */
     public static Contention enter(RecipeClient client, PlaceTerms options) {
-        return begin(client, options, true, client.runtime().callbackExecutor());
+        return new Contention(client, options, true, false);
     }
 
     /**
@@ -82,7 +51,7 @@ public final class Contention {
      * @return the attempt under way
      */
     public static Contention enterWithoutWaiting(RecipeClient client, PlaceTerms options) {
-        return begin(client, options, false, client.runtime().callbackExecutor());
+        return new Contention(client, options, false, false);
     }
 
     /**
@@ -98,7 +67,7 @@ public final class Contention {
      * @return the attempt under way
      */
     public static Contention enterInline(RecipeClient client, PlaceTerms options) {
-        return begin(client, options, true, Runnable::run);
+        return new Contention(client, options, true, true);
     }
 
     /**
@@ -109,17 +78,7 @@ public final class Contention {
      * @return the attempt under way
      */
     public static Contention enterInlineWithoutWaiting(RecipeClient client, PlaceTerms options) {
-        return begin(client, options, false, Runnable::run);
-    }
-
-    private static Contention begin(RecipeClient client, PlaceTerms options, boolean waits, Executor steps) {
-        requireNonNull(options, "options");
-        Contention contention = new Contention(client, options, waits, steps);
-        contention.executor.executeInline(() -> {
-            contention.listening = client.addSessionListener(contention::onSession, contention.executor);
-            contention.perform(contention.contender::enter);
-        });
-        return contention;
+        return new Contention(client, options, false, true);
     }
 
     /**
@@ -228,7 +187,7 @@ public final class Contention {
      * @param action must be fast and must not be users' code
      */
     public void onRefused(Consumer<PinfoldException> action) {
-        onRefused = action;
+        calls.onRefused(action);
     }
 
     /** {@return whether a server answered during this attempt} */
@@ -238,7 +197,7 @@ public final class Contention {
 
     /** {@return a future that completes when the server has no znode of this attempt or of its lease any more} */
     public CompletableFuture<Void> deleted() {
-        return gone.copy();
+        return calls.gone().copy();
     }
 
     /**
@@ -260,140 +219,5 @@ public final class Contention {
      */
     public void expire(Duration timeout) {
         pending.expire();
-    }
-
-    /** Gives the contender an input, after all earlier ones. */
-    private void step(Runnable input) {
-        executor.executeInline(() -> perform(input));
-    }
-
-    private void perform(Runnable input) {
-        Runnable next = input;
-        while (next != null) {
-            untaken = null;
-            next.run();
-            next = untaken;
-        }
-    }
-
-    private void onSession(Session session, SessionState state) {
-        switch (state) {
-            case CONNECTED -> step(contender::sessionResumed);
-            case SUSPENDED -> {}
-            case EXPIRED -> {
-                step(() -> contender.sessionExpired(session.id()));
-                refreshLeaseState();
-            }
-            case CLOSED -> {
-                step(() -> contender.closed(new ClientClosedException(
-                        options.directory(), "Cannot use " + options.directory() + ": its client was closed")));
-                refreshLeaseState();
-            }
-        }
-    }
-
-    private void giveBack(String name, Session owner) {
-        SessionState state = owner.state();
-        if (state == SessionState.CONNECTED || state == SessionState.SUSPENDED) {
-            calls.giveBack(name);
-        }
-        step(contender::withdraw);
-    }
-
-    private void refreshLeaseState() {
-        executor.executeInline(() -> {
-            if (lease != null) {
-                lease.state();
-            }
-        });
-    }
-
-    /** Converts the contender's result to the caller's answer. Confined to the executor. */
-    private final class CallersOutcome implements ContenderCalls.Outcome {
-        @Override
-        public void reached() {
-            pending.answered();
-        }
-
-        @Override
-        public void delayed(PinfoldException cause) {
-            pending.delayed(cause);
-            onRefused.accept(cause);
-        }
-
-        @Override
-        public void queued() {
-            pending.queued();
-        }
-
-        @Override
-        public void grant(String name, long czxid, long owner) {
-            Session session = client.session();
-            if (session.id() != owner) {
-                untaken = contender::grantStale;
-                return;
-            }
-            if (session.remaining().isZero()) {
-                untaken = contender::grantDoubted;
-                return;
-            }
-            HeldLease granted = new HeldLease(
-                    ZnodePath.child(options.directory(), name),
-                    czxid,
-                    session,
-                    client.runtime(),
-                    options.isObserved() ? client.runtime().observer() : ClientObserver.NONE,
-                    () -> giveBack(name, session),
-                    gone);
-            lease = granted;
-            if (pending.grant(granted)) {
-                granted.watchClock();
-                tellOfData();
-            }
-        }
-
-        @Override
-        public void refuse() {
-            pending.refuse();
-        }
-
-        @Override
-        public void fail(PinfoldException cause) {
-            pending.fail(cause);
-        }
-
-        @Override
-        public void lose() {
-            if (lease != null) {
-                lease.nodeDeleted();
-            }
-        }
-
-        @Override
-        public void dataChanged(byte[] data) {
-            unseenData = data;
-            tellOfData();
-        }
-
-        @Override
-        public void predecessorRead(byte[] data) {
-            options.onPredecessorRead().accept(data);
-        }
-
-        private void tellOfData() {
-            byte[] data = unseenData;
-            if (lease != null && data != null) {
-                unseenData = null;
-                options.onDataChanged().accept(lease, data);
-            }
-        }
-
-        @Override
-        public void done(CompletableFuture<Void> deletion) {
-            if (listening != null) {
-                listening.close();
-            }
-            deletion.whenComplete((nothing, failure) -> gone.complete(null));
-        }
     }
 }

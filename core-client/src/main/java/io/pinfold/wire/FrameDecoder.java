@@ -130,23 +130,19 @@ public final class FrameDecoder {
      */
     public void resume(FrameConsumer consumer) throws MalformedFrameException {
         try {
-            boolean goOn = true;
-            while (goOn) {
-                int length = nextLength();
-                goOn = length >= 0 && consumer.isReady() && take(length, consumer);
+            for (int length = nextLength(); length >= 0 && consumer.isReady(); length = nextLength()) {
+                int announced = intAt(bytes, position);
+                int start = position + FrameLimits.LENGTH_BYTES;
+                position = start + length;
+                toSkip = announced - length;
+                excessiveLength = toSkip == 0 ? 0 : announced;
+                if (!consumer.onFrame(bytes, start, length)) {
+                    break;
+                }
             }
         } finally {
             keep();
         }
-    }
-
-    private boolean take(int length, FrameConsumer consumer) throws MalformedFrameException {
-        int announced = intAt(bytes, position);
-        int start = position + FrameLimits.LENGTH_BYTES;
-        position = start + length;
-        toSkip = announced - length;
-        excessiveLength = toSkip == 0 ? 0 : announced;
-        return consumer.onFrame(bytes, start, length);
     }
 
     /** {@return how much of the next frame the consumer gets; -1 while that is not there} */

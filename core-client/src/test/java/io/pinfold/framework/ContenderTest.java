@@ -6,6 +6,7 @@ import io.pinfold.ClientClosedException;
 import io.pinfold.ConnectionLostException;
 import io.pinfold.NoAuthException;
 import io.pinfold.PinfoldException;
+import io.pinfold.framework.ContenderActions.Grant;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,10 +21,11 @@ class ContenderTest {
     private static final String MINE = "_c_g1-lock-0000000003";
 
     private final List<String> calls = new ArrayList<>();
+    private Grant grant = Grant.ACCEPTED;
     private final ContenderActions recorder = (ContenderActions) Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {ContenderActions.class}, (proxy, method, arguments) -> {
                 calls.add(call(method.getName(), arguments == null ? new Object[0] : arguments));
-                return null;
+                return method.getName().equals("grant") ? grant : null;
             });
 
     private int guids;
@@ -337,9 +339,12 @@ class ContenderTest {
     @Test
     void contenderListsAgainWhenAGrantIsDoubted() {
         waitBehind(A);
-        contender.predecessorGone(A, false);
+        grant = Grant.DOUBTED;
 
-        assertEquals(List.of(call("pause", 2, 1)), after(() -> contender.grantDoubted()));
+        assertEquals(
+                List.of(call("grant", MINE, 50, SESSION), call("pause", 2, 1)),
+                after(() -> contender.predecessorGone(A, false)));
+        grant = Grant.ACCEPTED;
         assertEquals(List.of(call("listPlaces", 3)), after(() -> contender.pauseOver(2)));
         assertEquals(List.of(call("grant", MINE, 50, SESSION)), after(() -> contender.listed(3, List.of(MINE))));
     }
@@ -347,9 +352,11 @@ class ContenderTest {
     @Test
     void contenderQueuesAgainWhenTheGrantCameTooLateForItsSession() {
         waitBehind(A);
-        contender.predecessorGone(A, false);
+        grant = Grant.STALE;
 
-        assertEquals(List.of(call("delete", MINE), call("pause", 2, 1)), after(() -> contender.grantStale()));
+        assertEquals(
+                List.of(call("grant", MINE, 50, SESSION), call("delete", MINE), call("pause", 2, 1)),
+                after(() -> contender.predecessorGone(A, false)));
         assertEquals(List.of(call("enlist", "g2", "_c_g2-lock-", 3)), after(() -> contender.pauseOver(2)));
     }
 

@@ -490,19 +490,20 @@ final class QueueModel {
         }
 
         @Override
-        public void grant(String name, long czxid, long owner) {
+        public Grant grant(String name, long czxid, long owner) {
             if (!wants) {
                 input(contender::withdraw);
             } else if (owner != session) {
-                input(contender::grantStale);
+                return Grant.STALE;
             } else if (clockOut) {
-                input(contender::grantDoubted);
+                return Grant.DOUBTED;
             } else {
                 holding = true;
                 granted = true;
                 heldName = name;
                 grants.add(czxid);
             }
+            return Grant.ACCEPTED;
         }
 
         @Override
