@@ -8,13 +8,13 @@ import io.pinfold.BadArgumentsException;
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
 import io.pinfold.OpResult;
-import io.pinfold.PinfoldException;
 import io.pinfold.ReadOp;
 import io.pinfold.ReadResult;
 import io.pinfold.Stat;
 import io.pinfold.WatchMode;
 import io.pinfold.WatcherType;
 import io.pinfold.ZnodePath;
+import io.pinfold.client.PendingCall.Decoder;
 import io.pinfold.client.session.WatchRequest;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.MalformedFrameException;
@@ -23,326 +23,209 @@ import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
 import io.pinfold.wire.RequestCodec;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The asynchronous calls of a client: translates paths, checks arguments, and marks the calls that are safe to repeat.
- * Completions and events each have their own executor. Thread-safe; immutable.
+ * The asynchronous calls of a client: translates paths, checks arguments, and marks the calls that are safe to repeat. Thread-safe;
+ * immutable.
+ *
+ * @param core the client
+ * @param chroot translates the paths
+ * @param owner the session to which the calls are bound, if any: they run in it or fail
+ * @param completions completes the futures
+ * @param events calls the watchers
  */
-final class AsyncCalls implements AsyncClient {
+record AsyncCalls(
+        ClientCore core,
+        Chroot chroot,
+        @Nullable LiveSession owner,
+        CallbackExecutor completions,
+        CallbackExecutor events)
+        implements AsyncClient {
     /** Servers store the TTL in five bytes. */
     private static final Duration LONGEST_TTL = Duration.ofMillis((1L << 40) - 1);
 
     private static final Duration LONGEST_RECONFIG = Duration.ofMinutes(10);
 
-    private final ClientCore core;
-    private final Chroot chroot;
-    /** The session to which the calls are bound, if any: they run in it or fail. */
-    private final @Nullable LiveSession owner;
-
-    private final CallbackExecutor completions;
-    private final CallbackExecutor events;
-
     AsyncCalls(ClientCore core, Chroot chroot, CallbackExecutor completions, CallbackExecutor events) {
         this(core, chroot, null, completions, events);
     }
 
-    AsyncCalls(
-            ClientCore core,
-            Chroot chroot,
-            @Nullable LiveSession owner,
-            CallbackExecutor completions,
-            CallbackExecutor events) {
-        this.core = core;
-        this.chroot = chroot;
-        this.owner = owner;
-        this.completions = completions;
-        this.events = events;
+    /** {@return the calls for the client's own work, which complete on its loop} */
+    AsyncCalls direct(@Nullable LiveSession session) {
+        return new AsyncCalls(core, chroot, session, CallbackExecutor.DIRECT, events);
     }
 
     @Override
     public CompletableFuture<Created> create(String path, byte @Nullable [] data, CreateOptions options) {
-        boolean sequential = options.mode().isSequential();
-        String problem = ZnodePath.problem(sequential && path != null ? path + '1' : path);
-        if (problem != null) {
-            return refused(path, problem);
-        }
-        boolean wantsTtl = options.mode().hasTtl();
-        if (options.ttl().compareTo(LONGEST_TTL) > 0) {
-            return refused(
-                    path, "cannot have a time to live of " + options.ttl() + "; servers accept 34 years at most");
-        }
-        if (wantsTtl ? options.ttl().toMillis() <= 0 : !options.ttl().isZero()) {
-            return refused(path, "cannot be created as " + options.mode() + " with a time to live of " + options.ttl());
-        }
-        PinfoldException objection = core.rules()
-                .objection(new Op.Create(
-                        path,
-                        data,
-                        options.acl(),
-                        options.mode(),
-                        wantsTtl ? options.ttl().toMillis() : -1));
-        if (objection != null) {
-            return CompletableFuture.failedFuture(objection);
-        }
-        try {
-            return created(path, data, options);
-        } catch (BadArgumentsException e) { // thrown by the AclProvider
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    private CompletableFuture<Created> created(String path, byte @Nullable [] data, CreateOptions options) {
-        if (!options.guarded() && !options.parents()) {
-            return new PendingCall<>(
-                            core,
-                            completions,
-                            path,
-                            CompoundCreate.request(
-                                    chroot.toServer(path), data, core.rules().aclOf(path, options.acl()), options),
-                            created())
-                    .ownedBy(owner)
+        return checked(() -> {
+            checkPath(path, options.mode().isSequential());
+            core.rules().check(new Op.Create(path, data, options.acl(), options.mode(), ttlMillis(path, options)));
+            if (options.guarded() || options.parents()) {
+                return new CompoundCreate(this, path, data, options).start();
+            }
+            List<Acl> acl = core.rules().aclOf(path, options.acl());
+            return call(path, creation(path, data, acl, options), this::readCreated)
                     .start();
-        }
-        return new CompoundCreate(core, chroot, owner, completions, path, data, options).start();
+        });
     }
 
-    private PendingCall.Decoder<Created> created() {
-        return (path, body) -> ReplyBodyCodec.readCreated(body, (made, stat) -> new Created(chroot.toUser(made), stat));
+    private static long ttlMillis(String path, CreateOptions options) {
+        Duration ttl = options.ttl();
+        if (ttl.compareTo(LONGEST_TTL) > 0) {
+            throw illegal(path, "cannot have a time to live of " + ttl + "; servers accept 34 years at most");
+        }
+        if (options.mode().hasTtl() ? ttl.toMillis() <= 0 : !ttl.isZero()) {
+            throw illegal(path, "cannot be created as " + options.mode() + " with a time to live of " + ttl);
+        }
+        return options.mode().hasTtl() ? ttl.toMillis() : -1;
+    }
+
+    Request creation(String path, byte @Nullable [] data, List<Acl> acl, CreateOptions options) {
+        return RequestCodec.create(
+                chroot.toServer(path), data, acl, options.mode(), options.ttl().toMillis());
+    }
+
+    Created readCreated(JuteReader body) throws MalformedFrameException {
+        return ReplyBodyCodec.readCreated(body, (made, stat) -> new Created(chroot.toUser(made), stat));
     }
 
     @Override
     public CompletableFuture<Void> delete(String path, int version) {
-        String problem = ZnodePath.problem(path);
-        if (problem != null) {
-            return refused(path, problem);
-        }
-        PinfoldException objection = core.rules().objection(new Op.Delete(path, version));
-        if (objection != null) {
-            return CompletableFuture.failedFuture(objection);
-        }
-        return this.<Void>operation(path, new Request.Delete(chroot.toServer(path), version), (p, body) -> null)
-                .start();
+        return send(path, at -> {
+            core.rules().check(new Op.Delete(path, version));
+            return call(path, new Request.Delete(at, version), body -> null);
+        });
     }
 
     @Override
     @Deprecated
     public CompletableFuture<Void> deleteForSure(String path) {
-        String problem = ZnodePath.problem(path);
-        if (problem != null) {
-            return refused(path, problem);
-        }
-        return new GuaranteedDelete(core, chroot, owner, completions, path).start();
+        return checked(() -> new GuaranteedDelete(this, checkPath(path, false)).start());
     }
 
     @Override
     public CompletableFuture<Optional<Stat>> exists(String path, @Nullable Watcher watcher) {
-        String problem = ZnodePath.problem(path);
-        if (problem != null) {
-            return refused(path, problem);
-        }
-        String serverPath = chroot.toServer(path);
-        return operation(
-                        path,
-                        new Request.Exists(serverPath, watcher != null),
-                        (p, body) -> Optional.of(ReplyFieldCodec.readStat(body)))
-                .repeatable()
-                .ifMissing(Optional.empty())
-                .watching(watching(WatchRequest.Kind.EXISTS, serverPath, watcher))
-                .start();
+        return send(
+                path,
+                at -> read(path, new Request.Exists(at, watcher != null), AsyncCalls::readExisting)
+                        .ifMissing(Optional.empty())
+                        .watching(oneShot(WatchRequest.Kind.EXISTS, at, watcher)));
+    }
+
+    static Optional<Stat> readExisting(JuteReader body) throws MalformedFrameException {
+        return Optional.of(ReplyFieldCodec.readStat(body));
     }
 
     @Override
     public CompletableFuture<Node> get(String path, @Nullable Watcher watcher) {
-        String problem = ZnodePath.problem(path);
-        if (problem != null) {
-            return refused(path, problem);
-        }
-        String serverPath = chroot.toServer(path);
-        return operation(
-                        path,
-                        new Request.GetData(serverPath, watcher != null),
-                        (p, body) -> ReplyBodyCodec.readData(body, (data, stat) -> new Node(p, data, stat)))
-                .repeatable()
-                .watching(watching(WatchRequest.Kind.DATA, serverPath, watcher))
-                .start();
+        return send(
+                path,
+                at -> read(path, new Request.GetData(at, watcher != null), nodeAt(path))
+                        .watching(oneShot(WatchRequest.Kind.DATA, at, watcher)));
+    }
+
+    private static Decoder<Node> nodeAt(String path) {
+        return body -> ReplyBodyCodec.readData(body, (data, stat) -> new Node(path, data, stat));
     }
 
     @Override
     public CompletableFuture<Stat> set(String path, byte @Nullable [] data, int version) {
-        String problem = ZnodePath.problem(path);
-        if (problem != null) {
-            return refused(path, problem);
-        }
-        PinfoldException objection = core.rules().objection(new Op.SetData(path, data, version));
-        if (objection != null) {
-            return CompletableFuture.failedFuture(objection);
-        }
-        return operation(
-                        path,
-                        new Request.SetData(chroot.toServer(path), data, version),
-                        (p, body) -> ReplyFieldCodec.readStat(body))
-                .start();
+        return send(path, at -> {
+            core.rules().check(new Op.SetData(path, data, version));
+            return call(path, new Request.SetData(at, data, version), ReplyFieldCodec::readStat);
+        });
     }
 
     @Override
     public CompletableFuture<Children> children(String path, @Nullable Watcher watcher) {
-        String problem = ZnodePath.problem(path);
-        if (problem != null) {
-            return refused(path, problem);
-        }
-        String serverPath = chroot.toServer(path);
-        return operation(
-                        path,
-                        new Request.GetChildren2(serverPath, watcher != null),
-                        (p, body) -> ReplyBodyCodec.readChildren(body, (names, stat) -> new Children(p, names, stat)))
-                .repeatable()
-                .watching(watching(WatchRequest.Kind.CHILDREN, serverPath, watcher))
-                .start();
+        Decoder<Children> listing =
+                body -> ReplyBodyCodec.readChildren(body, (names, stat) -> new Children(path, names, stat));
+        return send(
+                path,
+                at -> read(path, new Request.GetChildren2(at, watcher != null), listing)
+                        .watching(oneShot(WatchRequest.Kind.CHILDREN, at, watcher)));
     }
 
-    private @Nullable WatchRequest watching(WatchRequest.Kind kind, String serverPath, @Nullable Watcher watcher) {
-        return watcher == null
-                ? null
-                : new WatchRequest(kind, serverPath, new WatcherAdapter(watcher, events, core, chroot));
+    private @Nullable WatchRequest oneShot(WatchRequest.Kind kind, String serverPath, @Nullable Watcher watcher) {
+        return watcher == null ? null : new WatchRequest(kind, serverPath, new WatcherAdapter(this, watcher));
     }
 
     @Override
     public CompletableFuture<Integer> countDescendants(String path) {
-        String problem = ZnodePath.problem(path);
-        if (problem != null) {
-            return refused(path, problem);
-        }
-        return operation(
-                        path,
-                        new Request.GetAllChildrenNumber(chroot.toServer(path)),
-                        (p, body) -> ReplyBodyCodec.readCount(body))
-                .repeatable()
-                .start();
+        return send(path, at -> read(path, new Request.GetAllChildrenNumber(at), ReplyBodyCodec::readCount));
     }
 
     @Override
     public CompletableFuture<List<String>> ephemerals(String prefix) {
         if (prefix == null || !prefix.startsWith("/")) {
-            return refused(prefix, "does not start with '/'");
+            return CompletableFuture.failedFuture(illegal(prefix, "does not start with '/'"));
         }
-        return operation(prefix, new Request.GetEphemerals(chroot.prefixToServer(prefix)), (p, body) -> {
-                    List<String> paths = new ArrayList<>(ReplyFieldCodec.readStrings(body));
-                    paths.replaceAll(chroot::toUser);
-                    return List.copyOf(paths);
-                })
-                .repeatable()
+        Decoder<List<String>> paths = body ->
+                ReplyFieldCodec.readStrings(body).stream().map(chroot::toUser).toList();
+        return read(prefix, new Request.GetEphemerals(chroot.prefixToServer(prefix)), paths)
                 .start();
     }
 
     @Override
     public CompletableFuture<List<Acl>> getAcl(String path) {
-        String problem = ZnodePath.problem(path);
-        if (problem != null) {
-            return refused(path, problem);
-        }
-        return operation(
-                        path,
-                        new Request.GetAcl(chroot.toServer(path)),
-                        (p, body) -> ReplyBodyCodec.readAcl(body, (acl, stat) -> acl))
-                .repeatable()
-                .start();
+        Decoder<List<Acl>> entries = body -> ReplyBodyCodec.readAcl(body, (acl, stat) -> acl);
+        return send(path, at -> read(path, new Request.GetAcl(at), entries));
     }
 
     @Override
     public CompletableFuture<Stat> setAcl(String path, List<Acl> acl, int aclVersion) {
         requireNonNull(acl, "acl");
-        String problem = ZnodePath.problem(path);
-        if (problem != null) {
-            return refused(path, problem);
-        }
-        return operation(
-                        path,
-                        new Request.SetAcl(chroot.toServer(path), acl, aclVersion),
-                        (p, body) -> ReplyFieldCodec.readStat(body))
-                .start();
+        return send(path, at -> call(path, new Request.SetAcl(at, acl, aclVersion), ReplyFieldCodec::readStat));
     }
 
     @Override
     public CompletableFuture<Void> sync(String path) {
-        String problem = ZnodePath.problem(path);
-        if (problem != null) {
-            return refused(path, problem);
-        }
-        return this.<Void>operation(path, new Request.Sync(chroot.toServer(path)), (p, body) -> null)
-                .repeatable()
-                .start();
+        return send(path, at -> read(path, new Request.Sync(at), body -> null));
     }
 
     @Override
     public CompletableFuture<List<OpResult>> multi(List<Op> ops) {
         requireNonNull(ops, "ops");
-        try {
-            for (Op op : ops) {
-                validate(op);
-            }
-            Transaction transaction = new Transaction(List.copyOf(ops), chroot);
-            return operation(transaction.path(), transaction.request(core), (p, body) -> transaction.results(body))
+        return checked(() -> {
+            ops.forEach(this::check);
+            Transaction transaction = new Transaction(this, ops);
+            return call(transaction.path(), transaction.request(), transaction::results)
                     .start();
-        } catch (BadArgumentsException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        });
     }
 
     @Override
     public CompletableFuture<Optional<List<OpResult>>> multiOnce(List<Op> ops, String markers) {
-        try {
-            for (Op op : ops) {
-                validate(op);
-            }
-            legal(markers);
-            AsyncCalls inside = new AsyncCalls(core, chroot, owner, CallbackExecutor.DIRECT, events);
-            return new ExactlyOnceTransaction(core, inside, chroot, owner, completions, ops, markers).start();
-        } catch (BadArgumentsException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return checked(() -> {
+            ops.forEach(this::check);
+            return new ExactlyOnceTransaction(this, ops, checkPath(markers, false)).start();
+        });
     }
 
-    private void validate(Op op) {
-        boolean sequential = op instanceof Op.Create create && create.mode().isSequential();
-        legal(sequential ? op.path() + '1' : op.path());
-        PinfoldException objection = core.rules().objection(op);
-        if (objection != null) {
-            throw objection;
-        }
-    }
-
-    private static void legal(String path) {
-        String problem = ZnodePath.problem(path);
-        if (problem != null) {
-            throw illegal(path, problem);
-        }
+    private void check(Op op) {
+        checkPath(op.path(), op instanceof Op.Create create && create.mode().isSequential());
+        core.rules().check(op);
     }
 
     @Override
     public CompletableFuture<List<ReadResult>> multiRead(List<ReadOp> reads) {
-        List<Request> requests = new ArrayList<>(reads.size());
-        for (ReadOp read : reads) {
-            String problem = ZnodePath.problem(read.path());
-            if (problem != null) {
-                return refused(read.path(), problem);
-            }
-            String serverPath = chroot.toServer(read.path());
-            requests.add(RequestCodec.of(
-                    read instanceof ReadOp.GetData
-                            ? new ReadOp.GetData(serverPath)
-                            : new ReadOp.GetChildren(serverPath)));
-        }
-        return operation(
-                        reads.isEmpty() ? ZnodePath.ROOT : reads.get(0).path(),
-                        new Request.MultiRead(requests),
-                        (p, body) -> readResults(reads.size(), body))
-                .repeatable()
-                .start();
+        return checked(() -> {
+            List<Request> requests = reads.stream().map(this::request).toList();
+            String path = reads.isEmpty() ? ZnodePath.ROOT : reads.get(0).path();
+            return read(path, new Request.MultiRead(requests), body -> readResults(requests.size(), body))
+                    .start();
+        });
+    }
+
+    private Request request(ReadOp read) {
+        String at = chroot.toServer(checkPath(read.path(), false));
+        return read instanceof ReadOp.GetData ? new Request.GetData(at, false) : new Request.GetChildren(at, false);
     }
 
     private static List<ReadResult> readResults(int wanted, JuteReader body) throws MalformedFrameException {
@@ -355,8 +238,7 @@ final class AsyncCalls implements AsyncClient {
 
     @Override
     public CompletableFuture<List<AuthId>> whoAmI() {
-        return operation(ZnodePath.ROOT, Request.WhoAmI.INSTANCE, (p, body) -> ReplyFieldCodec.readAuthIds(body))
-                .repeatable()
+        return read(ZnodePath.ROOT, Request.WhoAmI.INSTANCE, ReplyFieldCodec::readAuthIds)
                 .start();
     }
 
@@ -364,54 +246,40 @@ final class AsyncCalls implements AsyncClient {
     public CompletableFuture<Subscription> watch(String path, WatchMode mode, Watcher watcher) {
         requireNonNull(mode, "mode");
         requireNonNull(watcher, "watcher");
-        String problem = ZnodePath.problem(path);
-        if (problem != null) {
-            return refused(path, problem);
-        }
-        String serverPath = chroot.toServer(path);
-        PersistentWatch watch = new PersistentWatch(core, chroot, serverPath, mode, watcher, events);
-        return this.<Subscription>operation(path, new Request.AddWatch(serverPath, mode.flag()), (p, body) -> watch)
-                .repeatable()
-                .watching(watch.request())
-                .start();
+        return send(path, at -> {
+            PersistentWatch watch = new PersistentWatch(this, at, mode, watcher);
+            return this.<Subscription>read(path, new Request.AddWatch(at, mode.flag()), body -> watch)
+                    .watching(watch.request());
+        });
     }
 
     @Override
     public CompletableFuture<Void> removeWatcher(String path, Watcher watcher) {
         requireNonNull(watcher, "watcher");
-        String problem = ZnodePath.problem(path);
-        if (problem != null) {
-            return refused(path, problem);
-        }
-        CompletableFuture<Void> done = new CallbackFuture<>(completions);
-        core.submit(() -> {
-            core.forget(core.session()
-                    .removeOneShot(chroot.toServer(path), new WatcherAdapter(watcher, events, core, chroot)));
-            completions.execute(() -> done.complete(null));
+        return checked(() -> {
+            String at = chroot.toServer(checkPath(path, false));
+            CompletableFuture<Void> done = new CallbackFuture<>(completions);
+            core.submit(() -> {
+                core.forget(core.session().removeOneShot(at, new WatcherAdapter(this, watcher)));
+                completions.execute(() -> done.complete(null));
+            });
+            return done;
         });
-        return done;
     }
 
     @Override
     public CompletableFuture<Boolean> isWatched(String path, WatcherType type) {
-        String problem = ZnodePath.problem(path);
-        if (problem != null) {
-            return refused(path, problem);
-        }
-        return operation(
-                        path, new Request.CheckWatches(chroot.toServer(path), type.number()), (p, body) -> Boolean.TRUE)
-                .repeatable()
-                .ifRefused(ErrorCode.NO_WATCHER, Boolean.FALSE)
-                .start();
+        return send(
+                path,
+                at -> read(path, new Request.CheckWatches(at, type.number()), body -> true)
+                        .ifRefused(ErrorCode.NO_WATCHER, false));
     }
 
     /** Changes the members; new ones copy all data before the answer. */
     CompletableFuture<Node> reconfigure(
             @Nullable String joining, @Nullable String leaving, @Nullable String members, long version) {
-        return operation(
-                        "/zookeeper/config",
-                        new Request.Reconfig(joining, leaving, members, version),
-                        (p, body) -> ReplyBodyCodec.readData(body, (data, stat) -> new Node(p, data, stat)))
+        String path = "/zookeeper/config";
+        return call(path, new Request.Reconfig(joining, leaving, members, version), nodeAt(path))
                 .until(core.environment().nanoTime() + LONGEST_RECONFIG.toNanos())
                 .start();
     }
@@ -420,21 +288,44 @@ final class AsyncCalls implements AsyncClient {
     public CompletableFuture<Void> addAuth(String scheme, byte[] credentials) {
         requireNonNull(scheme, "scheme");
         requireNonNull(credentials, "credentials");
-        PendingCall<Void> pendingCall = this.<Void>operation(
-                        ZnodePath.ROOT, new Request.Auth(0, scheme, credentials.clone()), (p, body) -> null)
-                .repeatable();
-        if (pendingCall.fits(pendingCall)) {
-            core.submit(() -> core.session().authenticate(pendingCall));
+        PendingCall<Void> call = read(ZnodePath.ROOT, new Request.Auth(0, scheme, credentials.clone()), body -> null);
+        if (call.fits(call)) {
+            core.submit(() -> core.session().authenticate(call));
         }
-        return pendingCall;
+        return call;
     }
 
-    private <T> PendingCall<T> operation(String path, Request request, PendingCall.Decoder<T> decoder) {
+    /** {@return a call that is not sent yet} */
+    <T> PendingCall<T> call(String path, Request request, Decoder<T> decoder) {
         return new PendingCall<>(core, completions, path, request, decoder).ownedBy(owner);
     }
 
-    private static <T> CompletableFuture<T> refused(@Nullable String path, String problem) {
-        return CompletableFuture.failedFuture(illegal(path, problem));
+    /** {@return a call that is not sent yet, and that is safe to repeat} */
+    private <T> PendingCall<T> read(String path, Request request, Decoder<T> decoder) {
+        return call(path, request, decoder).repeatable();
+    }
+
+    /** Checks the path, and sends the call that the function makes for the server's path. */
+    private <T> CompletableFuture<T> send(String path, Function<String, PendingCall<T>> call) {
+        return checked(() -> call.apply(chroot.toServer(checkPath(path, false))).start());
+    }
+
+    /** A refused argument fails the future, like every other failure of a call. */
+    private static <T> CompletableFuture<T> checked(Supplier<CompletableFuture<T>> call) {
+        try {
+            return call.get();
+        } catch (BadArgumentsException refusal) {
+            return CompletableFuture.failedFuture(refusal);
+        }
+    }
+
+    /** {@return the path, if it is valid with the counter that the server appends to a sequential one} */
+    private static String checkPath(String path, boolean isSequential) {
+        String problem = ZnodePath.problem(isSequential && path != null ? path + '1' : path);
+        if (problem != null) {
+            throw illegal(path, problem);
+        }
+        return path;
     }
 
     private static BadArgumentsException illegal(@Nullable String path, String problem) {

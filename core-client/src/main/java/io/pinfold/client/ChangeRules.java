@@ -3,11 +3,9 @@ package io.pinfold.client;
 import io.pinfold.Acl;
 import io.pinfold.BadArgumentsException;
 import io.pinfold.Op;
-import io.pinfold.PinfoldException;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The user's rules for changes: which paths the client may change, and the access control of new znodes. Immutable.
@@ -33,17 +31,16 @@ record ChangeRules(PathRule paths, AclProvider acls) {
         }
     }
 
-    /** {@return why the client's rule forbids this change, or null} */
-    @Nullable
-    PinfoldException objection(Op change) {
+    /** Throws a {@link BadArgumentsException} if the client's rule forbids this change. */
+    void check(Op change) {
         if (paths == PathRule.ANYTHING) {
-            return null;
+            return;
         }
         String objection = UserCode.call(() -> paths.objection(change))
                 .exceptionally(thrown -> "cannot be changed, because the client's PathRule failed: " + thrown)
                 .join();
-        return objection == null
-                ? null
-                : new BadArgumentsException(change.path(), "The znode " + change.path() + ' ' + objection);
+        if (objection != null) {
+            throw new BadArgumentsException(change.path(), "The znode " + change.path() + ' ' + objection);
+        }
     }
 }

@@ -30,7 +30,7 @@ public final class ClientBuilder {
     private @Nullable Executor callbacks;
     private final List<ClientObserver> observers = new ArrayList<>();
     private AclProvider acl = AclProvider.OPEN;
-    private int maxRequestBytes = 0xfffff;
+    private int maxRequestBytes = FrameLimits.DEFAULT_MAX_FRAME;
     private int maxReplyBytes = 16 << 20;
     private @Nullable TlsConfig tls;
     private @Nullable Supplier<SaslExchange> login;
@@ -111,8 +111,8 @@ public final class ClientBuilder {
     /**
      * Sets the executor for callbacks and for the steps of recipes, which never block. Default: daemon threads that all
      * clients of the JVM share, as many as there are processors, but at least 2 and at most 8. Callbacks may block
-     * there: while all threads are blocked, more are created, up to 256. Each of these ends after it was idle for 10
-     * seconds.
+     * there: while all threads are blocked, more are created, up to 256. Each of these ends after it was idle for a
+     * second.
      *
      * @param executor must not run a task in the thread that submits it. Tasks that it refuses run on the shared
      *     threads. While all its threads are blocked, this client's recipes make no progress, and no listener learns

@@ -1,11 +1,9 @@
 package io.pinfold.client;
 
-import io.pinfold.WatchEvent;
 import io.pinfold.client.net.ClientEnvironment;
 import io.pinfold.client.net.NettyEnvironment;
 import io.pinfold.client.net.ServerConnection;
 import io.pinfold.client.net.ServerConnectionListener;
-import io.pinfold.client.session.Call.Loss;
 import io.pinfold.client.session.ClientSession;
 import io.pinfold.client.session.SaslExchange;
 import io.pinfold.client.session.ServerAddress;
@@ -61,7 +59,7 @@ final class ClientCore {
     private volatile boolean closed;
 
     private int watches;
-    private boolean ending;
+
     private boolean blockReported;
     private @Nullable ServerConnection serverConnection;
     private ClientEnvironment.@Nullable Cancellable timer;
@@ -90,7 +88,7 @@ final class ClientCore {
                 environment.randomLong(),
                 login,
                 settings.readOnly());
-        this.session = new ClientSession(options, new Effects());
+        this.session = new ClientSession(options, new Effects(), sessionNotifier);
         ClientSettings.Resumed resumed = settings.resumed();
         if (resumed != null) {
             session.resume(resumed.sessionId(), resumed.password());
@@ -154,14 +152,6 @@ final class ClientCore {
 
     ChangeRules rules() {
         return rules;
-    }
-
-    /** Calls a watcher with an event that arrived earlier; on the watcher's callback executor. */
-    void deliver(WatchEvent event, Watcher watcher, long arrivedNanos) {
-        long begun = environment.nanoTime();
-        UserCode.run(() -> watcher.onEvent(event));
-        Duration took = Duration.ofNanos(environment.nanoTime() - begun);
-        observers.delivered(new ClientObserver.Delivery(event, Duration.ofNanos(begun - arrivedNanos), took));
     }
 
     Session currentSession() {
@@ -251,7 +241,7 @@ final class ClientCore {
     /** Removes watches that no watcher needs any more; a lost removal does no harm. */
     void forget(List<Request> removals) {
         for (Request removal : removals) {
-            new PendingCall<Boolean>(this, CallbackExecutor.DIRECT, "", removal, (path, body) -> Boolean.TRUE)
+            new PendingCall<Boolean>(this, CallbackExecutor.DIRECT, "", removal, body -> true)
                     .retrying(RetryPolicy.NEVER)
                     .enter();
         }
@@ -284,7 +274,7 @@ final class ClientCore {
             watches = session.watches();
             observers.watchesChanged(watches);
         }
-        if (ending) {
+        if (session.hasEnded()) {
             finish();
         } else {
             setTimer(session.wakeAtNanos());
@@ -402,7 +392,7 @@ final class ClientCore {
         }
     }
 
-    /** Carries out the session's effects. */
+    /** Opens and uses the session's connections. */
     private final class Effects implements SessionEffects {
         @Override
         public void connect(int connection, ServerAddress address) {
@@ -452,43 +442,6 @@ final class ClientCore {
         @Override
         public void unreachable(ServerAddress address, String reason) {
             sessionNotifier.unreachable(address, unprepared ? "no KDC has answered yet" : reason);
-        }
-
-        @Override
-        public void attached(
-                ServerAddress address, long sessionId, int timeoutMillis, boolean isNew, boolean readOnly) {
-            sessionNotifier.attached(address, sessionId, session.password(), timeoutMillis, isNew, readOnly);
-        }
-
-        @Override
-        public void heartbeatSent(long nowNanos) {
-            sessionNotifier.heartbeatSent(nowNanos);
-        }
-
-        @Override
-        public void heartbeatAnswered(long sentNanos) {
-            sessionNotifier.heartbeatAnswered(sentNanos);
-        }
-
-        @Override
-        public void bytesReceived(long nowNanos) {
-            sessionNotifier.bytesReceived(nowNanos);
-        }
-
-        @Override
-        public void suspended(String reason) {
-            sessionNotifier.suspended(reason);
-        }
-
-        @Override
-        public void expired(String reason) {
-            sessionNotifier.expired(reason);
-        }
-
-        @Override
-        public void ended(Loss why, String reason) {
-            sessionNotifier.ended(why, reason);
-            ending = true;
         }
     }
 }

@@ -10,15 +10,13 @@ import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.SessionExpiredException;
 import io.pinfold.UnimplementedException;
+import io.pinfold.ZnodePath;
 import io.pinfold.client.session.Call.Loss;
-import io.pinfold.wire.OpCode;
-import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.Request;
 import io.pinfold.wire.RequestCodec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,129 +27,62 @@ import org.jspecify.annotations.Nullable;
  * sends the creations of all parents and the creation again. The server may delete an empty container in between; then
  * the client repeats this.
  *
- * <p><b>Guard.</b> The name begins with a GUID, so it shows whether a creation with a lost reply took place. The client
- * sends {@code sync}, because the new connection may lead to a server that lags behind, then looks for the name. Once
- * the session has moved, no server executes requests of the old connection. A znode found with our session's id is
- * ours; a missing one is created again. If the deadline passes first, the call fails, and the client deletes the znode
- * in the background: the caller never learns its name.
+ * <p><b>Guard.</b> The name begins with a GUID, so it shows whether a creation with a lost reply took place. A znode found with our
+ * session's id is ours; a missing one is created again. If the deadline passes first, the call fails, and the client deletes the znode in
+ * the background: the caller never learns its name.
  *
  * <p>Confined to the client's loop; completes on its callback executor.
  */
-final class CompoundCreate {
+final class CompoundCreate extends CompoundCall<Created> {
     private static final int MAX_PARENT_ROUNDS = 20;
     private static final int MAX_REFUSED_ROUNDS = 3;
 
-    private final ClientCore core;
     private final Chroot chroot;
-    private final @Nullable LiveSession owner;
-    private final CallbackExecutor callbacks;
+    /** With the guard, if there is one. */
     private final String path;
-    private final byte @Nullable [] data;
+
     private final CreateOptions options;
-    private final List<Acl> acl;
+    private final Request creation;
     /** By the server's path; empty if all parents get the requested list. */
     private final Map<String, List<Acl>> parentAcls = new HashMap<>();
 
-    private final @Nullable String guardPrefix;
-    private final long startNanos;
-    private final long deadlineNanos;
-    private final CompletableFuture<Created> done;
-    private int sessionNumber;
-    private int setbacks;
     private int parentRounds;
-    private boolean mayExist;
+
     private @Nullable PinfoldException parentRefusal;
 
-    CompoundCreate(
-            ClientCore core,
-            Chroot chroot,
-            @Nullable LiveSession owner,
-            CallbackExecutor callbacks,
-            String path,
-            byte @Nullable [] data,
-            CreateOptions options) {
-        this.core = core;
-        this.chroot = chroot;
-        this.owner = owner;
-        this.callbacks = callbacks;
-        this.done = new CallbackFuture<>(callbacks);
-        this.data = data;
+    CompoundCreate(AsyncCalls calls, String path, byte @Nullable [] data, CreateOptions options) {
+        super(calls);
+        this.chroot = calls.chroot();
         this.options = options;
-        this.acl = core.rules().aclOf(path, options.acl());
+        List<Acl> acl = core.rules().aclOf(path, options.acl());
         if (options.parents() && core.settings().acl() != AclProvider.OPEN) {
             forEachParent(
                     chroot.toServer(path),
                     parent -> parentAcls.put(parent, core.rules().aclOf(chroot.toUser(parent), options.acl())));
         }
-        this.startNanos = core.environment().nanoTime();
-        this.deadlineNanos = startNanos + core.operationTimeoutNanos();
-        if (options.guarded()) {
-            int nameAt = path.lastIndexOf('/') + 1;
-            this.guardPrefix = "_c_" + core.runtime().newGuid() + '-';
-            this.path = path.substring(0, nameAt) + guardPrefix + path.substring(nameAt);
-        } else {
-            this.guardPrefix = null;
-            this.path = path;
-        }
+        this.path = options.guarded()
+                ? ZnodePath.child(ZnodePath.parent(path), "_c_" + core.runtime().newGuid() + '-' + ZnodePath.name(path))
+                : path;
+        this.creation = calls.creation(this.path, data, acl, options);
     }
 
-    static Request request(String serverPath, byte @Nullable [] data, List<Acl> acl, CreateOptions options) {
-        return RequestCodec.create(
-                serverPath, data, acl, options.mode(), options.ttl().toMillis());
+    @Override
+    PendingCall<Created> attempt() {
+        return change(path, creation, calls::readCreated, this::attempted);
     }
 
-    CompletableFuture<Created> start() {
-        PendingCall<Created> first = creation();
-        if (!first.fits(done)) {
-            return done;
-        }
-        core.submit(() -> {
-            if (!core.isCurrent(owner)) {
-                fail(CallFailures.endedBefore(path));
-                return;
-            }
-            sessionNumber = core.session().sessionNumber();
-            first.boundTo(sessionNumber).enter();
-        });
-        return done;
-    }
+    private void attempted(@Nullable Created created, @Nullable PinfoldException failure, @Nullable Loss loss) {
 
-    private PendingCall<Created> creation() {
-        PendingCall<Created> create = new PendingCall<Created>(
-                        core,
-                        CallbackExecutor.DIRECT,
-                        path,
-                        request(chroot.toServer(path), data, acl, options),
-                        (p, body) -> ReplyBodyCodec.readCreated(
-                                body, (made, stat) -> new Created(chroot.toUser(made), stat)))
-                .until(deadlineNanos);
-        create.whenComplete((created, failure) -> attempted(create, created, failure));
-        return create;
-    }
-
-    private void again() {
-        creation().boundTo(sessionNumber).enter();
-    }
-
-    private void attempted(PendingCall<Created> create, @Nullable Created created, @Nullable Throwable failure) {
-        setbacks += create.setbacks();
-        if (created != null) {
+        if (failure == null) {
             succeed(created);
         } else if (failure instanceof NoNodeException && options.parents()) {
-            parentIsMissing(BlockingCalls.failure(failure));
-        } else if (failure instanceof NodeExistsException && guardPrefix != null && mayExist) {
-            resolve();
-        } else if (failure instanceof OutcomeUnknownException && guardPrefix != null) {
-            mayExist = true;
-            if (create.loss() == Loss.CONNECTION) {
-                resolve();
-            } else {
-                giveUp(create.loss(), BlockingCalls.failure(failure));
-            }
-        } else if (mayExist) {
-            giveUp(create.loss(), BlockingCalls.failure(failure));
+            parentIsMissing(failure);
+        } else if (!options.guarded() || !(failure instanceof OutcomeUnknownException)) {
+            fail(failure);
+        } else if (loss == Loss.CONNECTION) {
+            lookUp(path, options.mode(), this::lookedUp);
         } else {
-            fail(BlockingCalls.failure(failure));
+            giveUp(loss, failure);
         }
     }
 
@@ -163,14 +94,9 @@ final class CompoundCreate {
             return;
         }
         parentRounds++;
-        createParents();
-        again();
-    }
-
-    private void createParents() {
-        boolean containers = !core.capabilities()
-                .lacks(OpCode.CREATE_CONTAINER, core.environment().nanoTime());
-        forEachParent(chroot.toServer(path), parent -> createParent(parent, containers));
+        CreateMode mode = parentMode();
+        forEachParent(chroot.toServer(path), parent -> createParent(parent, mode));
+        send(attempt());
     }
 
     private static void forEachParent(String target, Consumer<String> action) {
@@ -179,24 +105,18 @@ final class CompoundCreate {
         }
     }
 
-    private void createParent(String parent, boolean container) {
-        CreateOptions kind = CreateOptions.of(container ? CreateMode.CONTAINER : CreateMode.PERSISTENT);
-        PendingCall<Boolean> create = new PendingCall<Boolean>(
-                        core,
-                        CallbackExecutor.DIRECT,
-                        chroot.toUser(parent),
-                        request(parent, new byte[0], parentAcls.getOrDefault(parent, options.acl()), kind),
-                        (p, body) -> Boolean.TRUE)
-                .repeatable() // another client may create it
-                .until(deadlineNanos)
-                .boundTo(sessionNumber);
+    private void createParent(String parent, CreateMode mode) {
+        Request request =
+                RequestCodec.create(parent, new byte[0], parentAcls.getOrDefault(parent, options.acl()), mode, -1);
+        PendingCall<Boolean> create =
+                request(chroot.toUser(parent), request, body -> true).repeatable(); // another client may create it
         create.whenComplete((created, failure) -> {
             // A server that does not support containers closes the connection; the creation itself handles that.
             if (failure != null && !(failure instanceof UnimplementedException) && isRefusal(create, failure)) {
                 parentRefusal = BlockingCalls.failure(failure);
             }
         });
-        create.enter();
+        send(create);
     }
 
     /** A refused parent may exist nevertheless: servers check permissions first. */
@@ -208,26 +128,15 @@ final class CompoundCreate {
 
     // ---- guard ---------------------------------------------------------------------------------------------------
 
-    /** Finds out whether a creation with a lost reply took place. */
-    private void resolve() {
-        GuardedCreateLookup search = new GuardedCreateLookup(
-                core,
-                chroot,
-                path,
-                String.valueOf(guardPrefix),
-                options,
-                deadlineNanos,
-                core.settings().retry());
-        search.find(sessionNumber, (found, failure) -> {
-            if (failure != null) {
-                giveUp(search.loss(), failure);
-            } else if (found == null) {
-                mayExist = false;
-                again();
-            } else {
-                succeed(found);
-            }
-        });
+    private void lookedUp(@Nullable Created found, @Nullable PinfoldException failure, @Nullable Loss loss) {
+        if (failure != null) {
+            giveUp(loss, failure);
+        } else if (found == null) {
+
+            send(attempt());
+        } else {
+            succeed(found);
+        }
     }
 
     /** The outcome cannot be found out in time. */
@@ -263,30 +172,21 @@ final class CompoundCreate {
 
     /** Continues until the znode is known to be deleted, or the session ends. */
     private void cleanUp() {
-        GuardedCreateLookup search = new GuardedCreateLookup(
-                core, chroot, path, String.valueOf(guardPrefix), options, Long.MAX_VALUE, GuaranteedDelete.RETRY);
-        search.find(sessionNumber, (found, failure) -> {
+        continueInBackground();
+        lookUp(path, options.mode(), (found, failure, loss) -> {
             if (found != null) {
-                new GuaranteedDelete(core, chroot, null, CallbackExecutor.DIRECT, found.path()).begin();
-            } else if (failure != null && (search.loss() == null || search.loss() == Loss.CONNECTION)) {
-                core.environment().schedule(GuaranteedDelete.REFUSED_PAUSE_NANOS, this::cleanUp);
+                discard(found.path());
+            } else if (failure != null && (loss == null || loss == Loss.CONNECTION)) {
+                core.environment().schedule(GuaranteedDelete.REFUSED_PAUSE_NANOS, () -> core.submit(this::cleanUp));
             }
         });
     }
-
-    // ---- ends ----------------------------------------------------------------------------------------------------
 
     private void succeed(Created created) {
-        callbacks.execute(() -> {
-            if (!done.complete(created) && guardPrefix != null) {
-                // The caller cancelled and will never know the name.
-                new GuaranteedDelete(core, chroot, null, CallbackExecutor.DIRECT, created.path()).start();
+        calls.completions().execute(() -> {
+            if (!done.complete(created) && options.guarded()) {
+                discard(created.path()); // the caller cancelled and will never know the name
             }
         });
-    }
-
-    private void fail(PinfoldException failure) {
-        failure.note(core.failures().history(setbacks, startNanos));
-        callbacks.execute(() -> done.completeExceptionally(failure));
     }
 }

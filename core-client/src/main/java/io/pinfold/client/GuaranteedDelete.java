@@ -21,48 +21,36 @@ final class GuaranteedDelete {
 
     static final long REFUSED_PAUSE_NANOS = 1_000_000_000;
 
+    private final AsyncCalls calls;
     private final ClientCore core;
-    private final Chroot chroot;
-    private final @Nullable LiveSession owner;
-    private final CallbackExecutor callbacks;
     private final String path;
     private final CompletableFuture<Void> done;
+
     private int sessionNumber;
     private boolean refusalLogged;
 
-    GuaranteedDelete(
-            ClientCore core, Chroot chroot, @Nullable LiveSession owner, CallbackExecutor callbacks, String path) {
-        this.core = core;
-        this.chroot = chroot;
-        this.owner = owner;
-        this.callbacks = callbacks;
-        this.done = new CallbackFuture<>(callbacks);
+    GuaranteedDelete(AsyncCalls calls, String path) {
+        this.calls = calls;
+        this.core = calls.core();
         this.path = path;
+        this.done = new CallbackFuture<>(calls.completions());
     }
 
+    /** Submits the deletion; any thread. */
     CompletableFuture<Void> start() {
-        core.submit(this::begin);
-        return done;
-    }
-
-    /** Starts the deletion; on the loop. */
-    CompletableFuture<Void> begin() {
-        sessionNumber = core.session().sessionNumber();
-        attempt().enter();
+        core.submit(() -> {
+            sessionNumber = core.session().sessionNumber();
+            attempt().enter();
+        });
         return done;
     }
 
     private PendingCall<Boolean> attempt() {
-        PendingCall<Boolean> delete = new PendingCall<Boolean>(
-                        core,
-                        CallbackExecutor.DIRECT,
-                        path,
-                        new Request.Delete(chroot.toServer(path), -1),
-                        (p, body) -> Boolean.TRUE)
+        PendingCall<Boolean> delete = calls.direct(calls.owner())
+                .call(path, new Request.Delete(calls.chroot().toServer(path), -1), body -> true)
                 .repeatable() // the name is unique, so a second deletion does no harm
                 .retrying(RETRY)
                 .until(Long.MAX_VALUE)
-                .ownedBy(owner)
                 .boundTo(sessionNumber);
         delete.whenComplete((deleted, failure) -> attempted(delete, failure));
         return delete;
@@ -71,7 +59,7 @@ final class GuaranteedDelete {
     private void attempted(PendingCall<Boolean> delete, @Nullable Throwable failure) {
         Loss loss = delete.loss();
         if (failure == null || failure instanceof NoNodeException || loss != null && loss != Loss.CONNECTION) {
-            callbacks.execute(() -> done.complete(null));
+            calls.completions().execute(() -> done.complete(null));
             return;
         }
         if (!refusalLogged && failure instanceof PinfoldException refusal) {

@@ -34,7 +34,7 @@ final class PendingCall<T> extends CallbackFuture<T> implements Call, Runnable {
     @FunctionalInterface
     interface Decoder<T> {
         @Nullable
-        T decode(String path, JuteReader body) throws MalformedFrameException;
+        T decode(JuteReader body) throws MalformedFrameException;
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(PendingCall.class);
@@ -184,6 +184,10 @@ final class PendingCall<T> extends CallbackFuture<T> implements Call, Runnable {
         return wasSent && !repeatable;
     }
 
+    String path() {
+        return path;
+    }
+
     /** {@return why there was no answer, if there was none} */
     @Nullable
     Loss loss() {
@@ -253,7 +257,7 @@ final class PendingCall<T> extends CallbackFuture<T> implements Call, Runnable {
         underWay = false;
         if (err == 0) {
             try {
-                succeed(decoder.decode(path, body));
+                succeed(decoder.decode(body));
             } catch (PinfoldException e) {
                 refused(e);
             }
@@ -281,37 +285,28 @@ final class PendingCall<T> extends CallbackFuture<T> implements Call, Runnable {
     @Override
     public void lost(Loss why, Progress progress) {
         underWay = false;
-        boolean unknown = progress == Progress.SENT && !repeatable;
-        if (why == Loss.CONNECTION && !unknown) {
-            tryAgain(progress);
+        // For an unsent call the policy was asked already, and has declined.
+        Optional<Duration> delay =
+                why == Loss.CONNECTION && progress == Progress.SENT && repeatable ? nextDelay() : Optional.empty();
+        if (delay.isPresent()) {
+            core.session().resubmit(this, core.environment().nanoTime() + Blocking.toNanos(delay.get()));
             return;
         }
         loss = why;
         fail(
-                unknown
+                progress == Progress.SENT && !repeatable
                         ? core.failures().unknownOutcome(path, why, attempts, startNanos)
                         : core.failures().withoutEffect(path, why, attempts, startNanos));
     }
 
-    private void tryAgain(Progress progress) {
-        // An unsent call fails only after the policy was asked and declined.
-        Optional<Duration> delay = progress == Progress.SENT ? nextDelay() : Optional.empty();
-        if (delay.isEmpty()) {
-            loss = Loss.CONNECTION;
-            fail(core.failures().withoutEffect(path, Loss.CONNECTION, attempts, startNanos));
-            return;
-        }
-        core.session().resubmit(this, core.environment().nanoTime() + Blocking.toNanos(delay.get()));
-    }
-
-    void succeed(@Nullable T value) {
+    private void succeed(@Nullable T value) {
         settled = true;
         result = value;
         report(null);
         callbacks.execute(this);
     }
 
-    void fail(PinfoldException why) {
+    private void fail(PinfoldException why) {
         settled = true;
         failure = why;
         if (policyFailure != null) {

@@ -1,33 +1,21 @@
 package io.pinfold.client;
 
-import io.pinfold.WatchEvent;
 import io.pinfold.WatchMode;
 import io.pinfold.client.session.WatchRequest;
-import io.pinfold.client.session.WatchTarget;
 
-/** A subscription to all changes of a znode or of its subtree. Thread-safe: one volatile flag. */
-final class PersistentWatch implements Subscription, WatchTarget {
+/** A subscription to all changes of a znode or of its subtree. Thread-safe. */
+final class PersistentWatch implements Subscription {
     private final ClientCore core;
-    private final Chroot chroot;
-    private final Watcher watcher;
-    private final CallbackExecutor callbacks;
+    private final WatcherAdapter adapter;
     private final WatchRequest request;
-    private volatile boolean closed;
 
-    PersistentWatch(
-            ClientCore core,
-            Chroot chroot,
-            String serverPath,
-            WatchMode mode,
-            Watcher watcher,
-            CallbackExecutor callbacks) {
-        this.core = core;
-        this.chroot = chroot;
-        this.watcher = watcher;
-        this.callbacks = callbacks;
+    PersistentWatch(AsyncCalls calls, String serverPath, WatchMode mode, Watcher watcher) {
+        this.core = calls.core();
+        this.adapter = new WatcherAdapter(calls, watcher);
         WatchRequest.Kind kind =
                 mode == WatchMode.PERSISTENT ? WatchRequest.Kind.PERSISTENT : WatchRequest.Kind.RECURSIVE;
-        this.request = new WatchRequest(kind, serverPath, this);
+        // A target of its own, which equals no other: two subscriptions with one watcher both get each event.
+        this.request = new WatchRequest(kind, serverPath, adapter::onEvent);
     }
 
     WatchRequest request() {
@@ -35,21 +23,8 @@ final class PersistentWatch implements Subscription, WatchTarget {
     }
 
     @Override
-    public void onEvent(WatchEvent.Type type, String path, long zxid) {
-        WatchEvent event = new WatchEvent(type, chroot.toUser(path), zxid);
-        long arrived = core.environment().nanoTime();
-        callbacks.execute(() -> {
-            if (!closed) {
-                core.deliver(event, watcher, arrived);
-            }
-        });
-    }
-
-    @Override
     public void close() {
-        if (!closed) {
-            closed = true;
-            core.submit(() -> core.forget(core.session().removePersistent(request)));
-        }
+        adapter.close();
+        core.submit(() -> core.forget(core.session().removePersistent(request)));
     }
 }

@@ -134,7 +134,7 @@ final class QuotaLookup {
                         CallbackExecutor.DIRECT,
                         znode,
                         new Request.GetData(znode, false),
-                        (path, body) -> ReplyBodyCodec.readData(
+                        body -> ReplyBodyCodec.readData(
                                 body, (data, stat) -> data == null ? "" : new String(data, StandardCharsets.UTF_8)))
                 .ifMissing("")
                 .until(core.environment().nanoTime() + PATIENCE_NANOS);

@@ -23,7 +23,7 @@ final class ServerErrorMapper {
      * @param path the znode, with the user's path
      */
     static PinfoldException of(OpCode op, ErrorCode code, String path) {
-        if (code == ErrorCode.NO_NODE && isCreation(op)) {
+        if (code == ErrorCode.NO_NODE && op.isCreate()) {
             return new NoNodeException(
                     path,
                     "The znode " + path + " cannot be created: its parent " + ZnodePath.parent(path)
@@ -42,15 +42,8 @@ final class ServerErrorMapper {
         return PinfoldException.of(code, path);
     }
 
-    private static boolean isCreation(OpCode op) {
-        return switch (op) {
-            case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> true;
-            default -> false;
-        };
-    }
-
     private static String permission(OpCode op, String path) {
-        if (isCreation(op)) {
+        if (op.isCreate()) {
             return "create " + path + ": that takes CREATE on its parent " + ZnodePath.parent(path);
         }
         return switch (op) {

@@ -3,10 +3,12 @@ package io.pinfold.client;
 import io.pinfold.AuthFailedException;
 import io.pinfold.ClientClosedException;
 import io.pinfold.ConnectionLostException;
+import io.pinfold.PinfoldException;
 import io.pinfold.client.LiveSession.Proof;
 import io.pinfold.client.net.ClientEnvironment;
 import io.pinfold.client.session.Call.Loss;
 import io.pinfold.client.session.ServerAddress;
+import io.pinfold.client.session.SessionEvents;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -26,7 +28,7 @@ import org.slf4j.helpers.NOPLogger;
  * Publishes the state of the session: to the current {@link Session}, listeners, the log, and threads that wait for a
  * connection. Only the loop writes; any thread may read through volatile fields.
  */
-final class SessionNotifier {
+final class SessionNotifier implements SessionEvents {
     private static final Logger LOG = LoggerFactory.getLogger(PinfoldClient.class);
     private static final long NANOS_PER_MILLI = 1_000_000;
     /** After this time without a first connection, the address is wrong, or no server runs. */
@@ -68,7 +70,7 @@ final class SessionNotifier {
             this.callbacks = callbacks;
         }
 
-        void notifyListeners(Session session, SessionState state) {
+        void tell(Session session, SessionState state) {
             callbacks.execute(() -> {
                 if (!closed) {
                     UserCode.run(() -> listener.onState(session, state));
@@ -95,10 +97,14 @@ final class SessionNotifier {
         this.settings = settings;
         this.environment = environment;
         this.begunNanos = environment.nanoTime();
-        this.current = new LiveSession(
-                environment, 0, settings.sessionTimeout().toNanos(), settings.leaseMargin(), confirmation);
+        this.current = withoutSession();
         this.trouble =
                 "the client has only begun to connect to " + settings.servers().servers();
+    }
+
+    private LiveSession withoutSession() {
+        return new LiveSession(
+                environment, 0, settings.sessionTimeout().toNanos(), settings.leaseMargin(), confirmation);
     }
 
     Session current() {
@@ -112,10 +118,6 @@ final class SessionNotifier {
 
     AuthFailedException authFailed(@Nullable String path) {
         return new AuthFailedException(path, "The client has ended, because " + end);
-    }
-
-    boolean isAttached() {
-        return attached.isDone();
     }
 
     Subscription listen(SessionListener listener, CallbackExecutor callbacks) {
@@ -142,7 +144,8 @@ final class SessionNotifier {
 
     // ---- news from the loop --------------------------------------------------------------------------------------
 
-    void attached(
+    @Override
+    public void attached(
             ServerAddress address,
             long sessionId,
             byte[] password,
@@ -182,11 +185,13 @@ final class SessionNotifier {
         notifyListeners(state);
     }
 
-    void heartbeatSent(long nowNanos) {
+    @Override
+    public void heartbeatSent(long nowNanos) {
         unanswered.add(new Proof(nowNanos, environment.wallMillis()));
     }
 
-    void heartbeatAnswered(long sentNanos) {
+    @Override
+    public void heartbeatAnswered(long sentNanos) {
         Proof answered = unanswered.remove();
         while (answered.nanos() != sentNanos) {
             answered = unanswered.remove(); // sent on a connection that was lost
@@ -194,7 +199,8 @@ final class SessionNotifier {
         current.heartbeatAnswered(answered);
     }
 
-    void bytesReceived(long nowNanos) {
+    @Override
+    public void bytesReceived(long nowNanos) {
         current.bytesReceived(nowNanos);
     }
 
@@ -234,7 +240,8 @@ final class SessionNotifier {
         }
     }
 
-    void suspended(String reason) {
+    @Override
+    public void suspended(String reason) {
         unanswered.clear();
         loss = "the connection was lost, because " + reason + "; tried since: ";
         trouble = "the connection was lost, because " + reason;
@@ -244,7 +251,8 @@ final class SessionNotifier {
         notifyListeners(SessionState.SUSPENDED);
     }
 
-    void expired(String reason) {
+    @Override
+    public void expired(String reason) {
         unanswered.clear();
         LOG.warn("session-expired client={} session={} reason={}", settings.name(), current, reason);
         if (attached.isDone()) {
@@ -260,22 +268,21 @@ final class SessionNotifier {
             return;
         }
         if (current.isOver()) { // it expired, and there is no new session yet
-            current = new LiveSession(
-                    environment, 0, settings.sessionTimeout().toNanos(), settings.leaseMargin(), confirmation);
+            current = withoutSession();
         }
         current.become(SessionState.CLOSED);
         notifyListeners(SessionState.CLOSED);
     }
 
-    void ended(Loss why, String reason) {
+    @Override
+    public void ended(Loss why, String reason) {
         LOG.info("session-ended client={} session={} reason={}", settings.name(), current, reason);
         end = reason;
-        CompletableFuture<Void> closedFuture = new CompletableFuture<>();
-        closedFuture.completeExceptionally(
-                why == Loss.AUTH ? authFailed(null) : new ClientClosedException(null, "The client is closed"));
+        PinfoldException failure =
+                why == Loss.AUTH ? authFailed(null) : new ClientClosedException(null, "The client is closed");
         CompletableFuture<Void> waited = attached;
-        attached = closedFuture;
-        closedFuture.whenComplete((none, failure) -> waited.completeExceptionally(failure));
+        attached = CompletableFuture.failedFuture(failure);
+        waited.completeExceptionally(failure);
         closing();
     }
 
@@ -284,7 +291,7 @@ final class SessionNotifier {
         if (state != session.known()) {
             return; // the session has ended; nothing changes that while the client is being closed
         }
-        listeners.values().forEach(listening -> listening.notifyListeners(session, state));
+        listeners.values().forEach(listening -> listening.tell(session, state));
         observer.sessionChanged(session, state);
     }
 }

@@ -1,5 +1,6 @@
 package io.pinfold.client;
 
+import io.pinfold.Acl;
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
 import io.pinfold.OpResult;
@@ -7,30 +8,33 @@ import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.MalformedFrameException;
-import io.pinfold.wire.OpCode;
 import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
 import io.pinfold.wire.RequestCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The operations of a transaction, and the translation between the users' paths and the server's. Immutable.
- *
- * @param ops the operations, with the users' paths
- * @param chroot translates the paths
- */
-record Transaction(List<Op> ops, Chroot chroot) {
+/** The operations of a transaction, and the translation between the users' paths and the server's. Immutable. */
+final class Transaction {
+    private final Chroot chroot;
+    /** With the users' paths. */
+    private final List<Op> ops;
 
-    private static Request request(Op op, Chroot chroot, ClientCore core) {
+    private final Request.Multi request;
+
+    /** @throws io.pinfold.BadArgumentsException if the access control list of a new znode is not known */
+    Transaction(AsyncCalls calls, List<Op> ops) {
+        this.chroot = calls.chroot();
+        this.ops = List.copyOf(ops);
+        this.request = new Request.Multi(
+                this.ops.stream().map(op -> request(op, calls.core().rules())).toList());
+    }
+
+    private Request request(Op op, ChangeRules rules) {
         String path = chroot.toServer(op.path());
         if (op instanceof Op.Create create) {
-            return RequestCodec.create(
-                    path,
-                    create.data(),
-                    core.rules().aclOf(create.path(), create.acl()),
-                    create.mode(),
-                    create.ttlMillis());
+            List<Acl> acl = rules.aclOf(create.path(), create.acl());
+            return RequestCodec.create(path, create.data(), acl, create.mode(), create.ttlMillis());
         }
         if (op instanceof Op.Delete delete) {
             return new Request.Delete(path, delete.version());
@@ -41,17 +45,8 @@ record Transaction(List<Op> ops, Chroot chroot) {
         return new Request.Check(path, ((Op.Check) op).version());
     }
 
-    /**
-     * {@return the request for all operations}
-     *
-     * @throws io.pinfold.BadArgumentsException if the access control list of a new znode is not known
-     */
-    Request request(ClientCore core) {
-        List<Request> requests = new ArrayList<>(ops.size());
-        for (Op op : ops) {
-            requests.add(request(op, chroot, core));
-        }
-        return new Request.Multi(requests);
+    Request request() {
+        return request;
     }
 
     /** {@return the path that errors name for the whole transaction} */
@@ -98,17 +93,7 @@ record Transaction(List<Op> ops, Chroot chroot) {
                 path,
                 "The transaction changed nothing, because its operation " + (failed + 1) + " of " + ops.size()
                         + " failed: "
-                        + ServerErrorMapper.of(opCode(ops.get(failed)), codes.get(failed), path)
+                        + ServerErrorMapper.of(request.ops().get(failed).opCode(), codes.get(failed), path)
                                 .getMessage());
-    }
-
-    private static OpCode opCode(Op op) {
-        if (op instanceof Op.Create) {
-            return OpCode.CREATE;
-        }
-        if (op instanceof Op.Delete) {
-            return OpCode.DELETE;
-        }
-        return op instanceof Op.SetData ? OpCode.SET_DATA : OpCode.CHECK;
     }
 }

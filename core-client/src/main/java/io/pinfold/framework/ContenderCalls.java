@@ -363,7 +363,6 @@ final class ContenderCalls implements ContenderActions {
         }
     }
 
-
     private void onIdentified(int round, @Nullable Optional<Stat> stat, @Nullable Throwable failure) {
         if (stat == null) {
             readFailed(round, failure);

@@ -2,12 +2,10 @@ package io.pinfold.wire;
 
 import io.pinfold.Acl;
 import io.pinfold.CreateMode;
-import io.pinfold.Op;
-import io.pinfold.ReadOp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes requests, and creates them from the client's operations. Stateless. */
+/** Decodes and frames requests. Stateless. */
 public final class RequestCodec {
     private RequestCodec() {}
 
@@ -111,35 +109,5 @@ public final class RequestCodec {
                 ? OpCode.CREATE_TTL
                 : mode == CreateMode.CONTAINER ? OpCode.CREATE_CONTAINER : OpCode.CREATE2;
         return new Request.Create(op, path, data, acl, mode.flag(), mode.hasTtl() ? ttlMillis : -1);
-    }
-
-    /**
-     * {@return the request for one operation of a transaction}
-     *
-     * @param op the operation
-     */
-    public static Request of(Op op) {
-        if (op instanceof Op.Create create) {
-            return create(create.path(), create.data(), create.acl(), create.mode(), create.ttlMillis());
-        }
-        if (op instanceof Op.Delete delete) {
-            return new Request.Delete(delete.path(), delete.version());
-        }
-        if (op instanceof Op.SetData setData) {
-            return new Request.SetData(setData.path(), setData.data(), setData.version());
-        }
-        Op.Check check = (Op.Check) op;
-        return new Request.Check(check.path(), check.version());
-    }
-
-    /**
-     * {@return the request for one read of a batch}
-     *
-     * @param op the read
-     */
-    public static Request of(ReadOp op) {
-        return op instanceof ReadOp.GetData
-                ? new Request.GetData(op.path(), false)
-                : new Request.GetChildren(op.path(), false);
     }
 }

@@ -99,12 +99,18 @@ class ClientObserverTest {
 
     @Test
     void eventIsReportedWithTheTimesOfItsWatcher() {
-        long arrived = client.environment.nanoTime();
+        List<Runnable> waiting = new ArrayList<>();
+        deliver(client, waiting::add, event -> client.environment.pass(5_000_000));
         client.environment.pass(3_000_000);
 
-        client.core.deliver(EVENT, event -> client.environment.pass(5_000_000), arrived);
+        waiting.forEach(Runnable::run);
 
         assertEquals(List.of(new Delivery(EVENT, Duration.ofMillis(3), Duration.ofMillis(5))), deliveries);
+    }
+
+    private static void deliver(VirtualClient client, CallbackExecutor events, Watcher watcher) {
+        new WatcherAdapter(new AsyncCalls(client.core, client.core.chroot(), events, events), watcher)
+                .onEvent(EVENT.type(), EVENT.path(), EVENT.zxid());
     }
 
     @Test
@@ -134,7 +140,7 @@ class ClientObserverTest {
             recording.start();
             VirtualClient recorded = VirtualClient.connected();
             recorded.settled(recorded.calls.get("/missing", null));
-            recorded.core.deliver(EVENT, event -> {}, recorded.environment.nanoTime());
+            deliver(recorded, CallbackExecutor.DIRECT, event -> {});
             ClientObserver seen = recorded.core.runtime().observer();
             seen.leaseBegan("/q/one", 5);
             seen.waited(new Waiting("/q", Duration.ofMillis(2), true));

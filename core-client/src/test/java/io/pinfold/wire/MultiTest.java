@@ -8,9 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.pinfold.Acl;
 import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
-import io.pinfold.Op;
 import io.pinfold.OpResult;
-import io.pinfold.ReadOp;
 import io.pinfold.ReadResult;
 import io.pinfold.Stat;
 import java.util.List;
@@ -194,18 +192,9 @@ class MultiTest {
     }
 
     @Test
-    void everyOperationOfTheClientBecomesItsRequest() {
-        assertEquals(new Request.Delete("/a", 3), RequestCodec.of(Op.delete("/a", 3)));
-        assertEquals(new Request.Check("/a", -1), RequestCodec.of(Op.check("/a")));
-        assertEquals(new Request.SetData("/a", null, 2), RequestCodec.of((Op) new Op.SetData("/a", null, 2)));
-        assertEquals(new Request.GetData("/a", false), RequestCodec.of(new ReadOp.GetData("/a")));
-        assertEquals(new Request.GetChildren("/a", false), RequestCodec.of(new ReadOp.GetChildren("/a")));
-    }
-
-    @Test
     void createModeDeterminesTheOperation() {
         for (CreateMode mode : CreateMode.values()) {
-            var request = (Request.Create) RequestCodec.of(new Op.Create("/a", null, Acl.OPEN, mode, 10));
+            var request = RequestCodec.create("/a", null, Acl.OPEN, mode, 10);
             OpCode expected = switch (mode) {
                 case CONTAINER -> OpCode.CREATE_CONTAINER;
                 case PERSISTENT_WITH_TTL, PERSISTENT_SEQUENTIAL_WITH_TTL -> OpCode.CREATE_TTL;

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The environment for production: Netty's event loop, TCP, the JVM's clocks. Thread-safe where the interface says so.
  */
-public final class NettyEnvironment implements ClientEnvironment {
+public sealed class NettyEnvironment implements ClientEnvironment permits LocalEnvironment {
     /** Ends attempts that the session has abandoned. The session's own deadline is never later than this. */
     private static final int GIVE_UP_MILLIS = 6_000;
     /** The time that one address of a host has to answer before the next one is tried. */

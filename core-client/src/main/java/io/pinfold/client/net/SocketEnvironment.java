@@ -167,7 +167,7 @@ public final class SocketEnvironment implements ClientEnvironment {
 
         private void ended(String reason) {
             if (!closed) {
-                closed = true;
+                close();
                 listener.disconnected(reason);
             }
         }

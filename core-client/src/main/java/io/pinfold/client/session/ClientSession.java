@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * an expiry it opens the next one.
  *
  * <p>A state machine without threads, sockets or clocks: each input comes with the current time, and outputs go to
- * {@link SessionEffects}. After each input the driver calls {@link #flush} and, at {@link #wakeAtNanos}, {@link #tick}.
+ * {@link SessionEffects} and {@link SessionEvents}. After each input the driver calls {@link #flush} and, at {@link #wakeAtNanos}, {@link #tick}.
  *
  * <p>Order on a new connection: handshake, credentials, watches, then calls, all pipelined. So a missed event arrives
  * before the reply of any new call, and no call runs without its identities.
@@ -52,6 +52,7 @@ public final class ClientSession {
     private static final long HELD_UP_NANOS = 250 * NANOS_PER_MILLI;
 
     private final SessionEffects effects;
+    private final SessionEvents events;
     private final ServerList servers;
     private final SessionIdentity identity;
     private final Heartbeat heartbeat = new Heartbeat();
@@ -62,7 +63,7 @@ public final class ClientSession {
     private final WatchRenewals renewals = new WatchRenewals();
     private final FrameDecoder frames;
     private final JuteReader in = new JuteReader();
-    private final ClosingCall closing = new ClosingCall();
+
     private final SendBuffer out = new SendBuffer();
     private final ReadWriteSearchTimer readOnly = new ReadWriteSearchTimer();
 
@@ -79,16 +80,22 @@ public final class ClientSession {
     /** Whether the session was attached after a completed login, so that its end must be reported. */
     private boolean announced;
 
+    /** Whether the application has closed the client, and until when the session tries to tell a server. */
+    private boolean closing;
+
+    private long closeByNanos;
     private Loss endedBy = Loss.CLOSED;
 
     /**
      * Creates a session that does nothing before {@link #start}.
      *
      * @param options the settings
-     * @param effects receives the outputs
+     * @param effects opens and uses the connections
+     * @param events learns the state of the session
      */
-    public ClientSession(SessionOptions options, SessionEffects effects) {
+    public ClientSession(SessionOptions options, SessionEffects effects, SessionEvents events) {
         this.effects = effects;
+        this.events = events;
         this.servers = new ServerList(options.servers(), new SeededRandom(options.seed()));
         this.identity = new SessionIdentity(options.timeoutMillis(), options.readOnly());
         this.frames = new FrameDecoder(options.maxReplyBytes());
@@ -120,7 +127,7 @@ public final class ClientSession {
         }
         phase = Phase.HANDSHAKING;
         handshakeSentNanos = nowNanos;
-        effects.heartbeatSent(nowNanos);
+        events.heartbeatSent(nowNanos);
         out.add(identity.request());
     }
 
@@ -149,7 +156,7 @@ public final class ClientSession {
         if (number == connection && phase == Phase.ATTACHED) {
             heartbeat.bytesReceived(nowNanos);
             allowedExtraRead = false;
-            effects.bytesReceived(nowNanos);
+            events.bytesReceived(nowNanos);
         }
     }
 
@@ -162,20 +169,16 @@ public final class ClientSession {
 
     /** Sends a call after all earlier ones. */
     public void submit(Call call) {
-        if (phase == Phase.ENDED || closing.isWanted()) {
-            call.lost(endedBy, Progress.NOT_SENT);
-            return;
+        if (accepts(call)) {
+            pending.submit(call);
         }
-        pending.submit(call);
     }
 
     /** Sends a lost call again at the given time. */
     public void resubmit(Call call, long atNanos) {
-        if (phase == Phase.ENDED || closing.isWanted()) {
-            call.lost(endedBy, Progress.NOT_SENT);
-            return;
+        if (accepts(call)) {
+            pending.resubmit(call, atNanos);
         }
-        pending.resubmit(call, atNanos);
     }
 
     /** Sends a new call at the given time. */
@@ -186,15 +189,22 @@ public final class ClientSession {
 
     /** Sends credentials, now and on each later connection. */
     public void authenticate(Call call) {
-        if (phase == Phase.ENDED || closing.isWanted()) {
+        if (accepts(call)) {
+            pending.watchDeadline(call);
+            credentials.add(call);
+            if (phase == Phase.ATTACHED) {
+                sendCredentials(call);
+            }
+        }
+    }
+
+    /** {@return whether calls are still sent; if not, fails this one} */
+    private boolean accepts(Call call) {
+        boolean isOver = phase == Phase.ENDED || closing;
+        if (isOver) {
             call.lost(endedBy, Progress.NOT_SENT);
-            return;
         }
-        pending.watchDeadline(call);
-        credentials.add(call);
-        if (phase == Phase.ATTACHED) {
-            sendCredentials(call);
-        }
+        return !isOver;
     }
 
     /** Removes a persistent watch. {@return the requests that the caller must submit for this} */
@@ -214,14 +224,15 @@ public final class ClientSession {
 
     /** Ends the session on the server if that is possible before the deadline. Calls that were not sent yet fail. */
     public void close(long nowNanos, long deadlineNanos) {
-        if (phase == Phase.ENDED || closing.isWanted()) {
+        if (phase == Phase.ENDED || closing) {
             return;
         }
         flush(); // earlier requests, above all deletions, must still be executed
-        closing.want(deadlineNanos);
+        closing = true;
+        closeByNanos = deadlineNanos;
         pending.loseUnsent(Loss.CLOSED);
         if (phase == Phase.ATTACHED) {
-            pending.submit(closing);
+            sendClose();
         } else if (!identity.exists()) {
             end(Loss.CLOSED, "the client was closed");
         } else if (phase == Phase.PAUSING) {
@@ -236,7 +247,7 @@ public final class ClientSession {
             return;
         }
         pending.tick(nowNanos);
-        if (closing.isWanted() && nowNanos - closing.deadlineNanos() >= 0) {
+        if (closing && nowNanos - closeByNanos >= 0) {
             end(Loss.CLOSED, "no server confirmed the end of the session in time");
         } else if (heartbeat.isSessionExpired(nowNanos)) {
             expire(nowNanos, "no server answered for longer than the session could live");
@@ -277,7 +288,7 @@ public final class ClientSession {
     private void ping(long nowNanos) {
         heartbeat.pinged(nowNanos);
         if (!readOnly.lasts()) {
-            effects.heartbeatSent(nowNanos);
+            events.heartbeatSent(nowNanos);
         }
         out.add(Xid.PING, Request.Ping.INSTANCE);
     }
@@ -313,7 +324,7 @@ public final class ClientSession {
                 wake = Heartbeat.earlier(wake, readOnly.nextDueNanos());
             }
         }
-        return closing.isWanted() ? Heartbeat.earlier(wake, closing.deadlineNanos()) : wake;
+        return closing ? Heartbeat.earlier(wake, closeByNanos) : wake;
     }
 
     /** {@return whether no call waits to be sent or answered} */
@@ -336,9 +347,9 @@ public final class ClientSession {
         return identity.id();
     }
 
-    /** {@return the secret with which another client can take the session over} */
-    public byte[] password() {
-        return identity.password();
+    /** {@return whether the client has stopped} */
+    public boolean hasEnded() {
+        return phase == Phase.ENDED;
     }
 
     // ---- connections -------------------------------------------------------------------------------------------
@@ -366,7 +377,7 @@ public final class ClientSession {
         forgetConnection();
         if (wasAttached) {
             servers.lost(nowNanos - attachedNanos);
-            effects.suspended(reason);
+            events.suspended(reason);
             if (identity.endWithConnection()) {
                 announced = false; // no znode could be created in it, so nothing is lost with it
                 heartbeat.forget();
@@ -374,7 +385,7 @@ public final class ClientSession {
         } else {
             effects.unreachable(address, reason);
         }
-        if (closing.isWanted() && (wasAttached || servers.isRoundOver())) {
+        if (closing && (wasAttached || servers.isRoundOver())) {
             end(Loss.CLOSED, "the connection was lost while the session was being closed");
             return;
         }
@@ -494,18 +505,24 @@ public final class ClientSession {
         frames.skipLongReplies();
         attachedNanos = nowNanos;
         heartbeat.attached(nowNanos, handshakeSentNanos, identity.timeoutMillis() * NANOS_PER_MILLI);
-        effects.attached(address, identity.id(), identity.timeoutMillis(), isNew, identity.isReadOnly());
+        events.attached(
+                address, identity.id(), identity.password(), identity.timeoutMillis(), isNew, identity.isReadOnly());
         if (identity.isReadOnly()) {
             readOnly.begin(nowNanos, identity.timeoutMillis() * NANOS_PER_MILLI);
         } else {
             readOnly.forget();
-            effects.heartbeatAnswered(handshakeSentNanos);
+            events.heartbeatAnswered(handshakeSentNanos);
         }
         List.copyOf(credentials.all()).forEach(this::sendCredentials);
         watches.renewals(renewals.begin(identity.lastZxid())).forEach(this::renew);
-        if (closing.isWanted()) {
-            pending.submit(closing);
+        if (closing) {
+            sendClose();
         }
+    }
+
+    /** No call follows this request, so its reply is the last one. */
+    private void sendClose() {
+        out.add(pending.nextXid(), Request.CloseSession.INSTANCE);
     }
 
     private void renew(WatchBatch batch) {
@@ -533,7 +550,7 @@ public final class ClientSession {
         identity.seen(zxid);
         long sentNanos = heartbeat.pingAnswered();
         if (!readOnly.lasts()) {
-            effects.heartbeatAnswered(sentNanos);
+            events.heartbeatAnswered(sentNanos);
         }
     }
 
@@ -563,6 +580,10 @@ public final class ClientSession {
     }
 
     private void onReply(int xid, long zxid, int err) throws MalformedFrameException {
+        if (closing && pending.isIdle() && xid == pending.nextXid()) {
+            end(Loss.CLOSED, "the client was closed");
+            return;
+        }
         Call call = pending.replied(xid);
         identity.seen(zxid);
         boolean wanted = !call.isSettled();
@@ -584,9 +605,6 @@ public final class ClientSession {
             call.lost(Loss.CONNECTION, Progress.SENT);
             throw new MalformedFrameException("The reply to request " + xid + " cannot be read: " + e.getMessage());
         }
-        if (call == closing) {
-            end(Loss.CLOSED, "the client was closed");
-        }
     }
 
     // ---- ends --------------------------------------------------------------------------------------------------
@@ -600,12 +618,12 @@ public final class ClientSession {
         announced = false;
         heartbeat.forget();
         sessionNumber++;
-        effects.expired(reason);
+        events.expired(reason);
         pending.loseSent(Loss.SESSION);
         pending.loseUnsent(Loss.SESSION);
         renewals.expired();
         watches.endOneShots();
-        if (closing.isWanted()) {
+        if (closing) {
             end(Loss.CLOSED, "the client was closed");
         } else {
             servers.beginRound();
@@ -621,7 +639,7 @@ public final class ClientSession {
         heartbeat.forget();
         phase = Phase.ENDED;
         endedBy = why;
-        effects.ended(why, reason);
+        events.ended(why, reason);
         pending.loseSent(why);
         pending.loseUnsent(why);
         for (Call call : credentials.all()) {

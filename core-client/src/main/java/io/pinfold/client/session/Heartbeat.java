@@ -1,5 +1,7 @@
 package io.pinfold.client.session;
 
+import java.util.ArrayDeque;
+
 /**
  * Tracks whether the session can still be alive, by this process's clock; T is the negotiated timeout.
  *
@@ -16,10 +18,11 @@ final class Heartbeat {
     static final long NEVER = Long.MAX_VALUE;
 
     /** More pings than can be under way: one every T/6, and the connection is dropped after T/3. */
-    private final long[] sentPings = new long[8];
+    private static final int MOST_PINGS = 8;
 
-    private int firstPing;
-    private int pings;
+    /** The times at which the pings under way were sent. */
+    private final ArrayDeque<Long> pings = new ArrayDeque<>();
+
     private long timeoutNanos;
     private long lastContactNanos;
     private long lastPingNanos;
@@ -33,12 +36,12 @@ final class Heartbeat {
         timeoutNanos = newTimeoutNanos;
         lastContactNanos = nowNanos;
         lastPingNanos = sentNanos;
-        pings = 0;
+        pings.clear();
     }
 
     void detached() {
         attached = false;
-        pings = 0;
+        pings.clear();
     }
 
     /** The session has ended. */
@@ -51,26 +54,18 @@ final class Heartbeat {
         lastContactNanos = nowNanos;
     }
 
-    long lastContactNanos() {
-        return lastContactNanos;
-    }
-
     void pinged(long nowNanos) {
         lastPingNanos = nowNanos;
-        sentPings[(firstPing + pings) % sentPings.length] = nowNanos;
-        pings++;
+        pings.add(nowNanos);
     }
 
     boolean hasPingUnderWay() {
-        return pings > 0;
+        return !pings.isEmpty();
     }
 
     /** {@return the time at which the answered ping was sent} */
     long pingAnswered() {
-        long sent = sentPings[firstPing];
-        firstPing = (firstPing + 1) % sentPings.length;
-        pings--;
-        return sent;
+        return pings.remove();
     }
 
     boolean isPingDue(long nowNanos) {
@@ -78,7 +73,7 @@ final class Heartbeat {
     }
 
     boolean mayPing() {
-        return attached && pings < sentPings.length;
+        return attached && pings.size() < MOST_PINGS;
     }
 
     boolean isSilent(long nowNanos) {
@@ -116,6 +111,6 @@ final class Heartbeat {
         }
         long silent = silentAtNanos();
         long ping = lastPingNanos + timeoutNanos / 6;
-        return pings < sentPings.length && ping - silent < 0 ? ping : silent;
+        return mayPing() && ping - silent < 0 ? ping : silent;
     }
 }

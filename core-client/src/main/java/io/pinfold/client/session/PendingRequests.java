@@ -85,7 +85,7 @@ final class PendingRequests {
         return xid;
     }
 
-    /** {@return the call that a reply answers; also registers or drops the call's watch} */
+    /** {@return the call that a reply answers} */
     Call replied(int xid) throws MalformedFrameException {
         if (sent.isEmpty() || xid != firstXid) {
             throw new MalformedFrameException(
@@ -101,8 +101,9 @@ final class PendingRequests {
         return xid == Integer.MAX_VALUE ? 1 : xid + 1;
     }
 
-    int underWay() {
-        return sent.size();
+    /** {@return the xid that follows those of all sent calls} */
+    int nextXid() {
+        return nextXid;
     }
 
     /** Fails the sent calls, which get no answer any more. Unsent calls stay. */

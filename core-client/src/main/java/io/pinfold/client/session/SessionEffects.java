@@ -1,7 +1,7 @@
 package io.pinfold.client.session;
 
 /**
- * The outputs of a {@link ClientSession}. Confined to the client's loop: called while the session processes an input.
+ * What a {@link ClientSession} wants done with connections. Confined to the client's loop: called while the session processes an input.
  * An implementation must not call back into the session before that input is done, except with {@code submit} and
  * {@code resubmit}.
  */
@@ -37,58 +37,4 @@ public interface SessionEffects {
      * @param reason the reason, as the end of a sentence
      */
     void unreachable(ServerAddress address, String reason);
-
-    /**
-     * The session is attached to a server.
-     *
-     * @param address the server's address
-     * @param sessionId the session
-     * @param timeoutMillis the agreed timeout
-     * @param isNew whether the session is new, not attached again
-     * @param readOnly whether the server answers only reads; then its answers do not prove that the session is alive
-     */
-    void attached(ServerAddress address, long sessionId, int timeoutMillis, boolean isNew, boolean readOnly);
-
-    /**
-     * A request is being sent whose answer will prove that the session was alive.
-     *
-     * @param nowNanos the current time
-     */
-    void heartbeatSent(long nowNanos);
-
-    /**
-     * The answer to such a request has arrived: the session was alive when the request was sent.
-     *
-     * @param sentNanos when the request was sent
-     */
-    void heartbeatAnswered(long sentNanos);
-
-    /**
-     * Bytes arrived from the server.
-     *
-     * @param nowNanos the current time
-     */
-    void bytesReceived(long nowNanos);
-
-    /**
-     * The connection is lost; the session may still be alive.
-     *
-     * @param reason the reason, as the end of a sentence
-     */
-    void suspended(String reason);
-
-    /**
-     * The session has expired; the client opens a new one.
-     *
-     * @param reason the reason, as the end of a sentence
-     */
-    void expired(String reason);
-
-    /**
-     * The client has stopped; this is the last output.
-     *
-     * @param why {@code CLOSED} or {@code AUTH}
-     * @param reason the reason, as the end of a sentence
-     */
-    void ended(Call.Loss why, String reason);
 }

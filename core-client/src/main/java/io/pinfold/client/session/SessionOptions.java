@@ -19,9 +19,4 @@ public record SessionOptions(
         int maxReplyBytes,
         long seed,
         @Nullable SaslExchange saslExchange,
-        boolean readOnly) {
-    /** Creates options without a SASL login and without read-only servers. */
-    public SessionOptions(List<ServerAddress> servers, int timeoutMillis, int maxReplyBytes, long seed) {
-        this(servers, timeoutMillis, maxReplyBytes, seed, null, false);
-    }
-}
+        boolean readOnly) {}

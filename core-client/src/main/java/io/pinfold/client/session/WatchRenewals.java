@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The batches of watches that the current connection has not set again yet: those under way, and those that the server
- * had no room for. The latter are sent again unchanged, so that the server still reports what the client missed.
+ * refused at its limit of watches. The latter are sent again unchanged, so that the server still reports what the client missed.
  * Confined to the client's loop.
  */
 final class WatchRenewals {
@@ -17,7 +17,7 @@ final class WatchRenewals {
     private long retryAtNanos;
     /** The client's latest zxid when it last had all its watches; the events that it missed are newer. */
     private long sinceZxid;
-    /** Whether the server had no room for some watches, which are not set yet. */
+    /** Whether some watches are not set yet, because the server was at its limit. */
     private boolean isIncomplete;
 
     /**
@@ -47,7 +47,7 @@ final class WatchRenewals {
         isIncomplete &= !sent.isEmpty() || !refused.isEmpty();
     }
 
-    /** The server had no room for a batch. */
+    /** The server refused a batch, because it is at its limit of watches. */
     void retry(WatchBatch batch, long nowNanos) {
         isIncomplete = true;
         refused.add(batch);

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Drives one {@link ClientSession} by hand: the test sets the time and sends the server's answers. */
-final class SessionHarness implements SessionEffects {
+final class SessionHarness implements SessionEffects, SessionEvents {
     static final long MILLI = 1_000_000;
     static final int TIMEOUT_MILLIS = 6_000;
     static final long T = TIMEOUT_MILLIS * MILLI;
@@ -69,8 +69,8 @@ final class SessionHarness implements SessionEffects {
         for (int i = 1; i <= servers; i++) {
             list.add(new ServerAddress("s" + i, 2181));
         }
-        session =
-                new ClientSession(new SessionOptions(list, timeoutMillis, maxReply, 42, saslExchange, readOnly), this);
+        session = new ClientSession(
+                new SessionOptions(list, timeoutMillis, maxReply, 42, saslExchange, readOnly), this, this);
     }
 
     /** Creates a harness whose session is attached. */
@@ -267,7 +267,13 @@ final class SessionHarness implements SessionEffects {
     }
 
     @Override
-    public void attached(ServerAddress address, long sessionId, int timeoutMillis, boolean isNew, boolean readOnly) {
+    public void attached(
+            ServerAddress address,
+            long sessionId,
+            byte[] password,
+            int timeoutMillis,
+            boolean isNew,
+            boolean readOnly) {
         news.add((isNew ? "new " : "again ") + sessionId + " " + timeoutMillis + (readOnly ? " read-only" : ""));
     }
 
