@@ -3,6 +3,7 @@ package io.pinfold.client;
 import io.pinfold.BadArgumentsException;
 import io.pinfold.NoNodeException;
 import io.pinfold.NotEmptyException;
+import io.pinfold.OperationTimeoutException;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
@@ -25,6 +26,7 @@ final class RecursiveDelete {
 
     private final AsyncClient calls;
     private final Deque<Step> steps = new ArrayDeque<>();
+    private boolean mayHaveDeleted;
 
     /** @param calls completes its futures without the callback executor, whose thread may be the caller */
     RecursiveDelete(AsyncClient calls) {
@@ -35,6 +37,20 @@ final class RecursiveDelete {
         if (KEPT.contains(ZnodePath.check(top))) {
             throw new BadArgumentsException(top, top + " is not deleted; name a znode below it");
         }
+        try {
+            deleteInRounds(top);
+        } catch (OperationTimeoutException e) {
+            // That exception speaks of a single request, and says that nothing was changed.
+            if (mayHaveDeleted && Thread.currentThread().isInterrupted()) {
+                throw new OutcomeUnknownException(
+                        top,
+                        "The thread was interrupted while it deleted " + top + "; a part of it or all may be deleted");
+            }
+            throw e;
+        }
+    }
+
+    private void deleteInRounds(String top) {
         long czxid = czxid(top);
         if (czxid == 0) {
             throw new NoNodeException(top, "There is no znode " + top);
@@ -51,6 +67,8 @@ final class RecursiveDelete {
 
     /** {@return the transaction that created the znode, or 0 if there is none} */
     private long czxid(String path) {
+        BlockingCalls.call(
+                () -> calls.sync(path), path, false); // a member that lags behind would show an earlier znode
         return BlockingCalls.call(() -> calls.exists(path, null), path, false)
                 .map(Stat::czxid)
                 .orElse(0L);
@@ -89,6 +107,7 @@ final class RecursiveDelete {
 
     /** {@return those of the znodes that have children} */
     private List<String> deleteLeaves(List<String> paths) {
+        mayHaveDeleted = true;
         List<CompletableFuture<Void>> deletions = paths.stream()
                 .map(path -> Blocking.begin(path, () -> calls.delete(path, -1)))
                 .toList();

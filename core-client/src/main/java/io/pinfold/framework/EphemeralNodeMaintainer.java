@@ -471,8 +471,8 @@ final class EphemeralNodeMaintainer {
     }
 
     private void deleteLeftover() {
-        async.sync(path);
-        async.exists(path, null).whenComplete((found, failure) -> {
+        // Only a member that has caught up can show that the znode does not exist.
+        async.sync(path).thenCompose(synced -> async.exists(path, null)).whenComplete((found, failure) -> {
             if (found == null) {
                 removeLater();
                 return;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.ClientClosedException;
 import io.pinfold.NodeExistsException;
+import io.pinfold.OperationTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -269,6 +270,25 @@ class OwnedNodeTest {
 
         assertTrue(gone.isDone());
         assertFalse(server.has(PATH));
+    }
+
+    @Test
+    void closedNodeIsNotReportedAsDeletedByAReadWhoseSyncFailed() {
+        OwnedNode node = OwnedNode.builder(client, PATH).build();
+        client.time.settle();
+        client.serve();
+        CompletableFuture<Void> gone = node.closeAsync();
+        client.time.settle();
+        client.disconnect();
+        client.reconnect(0);
+        server.delete(PATH); // what a member shows that has not applied the creation yet
+
+        client.refuse(new OperationTimeoutException(PATH, "the sync got no answer"));
+        client.flow();
+
+        assertFalse(gone.isDone());
+        rest();
+        assertTrue(gone.isDone());
     }
 
     @Test

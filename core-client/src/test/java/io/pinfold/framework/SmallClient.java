@@ -98,7 +98,7 @@ final class SmallClient implements RecipeClient {
     private final Deque<Call<?>> requests = new ArrayDeque<>();
     private final Deque<Delivery> inbox = new ArrayDeque<>();
     boolean knowsLastingWatches = true;
-    boolean hasRoomForWatches = true;
+    boolean acceptsWatches = true;
     private boolean connected = true;
     private boolean watchesSet = true;
     private long sessions;
@@ -118,6 +118,12 @@ final class SmallClient implements RecipeClient {
 
     void serve() {
         requests.remove().serve();
+    }
+
+    /** Fails the next request without executing it. */
+    void refuse(PinfoldException failure) {
+        requests.remove().fail(failure);
+        time.settle();
     }
 
     boolean canDeliver() {
@@ -377,7 +383,7 @@ final class SmallClient implements RecipeClient {
                 if (!knowsLastingWatches) {
                     throw new UnimplementedException(path, "this server knows no recursive watches");
                 }
-                if (!hasRoomForWatches) {
+                if (!acceptsWatches) {
                     throw PinfoldException.of(ErrorCode.NO_ROOM, path);
                 }
                 Lasting watch = new Lasting(path, watcher, ordered);

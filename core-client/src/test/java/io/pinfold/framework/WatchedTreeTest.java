@@ -391,12 +391,12 @@ class WatchedTreeTest {
     @Test
     void treeFollowsItsSubtreeWhenTheServerHasRoomForTheWatch() {
         server.create("/c", "", 0);
-        client.hasRoomForWatches = false;
+        client.acceptsWatches = false;
         WatchedTree tree = tree();
         assertFalse(tree.ready().isDone());
         assertEquals("/c", StalledWork.of(client).get(0).path());
 
-        client.hasRoomForWatches = true;
+        client.acceptsWatches = true;
         passTime();
 
         assertEquals(1, tree.ready().join().size());
