@@ -1,7 +1,5 @@
 package io.pinfold.framework;
 
-import io.pinfold.AuthFailedException;
-import io.pinfold.ClientClosedException;
 import io.pinfold.NoNodeException;
 import io.pinfold.PinfoldException;
 import io.pinfold.WatchEvent;
@@ -9,13 +7,10 @@ import io.pinfold.client.AsyncClient;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
-import io.pinfold.client.SessionState;
-import io.pinfold.client.Subscription;
 import io.pinfold.client.Watcher;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A lease on ephemeral znodes that a recipe created itself, outside of a queue: several permits, or a place taken over
@@ -29,26 +24,23 @@ public final class LeasedNodes {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(1);
 
-    private final RecipeClient client;
     private final ClientRuntime runtime;
     private final SerialExecutor executor;
     private final AsyncClient async;
     private final List<String> paths;
-    private final HeldLease lease;
+    private final NodeLease lease;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
     private final Watcher watcher = this::onEvent;
 
-    private @Nullable Subscription listening;
     private boolean over;
 
     private LeasedNodes(RecipeClient client, Session session, List<String> paths, long fencingToken) {
-        this.client = client;
+
         this.runtime = client.runtime();
         this.executor = new SerialExecutor(runtime.callbackExecutor());
         this.async = client.async(executor);
         this.paths = List.copyOf(paths);
-        this.lease =
-                new HeldLease(paths.get(0), fencingToken, session, runtime, runtime.observer(), this::giveBack, gone);
+        this.lease = NodeLease.begin(client, session, paths.get(0), fencingToken, this::giveBack, gone);
     }
 
     /**
@@ -62,20 +54,8 @@ public final class LeasedNodes {
      */
     public static Lease hold(RecipeClient client, Session session, List<String> paths, long fencingToken) {
         LeasedNodes nodes = new LeasedNodes(client, session, paths, fencingToken);
-        nodes.executor.executeInline(nodes::begin);
-        return nodes.lease;
-    }
-
-    private void begin() {
-        listening = client.addSessionListener(this::onSession, executor);
-        lease.watchClock();
-        paths.forEach(this::watch);
-    }
-
-    private void onSession(Session session, SessionState state) {
-        if (state == SessionState.EXPIRED || state == SessionState.CLOSED) {
-            lease.state(); // reading the state also checks the lease's own session
-        }
+        nodes.executor.executeInline(() -> nodes.paths.forEach(nodes::watch));
+        return nodes.lease.lease();
     }
 
     private void watch(String path) {
@@ -92,8 +72,8 @@ public final class LeasedNodes {
     private void unwatched(String path, PinfoldException cause) {
         if (cause instanceof NoNodeException) {
             lease.nodeDeleted();
-        } else if (!over && !(cause instanceof ClientClosedException || cause instanceof AuthFailedException)) {
-            Duration pause = Failures.mayPass(cause) ? PAUSE : PAUSE_AFTER_REFUSAL; // there may be room for it later
+        } else if (!over && !BackgroundWork.isEndedBy(cause)) {
+            Duration pause = Failures.mayPass(cause) ? PAUSE : PAUSE_AFTER_REFUSAL; // the limit may admit it later
             runtime.schedule(pause, () -> executor.execute(() -> watch(path)));
         }
     }
@@ -116,9 +96,7 @@ public final class LeasedNodes {
 
     private void forget() {
         over = true;
-        if (listening != null) {
-            listening.close();
-        }
+
         paths.forEach(path -> async.removeWatcher(path, watcher));
     }
 }

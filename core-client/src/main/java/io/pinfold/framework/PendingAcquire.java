@@ -124,7 +124,7 @@ public final class PendingAcquire<T> {
 
     /**
      * Reports that a server refuses the attempt at present, for example because its disk is full. The attempt goes on,
-     * and the caller gets this exception if his time ends before.
+     * and the caller gets this exception if its time ends before.
      *
      * @param cause the refusal
      */
@@ -261,10 +261,8 @@ public final class PendingAcquire<T> {
         outcome.whenComplete((granted, failure) -> new SerialExecutor(runtime.callbackExecutor()).execute(() -> {
             if (failure != null) {
                 future.completeExceptionally(Failures.innermost(failure));
-            } else if (future.isDone()
-                    || !answer(
-                            future, granted,
-                            map)) { // otherwise the actions of {@code map} would continue after a cancellation
+            } else if (future.isDone() || !answer(future, granted, map)) {
+                // After a cancellation the map is not called, because its actions would continue.
                 granted.ifPresent(release);
             }
         }));

@@ -1,8 +1,6 @@
 package io.pinfold.framework;
 
-import io.pinfold.AuthFailedException;
 import io.pinfold.BadArgumentsException;
-import io.pinfold.ClientClosedException;
 import io.pinfold.NoNodeException;
 import io.pinfold.PinfoldException;
 import io.pinfold.Stat;
@@ -22,7 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -186,16 +186,25 @@ final class TreeSynchronizer {
 
     private void begin(Visit visit) {
         if (!options.withData() || visit.deep && PersistentSortedMap.get(nodes, visit.path) != null) {
-            async.exists(visit.path, null).whenComplete((stat, failure) -> onStat(visit, stat, failure));
+            then(visit, async.exists(visit.path, null), stat -> onStat(visit, stat));
         } else {
-            async.get(visit.path, null).whenComplete((node, failure) -> onNode(visit, node, failure));
+            readData(visit);
         }
     }
 
-    private void onStat(Visit visit, @Nullable Optional<Stat> found, @Nullable Throwable failure) {
-        if (found == null) {
-            failed(visit, failure);
-        } else if (found.isEmpty()) {
+    /** Continues a visit with the answer to one of its reads. */
+    private <T> void then(Visit visit, CompletableFuture<T> read, Consumer<T> next) {
+        read.whenComplete((answer, failure) -> {
+            if (answer == null) {
+                failed(visit, failure);
+            } else {
+                next.accept(answer);
+            }
+        });
+    }
+
+    private void onStat(Visit visit, Optional<Stat> found) {
+        if (found.isEmpty()) {
             gone(visit);
         } else {
             Stat stat = found.get();
@@ -205,17 +214,13 @@ final class TreeSynchronizer {
             } else if (known != null && isSame(known.stat(), stat)) {
                 present(visit, new Node(visit.path, known.data(), stat));
             } else {
-                async.get(visit.path, null).whenComplete((node, missed) -> onNode(visit, node, missed));
+                readData(visit);
             }
         }
     }
 
-    private void onNode(Visit visit, @Nullable Node node, @Nullable Throwable failure) {
-        if (node == null) {
-            failed(visit, failure);
-        } else {
-            present(visit, node);
-        }
+    private void readData(Visit visit) {
+        then(visit, async.get(visit.path, null), node -> present(visit, node));
     }
 
     private void present(Visit visit, Node node) {
@@ -226,15 +231,11 @@ final class TreeSynchronizer {
             removeDescendants(visit.path);
             succeeded(visit);
         } else {
-            async.children(visit.path, null).whenComplete((listing, failure) -> onListed(visit, listing, failure));
+            then(visit, async.children(visit.path, null), listing -> onListed(visit, listing));
         }
     }
 
-    private void onListed(Visit visit, @Nullable Children listing, @Nullable Throwable failure) {
-        if (listing == null) {
-            failed(visit, failure);
-            return;
-        }
+    private void onListed(Visit visit, Children listing) {
         note(listing.stat());
         Set<String> names = Set.copyOf(listing.names());
         for (String name : new TreeSnapshot(options.root(), zxid, false, nodes).children(visit.path)) {
@@ -267,10 +268,8 @@ final class TreeSynchronizer {
             return;
         }
         String parent = ZnodePath.parent(missing);
-        async.exists(parent, null).whenComplete((stat, failure) -> {
-            if (stat == null) {
-                failed(visit, failure);
-            } else if (stat.isEmpty()) {
+        then(visit, async.exists(parent, null), stat -> {
+            if (stat.isEmpty()) {
                 dateAbsence(visit, parent);
             } else {
                 note(stat.get());
@@ -283,7 +282,7 @@ final class TreeSynchronizer {
         PinfoldException cause = Failures.causeOf(failure);
         if (cause instanceof NoNodeException) {
             gone(visit);
-        } else if (cause instanceof ClientClosedException || cause instanceof AuthFailedException) {
+        } else if (BackgroundWork.isEndedBy(cause)) {
             refusal = cause; // no further reads are possible; the copy stays
             stop();
             onIdle.run();

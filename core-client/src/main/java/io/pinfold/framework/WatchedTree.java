@@ -275,7 +275,7 @@ public final class WatchedTree implements AutoCloseable {
             PinfoldException cause = Failures.causeOf(failure);
             boolean isOver = !work.tryAgain(cause, this::subscribe);
             if (isOver || !Failures.mayPass(cause) && !(cause instanceof QuotaExceededException)) {
-                fail(cause); // a limit may have room in a moment
+                fail(cause); // a limit may admit the watch in a moment
             }
             if (isOver) {
                 finish();

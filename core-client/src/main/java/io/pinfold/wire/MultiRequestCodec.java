@@ -13,21 +13,12 @@ final class MultiRequestCodec {
 
     private MultiRequestCodec() {}
 
-    static List<Request> copyOfWrites(List<Request> ops) {
+    /** {@return a copy of the operations of a {@link OpCode#MULTI} or {@link OpCode#MULTI_READ}} */
+    static List<Request> copyOf(OpCode list, List<Request> ops) {
         List<Request> copy = List.copyOf(ops);
         for (Request op : copy) {
-            if (!isPartOfMulti(op.opCode())) {
-                throw new IllegalArgumentException(op.opCode() + " cannot be part of a transaction");
-            }
-        }
-        return copy;
-    }
-
-    static List<Request> copyOfReads(List<Request> ops) {
-        List<Request> copy = List.copyOf(ops);
-        for (Request op : copy) {
-            if (!isPartOfMultiRead(op.opCode())) {
-                throw new IllegalArgumentException(op.opCode() + " cannot be part of a batch of reads");
+            if (!isPartOf(list, op.opCode())) {
+                throw new IllegalArgumentException(misplaced(list, op.opCode()));
             }
         }
         return copy;
@@ -41,26 +32,16 @@ final class MultiRequestCodec {
         writeEnd(out);
     }
 
-    static Request.Multi readMulti(JuteReader in) throws MalformedFrameException {
+    /** {@return the operations of a {@link OpCode#MULTI} or {@link OpCode#MULTI_READ}} */
+    static List<Request> read(OpCode list, JuteReader in) throws MalformedFrameException {
         List<Request> ops = new ArrayList<>(4);
         for (OpCode op = nextOp(in); op != OpCode.ERROR; op = nextOp(in)) {
-            if (!isPartOfMulti(op)) {
-                throw new MalformedFrameException(op + " cannot be part of a transaction");
+            if (!isPartOf(list, op)) {
+                throw new MalformedFrameException(misplaced(list, op));
             }
             ops.add(RequestCodec.read(op, in));
         }
-        return new Request.Multi(ops);
-    }
-
-    static Request.MultiRead readMultiRead(JuteReader in) throws MalformedFrameException {
-        List<Request> ops = new ArrayList<>(4);
-        for (OpCode op = nextOp(in); op != OpCode.ERROR; op = nextOp(in)) {
-            if (!isPartOfMultiRead(op)) {
-                throw new MalformedFrameException(op + " cannot be part of a batch of reads");
-            }
-            ops.add(RequestCodec.read(op, in));
-        }
-        return new Request.MultiRead(ops);
+        return ops;
     }
 
     /** Reads the next header: an operation, or {@link OpCode#ERROR} for the end of the list. */
@@ -88,11 +69,13 @@ final class MultiRequestCodec {
         writeHeader(out, NO_TYPE, true, -1);
     }
 
-    private static boolean isPartOfMulti(OpCode op) {
-        return op.isCreate() || op == OpCode.DELETE || op == OpCode.SET_DATA || op == OpCode.CHECK;
+    private static boolean isPartOf(OpCode list, OpCode op) {
+        return list == OpCode.MULTI
+                ? op.isCreate() || op == OpCode.DELETE || op == OpCode.SET_DATA || op == OpCode.CHECK
+                : op == OpCode.GET_DATA || op == OpCode.GET_CHILDREN;
     }
 
-    private static boolean isPartOfMultiRead(OpCode op) {
-        return op == OpCode.GET_DATA || op == OpCode.GET_CHILDREN;
+    private static String misplaced(OpCode list, OpCode op) {
+        return op + " cannot be part of a " + (list == OpCode.MULTI ? "transaction" : "batch of reads");
     }
 }

@@ -237,14 +237,4 @@ public final class ReplyBodyCodec {
     public static void writeWatchAdded(JuteWriter out) {
         out.writeInt(0);
     }
-
-    /**
-     * {@return the error code in the body for {@code addWatch}, 0 for none}
-     *
-     * @param in positioned after the header
-     * @throws MalformedFrameException if the bytes are not such a body
-     */
-    public static int readWatchAdded(JuteReader in) throws MalformedFrameException {
-        return in.readInt();
-    }
 }

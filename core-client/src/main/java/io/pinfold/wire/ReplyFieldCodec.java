@@ -37,40 +37,6 @@ public final class ReplyFieldCodec {
     }
 
     /**
-     * Appends a reply's header.
-     *
-     * @param out the destination
-     * @param header the header
-     */
-    public static void writeHeader(JuteWriter out, ReplyHeader header) {
-        writeHeader(out, header.xid(), header.zxid(), header.err());
-    }
-
-    /**
-     * {@return the header of this reply}
-     *
-     * @param in positioned after the length
-     * @throws MalformedFrameException if there are not enough bytes
-     */
-    public static ReplyHeader readHeader(JuteReader in) throws MalformedFrameException {
-        return ReplyHeader.read(in);
-    }
-
-    /**
-     * Appends a whole reply without a body: an error, or a success without content.
-     *
-     * @param out the destination
-     * @param xid the number of the request
-     * @param zxid the last transaction that the reply reflects
-     * @param code the error, or {@link ErrorCode#OK}
-     */
-    public static void writeEmptyFrame(JuteWriter out, int xid, long zxid, ErrorCode code) {
-        out.ensure(FrameLimits.LENGTH_BYTES + FrameLimits.REPLY_HEADER_BYTES);
-        out.writeInt(FrameLimits.REPLY_HEADER_BYTES);
-        writeHeader(out, xid, zxid, code.number());
-    }
-
-    /**
      * Appends a whole watch event: length, header and record.
      *
      * @param out the destination
@@ -81,31 +47,10 @@ public final class ReplyFieldCodec {
     public static void writeEventFrame(JuteWriter out, WatchEvent.Type type, String path, long zxid) {
         int frame = out.beginFrame();
         writeHeader(out, Xid.EVENT, zxid, 0);
-        writeEvent(out, type, path);
-        out.endFrame(frame);
-    }
-
-    /**
-     * Appends the record of a watch event.
-     *
-     * @param out the destination
-     * @param type the type of the event
-     * @param path the znode
-     */
-    public static void writeEvent(JuteWriter out, WatchEvent.Type type, String path) {
         out.writeInt(type.number());
         out.writeInt(WatcherEvent.CONNECTED);
         out.writeString(path);
-    }
-
-    /**
-     * {@return the next watch event}
-     *
-     * @param in positioned after the header
-     * @throws MalformedFrameException if the bytes are not an event
-     */
-    public static WatcherEvent readEvent(JuteReader in) throws MalformedFrameException {
-        return WatcherEvent.read(in);
+        out.endFrame(frame);
     }
 
     /**
@@ -159,8 +104,12 @@ public final class ReplyFieldCodec {
     public static void writeAcls(JuteWriter out, List<Acl> acls) {
         if (acls == Acl.OPEN) {
             out.writeRaw(OPEN, 0, OPEN.length);
-            return;
+        } else {
+            writeEach(out, acls);
         }
+    }
+
+    private static void writeEach(JuteWriter out, List<Acl> acls) {
         out.writeInt(acls.size());
         for (Acl acl : acls) {
             out.writeInt(acl.permissions());
@@ -188,12 +137,7 @@ public final class ReplyFieldCodec {
 
     private static byte[] encode(List<Acl> acls) {
         JuteWriter out = new JuteWriter(64);
-        out.writeInt(acls.size());
-        for (Acl acl : acls) {
-            out.writeInt(acl.permissions());
-            out.writeString(acl.scheme());
-            out.writeString(acl.id());
-        }
+        writeEach(out, acls);
         return out.toByteArray();
     }
 

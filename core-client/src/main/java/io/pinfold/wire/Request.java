@@ -317,7 +317,7 @@ public sealed interface Request {
          * @param ops the operations
          */
         public Multi {
-            ops = MultiRequestCodec.copyOfWrites(ops);
+            ops = MultiRequestCodec.copyOf(OpCode.MULTI, ops);
         }
 
         @Override
@@ -348,7 +348,7 @@ public sealed interface Request {
          * @param ops the reads
          */
         public MultiRead {
-            ops = MultiRequestCodec.copyOfReads(ops);
+            ops = MultiRequestCodec.copyOf(OpCode.MULTI_READ, ops);
         }
 
         @Override

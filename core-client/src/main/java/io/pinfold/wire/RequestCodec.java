@@ -29,8 +29,8 @@ public final class RequestCodec {
             case GET_CHILDREN2 -> new Request.GetChildren2(in.readPath(), in.readBool());
             case PING -> Request.Ping.INSTANCE;
             case CHECK -> new Request.Check(in.readPath(), in.readInt());
-            case MULTI -> MultiRequestCodec.readMulti(in);
-            case MULTI_READ -> MultiRequestCodec.readMultiRead(in);
+            case MULTI -> new Request.Multi(MultiRequestCodec.read(op, in));
+            case MULTI_READ -> new Request.MultiRead(MultiRequestCodec.read(op, in));
             case SYNC -> new Request.Sync(in.readPath());
             case GET_ACL -> new Request.GetAcl(in.readPath());
             case SET_ACL -> new Request.SetAcl(in.readPath(), ReplyFieldCodec.readAcls(in), in.readInt());

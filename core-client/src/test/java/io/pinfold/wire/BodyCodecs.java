@@ -75,10 +75,7 @@ final class BodyCodecs {
             (out, token) -> ReplyBodyCodec.writeToken(out, token.bytes()));
 
     static final Codec<Integer> WATCH_ADDED = new Codec<>(
-            "watch added",
-            random -> 0,
-            ReplyBodyCodec::readWatchAdded,
-            (out, none) -> ReplyBodyCodec.writeWatchAdded(out));
+            "watch added", random -> 0, JuteReader::readInt, (out, none) -> ReplyBodyCodec.writeWatchAdded(out));
 
     static final List<Codec<?>> ALL = List.of(PATH, CREATED, DATA, NAMES, CHILDREN, ACL, COUNT, TOKEN, WATCH_ADDED);
 

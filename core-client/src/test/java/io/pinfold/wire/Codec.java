@@ -67,8 +67,11 @@ record Codec<T>(String name, Function<RandomRecords, T> random, Reading<T> read,
                 ConnectResponse::read,
                 (out, response) -> withPassword(response).write(out)));
         codecs.add(new Codec<>(
-                "header", RandomRecords::header, ReplyFieldCodec::readHeader, ReplyFieldCodec::writeHeader));
-        codecs.add(new Codec<>("event", RandomRecords::event, ReplyFieldCodec::readEvent, (out, event) -> {
+                "header",
+                RandomRecords::header,
+                ReplyHeader::read,
+                (out, header) -> ReplyFieldCodec.writeHeader(out, header.xid(), header.zxid(), header.err())));
+        codecs.add(new Codec<>("event", RandomRecords::event, WatcherEvent::read, (out, event) -> {
             out.writeInt(event.type());
             out.writeInt(event.state());
             out.writeString(event.path());

@@ -27,10 +27,7 @@ class ReplyGoldenTest {
         String golden = "00000001 0000000000000007 ffffff9b";
         ReplyFieldCodec.writeHeader(out, 1, 7, ErrorCode.NO_NODE.number());
         assertWritten(golden, out);
-        assertEquals(new ReplyHeader(1, 7, -101), ReplyFieldCodec.readHeader(reader(golden)));
-        out.reset();
-        ReplyFieldCodec.writeHeader(out, new ReplyHeader(1, 7, -101));
-        assertWritten(golden, out);
+        assertEquals(new ReplyHeader(1, 7, -101), ReplyHeader.read(reader(golden)));
     }
 
     @ParameterizedTest
@@ -39,14 +36,13 @@ class ReplyGoldenTest {
         String golden = "fffffffe 0000000100000002 " + number(code);
         ReplyFieldCodec.writeHeader(out, -2, 0x100000002L, code.number());
         assertWritten(golden, out);
-        ReplyHeader header = ReplyFieldCodec.readHeader(reader(golden + "00000000"));
+        ReplyHeader header = ReplyHeader.read(reader(golden + "00000000"));
         assertEquals(new ReplyHeader(-2, 0x100000002L, code.number()), header);
         assertSame(code, header.code());
         byte[] bytes = Hex.bytes(golden);
         for (int length = 0; length < bytes.length; length++) {
             JuteReader in = new JuteReader(bytes, 0, length);
-            assertThrows(
-                    MalformedFrameException.class, () -> ReplyFieldCodec.readHeader(in), "of " + length + " bytes");
+            assertThrows(MalformedFrameException.class, () -> ReplyHeader.read(in), "of " + length + " bytes");
         }
     }
 
@@ -86,7 +82,7 @@ class ReplyGoldenTest {
 
     @Test
     void headerWithAnUnknownError() throws MalformedFrameException {
-        ReplyHeader header = ReplyFieldCodec.readHeader(reader("00000001 0000000000000007 fffffc18"));
+        ReplyHeader header = ReplyHeader.read(reader("00000001 0000000000000007 fffffc18"));
         assertEquals(-1000, header.err());
         assertSame(ErrorCode.SYSTEM_ERROR, header.code());
     }
@@ -101,23 +97,11 @@ class ReplyGoldenTest {
     }
 
     @Test
-    void replyWithoutContent() {
-        ReplyFieldCodec.writeEmptyFrame(out, Xid.PING, 5, ErrorCode.OK);
-        ReplyFieldCodec.writeEmptyFrame(out, Xid.AUTH, 0, ErrorCode.OK);
-        ReplyFieldCodec.writeEmptyFrame(out, 3, 9, ErrorCode.BAD_VERSION);
-        assertWritten(
-                "00000010 fffffffe 0000000000000005 00000000"
-                        + "| 00000010 fffffffc 0000000000000000 00000000"
-                        + "| 00000010 00000003 0000000000000009 ffffff99",
-                out);
-    }
-
-    @Test
     void event() throws MalformedFrameException {
         ReplyFieldCodec.writeEventFrame(out, WatchEvent.Type.NODE_CREATED, "/w/none", 0x55);
         String record = "00000001 00000003 00000007 \"/w/none\"";
         assertWritten("00000023 | ffffffff 0000000000000055 00000000 | " + record, out);
-        WatcherEvent event = ReplyFieldCodec.readEvent(reader(record));
+        WatcherEvent event = WatcherEvent.read(reader(record));
         assertEquals(new WatcherEvent(1, 3, "/w/none"), event);
         assertSame(WatchEvent.Type.NODE_CREATED, event.knownType());
     }
@@ -131,23 +115,23 @@ class ReplyGoldenTest {
     })
     void eventOfEveryType(WatchEvent.Type type, String number) throws MalformedFrameException {
         String golden = number + "00000003 00000003 2fc3a4";
-        ReplyFieldCodec.writeEvent(out, type, "/\u00e4");
-        assertWritten(golden, out);
-        WatcherEvent event = ReplyFieldCodec.readEvent(reader(golden + "00"));
+        ReplyFieldCodec.writeEventFrame(out, type, "/\u00e4", 0x55);
+        assertWritten("0000001f | ffffffff 0000000000000055 00000000 | " + golden, out);
+        WatcherEvent event = WatcherEvent.read(reader(golden + "00"));
         assertEquals(new WatcherEvent(type.number(), WatcherEvent.CONNECTED, "/\u00e4"), event);
         assertSame(type, event.knownType());
         byte[] bytes = Hex.bytes(golden);
         for (int length = 0; length < bytes.length; length++) {
             JuteReader in = new JuteReader(bytes, 0, length);
-            assertThrows(MalformedFrameException.class, () -> ReplyFieldCodec.readEvent(in), "of " + length + " bytes");
+            assertThrows(MalformedFrameException.class, () -> WatcherEvent.read(in), "of " + length + " bytes");
         }
     }
 
     @Test
     void eventOfAnUnknownType() throws MalformedFrameException {
         for (String type : List.of("00000009", "00000000", "ffffffff")) {
-            assertNull(ReplyFieldCodec.readEvent(reader(type + "00000003 00000001 \"/\""))
-                    .knownType());
+            assertNull(
+                    WatcherEvent.read(reader(type + "00000003 00000001 \"/\"")).knownType());
         }
     }
 

@@ -8,7 +8,6 @@ import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
 import io.pinfold.wire.OpCode;
-import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.ReplyHeader;
 import io.pinfold.wire.Request;
 import java.io.DataInputStream;
@@ -57,7 +56,7 @@ final class RawClient implements AutoCloseable {
     int call(Request request) throws IOException {
         send(request);
         try {
-            ReplyHeader header = ReplyFieldCodec.readHeader(new JuteReader(frame()));
+            ReplyHeader header = ReplyHeader.read(new JuteReader(frame()));
             if (header.xid() != xid) {
                 throw new IOException("Wanted the reply " + xid + ", got " + header);
             }

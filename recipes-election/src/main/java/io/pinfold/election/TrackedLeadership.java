@@ -1,9 +1,7 @@
 package io.pinfold.election;
 
-import io.pinfold.Op;
 import io.pinfold.client.RecipeClient;
-import io.pinfold.framework.LeaseLost;
-import io.pinfold.framework.LeaseState;
+import io.pinfold.framework.ForwardingLease;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.mistakes.LeaseTracker;
 import java.lang.ref.Reference;
@@ -11,12 +9,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** A leadership to which only the application refers, so that the garbage collector finds out if it is forgotten. Thread-safe. */
-final class TrackedLeadership implements Leadership {
+final class TrackedLeadership extends ForwardingLease implements Leadership {
     private final Leadership leadership;
     private final LeaseTracker.Entry entry;
 
     /** To be called by the thread that campaigned. */
     TrackedLeadership(Leadership leadership, RecipeClient client, String path) {
+        super(leadership);
         LeaseTracker tracker = client.runtime().shared(LeaseTracker.class, LeaseTracker::new);
         LeaseTracker.Entry tracked = tracker.held(this, path, tracker.caller());
         this.leadership = leadership;
@@ -35,36 +34,6 @@ final class TrackedLeadership implements Leadership {
     public CompletableFuture<Void> closeAsync() {
         close();
         return leadership.closeAsync();
-    }
-
-    @Override
-    public long fencingToken() {
-        return leadership.fencingToken();
-    }
-
-    @Override
-    public String path() {
-        return leadership.path();
-    }
-
-    @Override
-    public LeaseState state() {
-        return leadership.state();
-    }
-
-    @Override
-    public Duration remaining() {
-        return leadership.remaining();
-    }
-
-    @Override
-    public CompletableFuture<LeaseLost> lost() {
-        return leadership.lost();
-    }
-
-    @Override
-    public Op check() {
-        return leadership.check();
     }
 
     @Override
@@ -100,10 +69,5 @@ final class TrackedLeadership implements Leadership {
     @Override
     public CompletableFuture<Boolean> transferToAsync(String candidate, Duration timeout) {
         return leadership.transferToAsync(candidate, timeout);
-    }
-
-    @Override
-    public String toString() {
-        return leadership.toString();
     }
 }

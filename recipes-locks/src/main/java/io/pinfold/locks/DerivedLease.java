@@ -2,6 +2,7 @@ package io.pinfold.locks;
 
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
+import io.pinfold.framework.ForwardingLease;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseLost;
 import io.pinfold.framework.LeaseState;

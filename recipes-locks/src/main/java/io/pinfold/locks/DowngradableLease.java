@@ -12,6 +12,7 @@ import io.pinfold.client.Blocking;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
 import io.pinfold.framework.Failures;
+import io.pinfold.framework.ForwardingLease;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.LeasedNodes;

@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import io.pinfold.framework.ForwardingLease;
 import io.pinfold.framework.Lease;
 
 /** Permits as one lease for all their znodes. Thread-safe like the lease. */

@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import io.pinfold.framework.ForwardingLease;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.mistakes.LeaseTracker;

@@ -11,6 +11,7 @@ import io.pinfold.LeaseLostException;
 import io.pinfold.Op;
 import io.pinfold.OpResult;
 import io.pinfold.TransactionFailedException;
+import io.pinfold.framework.ForwardingLease;
 import io.pinfold.framework.GuardedWrites;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;

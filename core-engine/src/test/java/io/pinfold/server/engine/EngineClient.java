@@ -13,6 +13,7 @@ import io.pinfold.wire.OpCode;
 import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.ReplyHeader;
 import io.pinfold.wire.Request;
+import io.pinfold.wire.WatcherEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,9 +103,9 @@ class EngineClient implements ClientLink {
     private String describe(byte[] frame) {
         try {
             JuteReader in = new JuteReader(frame);
-            ReplyHeader header = ReplyFieldCodec.readHeader(in);
+            ReplyHeader header = ReplyHeader.read(in);
             if (header.xid() == -1) {
-                var event = ReplyFieldCodec.readEvent(in);
+                var event = WatcherEvent.read(in);
                 return "event " + WatchEvent.Type.ofNumber(event.type()) + " " + event.path();
             }
             return header.xid() + " " + header.err();
@@ -133,7 +134,7 @@ class EngineClient implements ClientLink {
 
     private JuteReader body() throws MalformedFrameException {
         JuteReader in = new JuteReader(frames.remove());
-        ReplyFieldCodec.readHeader(in);
+        ReplyHeader.read(in);
         return in;
     }
 

@@ -39,7 +39,7 @@ final class AccessCommands {
             }
             for (Acl entry : entries) {
                 print("'" + entry.scheme() + ",'" + entry.id());
-                print(": " + AclText.letters(entry.permissions()));
+                print(": " + AclText.letters(entry));
             }
             if (stat.get()) {
                 print(DataText.stat(client.exists(path.get())

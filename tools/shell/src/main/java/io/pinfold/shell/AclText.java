@@ -38,14 +38,9 @@ final class AclText {
         return entries;
     }
 
-    /** {@return the letters of permissions} */
-    static String letters(int permissions) {
-        StringBuilder letters = new StringBuilder();
-        for (int i = 0; i < BITS.length; i++) {
-            if ((permissions & BITS[i]) != 0) {
-                letters.append(LETTERS.charAt(i));
-            }
-        }
-        return letters.toString();
+    /** {@return the letters of an entry's permissions} */
+    static String letters(Acl entry) {
+        String text = entry.toString();
+        return text.substring(text.lastIndexOf(':') + 1);
     }
 }

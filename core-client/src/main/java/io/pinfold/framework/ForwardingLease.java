@@ -1,21 +1,24 @@
-package io.pinfold.locks;
+package io.pinfold.framework;
 
 import io.pinfold.Op;
-import io.pinfold.framework.Lease;
-import io.pinfold.framework.LeaseLost;
-import io.pinfold.framework.LeaseState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Base class of leases that add behaviour to another lease. Thread-safe like the other one. */
-abstract class ForwardingLease implements Lease {
+public abstract class ForwardingLease implements Lease {
     private final Lease lease;
 
-    ForwardingLease(Lease lease) {
+    /**
+     * Creates a lease that behaves like another one.
+     *
+     * @param lease gets all calls that the subclass does not override
+     */
+    protected ForwardingLease(Lease lease) {
         this.lease = lease;
     }
 
-    final Lease inner() {
+    /** {@return the other lease} */
+    protected final Lease inner() {
         return lease;
     }
 
