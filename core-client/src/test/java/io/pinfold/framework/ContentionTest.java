@@ -58,12 +58,12 @@ class ContentionTest {
     }
 
     @Test
-    void holderLearnsOfTheDeletionAlthoughTheServerHadNoRoomForItsWatch() {
+    void holderLearnsOfTheDeletionAlthoughTheServerRefusedItsWatch() {
         CompletableFuture<Optional<Lease>> answer = enter(OPTIONS);
         client.answerNext();
         client.answerNext();
         Lease lease = answer.join().orElseThrow();
-        client.failNext(new QuotaExceededException(lease.path(), "The server has no room for watches"));
+        client.failNext(new QuotaExceededException(lease.path(), "The limit of watches is reached"));
 
         client.time.advance(Duration.ofSeconds(2));
         client.answerAll();
@@ -117,13 +117,13 @@ class ContentionTest {
     }
 
     @Test
-    void waiterGetsItsTurnAlthoughTheServerHadNoRoomForItsWatch() {
+    void waiterGetsItsTurnAlthoughTheServerRefusedItsWatch() {
         String before = client.put("/q/lock-", 1);
         CompletableFuture<Optional<Lease>> answer = enter(OPTIONS);
         client.answerNext(); // the creation
         client.answerNext(); // the listing
         client.answerNext(); // the watch on its own znode
-        client.failNext(new QuotaExceededException(before, "The server has no room for watches"));
+        client.failNext(new QuotaExceededException(before, "The limit of watches is reached"));
         client.remove(before);
 
         client.time.advance(Duration.ofSeconds(2));

@@ -11,12 +11,12 @@ class LeasedNodesTest {
     private final FakeClient client = new FakeClient();
 
     @Test
-    void holderLearnsOfADeletionAlthoughTheServerHadNoRoomForItsWatch() {
+    void holderLearnsOfADeletionAlthoughTheServerRefusedItsWatch() {
         List<String> permits = List.of(client.put("/q/lease-", 7), client.put("/q/lease-", 7));
         Lease lease = LeasedNodes.hold(client, client.session, permits, 1);
         client.time.settle();
         client.answerNext();
-        client.failNext(new QuotaExceededException(permits.get(1), "The server has no room for watches"));
+        client.failNext(new QuotaExceededException(permits.get(1), "The limit of watches is reached"));
 
         client.time.advance(Duration.ofSeconds(2));
         client.answerAll();

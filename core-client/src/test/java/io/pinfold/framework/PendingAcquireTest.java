@@ -74,7 +74,7 @@ class PendingAcquireTest {
     @Test
     void grantThatTheRecipeCannotConvertFailsTheFutureAndIsReleased() {
         CompletableFuture<String> future = pending.toFuture(lease -> {
-            throw new IllegalStateException("no room");
+            throw new IllegalStateException("no space");
         });
         pending.grant("lease");
         client.time.settle();

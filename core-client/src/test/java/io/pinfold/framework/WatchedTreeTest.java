@@ -389,7 +389,7 @@ class WatchedTreeTest {
     }
 
     @Test
-    void treeFollowsItsSubtreeWhenTheServerHasRoomForTheWatch() {
+    void treeFollowsItsSubtreeWhenTheServerAcceptsTheWatch() {
         server.create("/c", "", 0);
         client.acceptsWatches = false;
         WatchedTree tree = tree();

@@ -375,7 +375,8 @@ final class PermitAttempt {
         if (isOver()) {
             return;
         }
-        if (Failures.mayPass(cause) || cause.code() == ErrorCode.NO_ROOM) { // a place in the queue waits for room, too
+        if (Failures.mayPass(cause)
+                || cause.code() == ErrorCode.NO_ROOM) { // a place in the queue waits for capacity, too
             if (cause.code() == ErrorCode.NO_ROOM) {
                 pending.delayed(cause);
             }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FullDiskTest {
     @SimulatedTest
-    void finishedJobIsRecordedWhenThereIsRoomAlthoughItsRunIsClosed(SimulatedEnsemble ensemble, PinfoldClient client)
+    void finishedJobIsRecordedWhenThereIsSpaceAlthoughItsRunIsClosed(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {
         JobGuard job =
                 JobGuard.builder(client, "/job").period(Duration.ofDays(365)).build();
@@ -38,7 +38,7 @@ class FullDiskTest {
 
     @Tag("long")
     @SimulatedTest
-    void waiterOfAPausedSemaphoreWaitsForRoom(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+    void waiterOfAPausedSemaphoreWaitsForDiskSpace(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         DistributedSemaphore semaphore =
                 DistributedSemaphore.builder(client, "/semaphore").permits(1).build();
         semaphore.acquire().close();

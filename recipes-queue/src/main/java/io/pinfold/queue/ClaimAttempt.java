@@ -47,7 +47,7 @@ final class ClaimAttempt {
     private final QuotaReserve reserve;
     private Outcome outcome;
     /** Whether the reserve was deleted before the claim, not with it. */
-    private boolean isRoomMade;
+    private boolean isQuotaFreed;
 
     private final String itemPath;
     private final String claimPath;
@@ -71,11 +71,11 @@ final class ClaimAttempt {
     /**
      * Claims the item.
      *
-     * @param room deletions in the same transaction, which make room for the claim
+     * @param deletions run in the same transaction, and free quota for the claim
      * @param name the data of the marker
      */
-    private void claim(List<Op> room, byte[] name) {
-        List<Op> ops = new ArrayList<>(room);
+    private void claim(List<Op> deletions, byte[] name) {
+        List<Op> ops = new ArrayList<>(deletions);
         ops.add(context.create(context.layout().marker(item), name, CreateMode.EPHEMERAL));
         ops.add(context.create(claimPath, QueueContext.NOTHING, CreateMode.EPHEMERAL));
         ops.add(Op.check(itemPath));
@@ -89,15 +89,15 @@ final class ClaimAttempt {
             } else if (cause instanceof OutcomeUnknownException) {
                 readClaim();
             } else if (cause instanceof TransactionFailedException refusal
-                    && isClaimedByOther(refusal, refusal.failedOp() - room.size())) {
+                    && isClaimedByOther(refusal, refusal.failedOp() - deletions.size())) {
                 outcome.claimedByOther(item);
-            } else if (cause.code() == ErrorCode.QUOTA_EXCEEDED && isRoomMade) {
+            } else if (cause.code() == ErrorCode.QUOTA_EXCEEDED && isQuotaFreed) {
                 outcome.failed(item, cause);
-            } else if (cause.code() == ErrorCode.QUOTA_EXCEEDED && room.isEmpty()) {
+            } else if (cause.code() == ErrorCode.QUOTA_EXCEEDED && deletions.isEmpty()) {
                 claim(reserve.use(), QueueContext.NOTHING); // the quota may be one of bytes
             } else if (cause.code() == ErrorCode.QUOTA_EXCEEDED) {
-                makeRoom(room);
-            } else if (cause.code() == ErrorCode.NO_NODE && !room.isEmpty()) {
+                freeQuota(deletions);
+            } else if (cause.code() == ErrorCode.NO_NODE && !deletions.isEmpty()) {
                 outcome.failed(item, PinfoldException.of(ErrorCode.QUOTA_EXCEEDED, itemPath)); // others use the reserve
             } else {
                 outcome.failed(item, cause);
@@ -106,9 +106,9 @@ final class ClaimAttempt {
     }
 
     /** Apache ZooKeeper does not count what the same transaction deletes. */
-    private void makeRoom(List<Op> room) {
-        isRoomMade = true;
-        async.multi(room).whenComplete((results, failure) -> claim(List.of(), QueueContext.NOTHING));
+    private void freeQuota(List<Op> deletions) {
+        isQuotaFreed = true;
+        async.multi(deletions).whenComplete((results, failure) -> claim(List.of(), QueueContext.NOTHING));
     }
 
     private static boolean isClaimedByOther(TransactionFailedException refusal, int place) {

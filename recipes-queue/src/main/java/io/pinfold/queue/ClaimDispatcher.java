@@ -321,7 +321,7 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
                     context.markers().end(claim.markerPath());
                     heldClaims.remove(claim);
                     reserve.claimEnded(); // before another attempt, which may need it
-                    isRefused = false; // a quota has room again
+                    isRefused = false; // the quota admits changes again
                     deleteUsedUpBuckets();
                     pump();
                 }));

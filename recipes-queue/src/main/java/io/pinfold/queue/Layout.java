@@ -62,7 +62,7 @@ interface Layout {
         return ZnodePath.child(aside(), "clock");
     }
 
-    /** {@return the paths of the znodes that make room for a claim, see {@link QuotaReserve}} */
+    /** {@return the paths of the znodes that free quota for a claim, see {@link QuotaReserve}} */
     default List<String> reserve() {
         return List.of(ZnodePath.child(aside(), "reserve-1"), ZnodePath.child(aside(), "reserve-2"));
     }

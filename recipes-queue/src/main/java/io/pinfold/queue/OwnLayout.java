@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  * ├── producers
  * │   └── 5cd0…                                      its version counts the transactions of one producer
  * ├── clock                                          written to learn the leader's time
- * ├── reserve-1, reserve-2                           make room for a claim while the quota is full
+ * ├── reserve-1, reserve-2                           free capacity for a claim while the quota is full
  * └── dead                                           the dead letters, a queue of the same shape
  * </pre>
  *

@@ -21,7 +21,7 @@ final class PutSubmitter<T> {
     /** The size limit of a server's request, less the queue's own part. */
     private static final int MAX_BYTES = 1_000_000;
     /**
-     * The size limit for the keys of the largest item. What is left of a request has room for the reason and the further
+     * The size limit for the keys of the largest item. What is left of a request has space for the reason and the further
      * operations of a move to the dead letters.
      */
     private static final int MAX_KEY_BYTES = 20_000;

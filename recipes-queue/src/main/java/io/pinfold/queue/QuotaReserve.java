@@ -5,7 +5,7 @@ import io.pinfold.client.CreateOptions;
 import java.util.List;
 
 /**
- * Two empty znodes of a queue that make room for a claim while the quota is full. Without them, nobody could remove the
+ * Two empty znodes of a queue that free capacity for a claim while the quota is full. Without them, nobody could remove the
  * items that fill it. The transaction of a claim deletes them; a server refuses only what a transaction adds in total.
  *
  * <p>Confined to the queue's executor.
@@ -30,14 +30,14 @@ final class QuotaReserve {
         }
     }
 
-    /** {@return the operations that make room for a claim} */
+    /** {@return the operations that free quota for a claim} */
     List<Op> use() {
         isUsed = true;
         isComplete = false;
         return context.layout().reserve().stream().map(Op::delete).toList();
     }
 
-    /** A claim has ended, so there is room for the znodes again. */
+    /** A claim has ended, so the quota admits the znodes again. */
     void claimEnded() {
         isUsed = false;
         complete();

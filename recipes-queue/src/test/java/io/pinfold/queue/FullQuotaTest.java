@@ -78,7 +78,7 @@ class FullQuotaTest {
         }
 
         assertEquals(items, handled.size(), handled.toString());
-        queue.put("there is room again");
+        queue.put("there is space again");
     }
 
     /** {@return how many items fit} */

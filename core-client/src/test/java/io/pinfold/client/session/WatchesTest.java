@@ -184,7 +184,7 @@ class WatchesTest {
     }
 
     @Test
-    void watchesThatAServerHasNoRoomForAreSetAsSoonAsItHasRoom() {
+    void watchesOverTheServersLimitAreSetAsSoonAsItAcceptsThem() {
         watch(Kind.DATA, "/data", one, 0);
         watch(Kind.PERSISTENT, "/p", two, 0);
         reattach();
@@ -202,7 +202,7 @@ class WatchesTest {
     }
 
     @Test
-    void nextServerReportsWhatWasMissedWhileTheOneBeforeHadNoRoomForTheWatches() {
+    void nextServerReportsWhatWasMissedWhileTheOneBeforeRefusedTheWatches() {
         watch(Kind.DATA, "/data", one, 0);
         reattach();
         Request renewal = harness.nextRequest(-8);
