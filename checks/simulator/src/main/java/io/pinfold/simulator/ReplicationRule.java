@@ -37,9 +37,9 @@ enum ReplicationRule {
     /** A leader begins a new epoch before the transaction counter overflows into the epoch. */
     COUNTER_ROLLED(Result.FALSE, "LeaderState.isLastOfThisEpoch"),
     /** A follower truncates entries that the leader does not have. Otherwise logs differ at equal zxids. */
-    CONFLICT_CUT(Result.NOTHING, "ReplicatedLog.cutAfter"),
+    CONFLICT_CUT(Result.NOTHING, "Replica.cutAfter"),
     /** A member that lost a part of its log remembers this when it votes. Otherwise committed entries can be lost for all. */
-    DAMAGE_REMEMBERED(Result.FALSE, "LostLogTail.isKnown");
+    DAMAGE_REMEMBERED(Result.FALSE, "ReplicatedLog.hasLostTail");
 
     /** What the methods return instead. */
     enum Result {

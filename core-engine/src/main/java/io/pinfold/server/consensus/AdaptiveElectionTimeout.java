@@ -8,39 +8,27 @@ final class AdaptiveElectionTimeout {
     private static final int MOST_DOUBLINGS = 3;
     private static final int CALM_ELECTIONS = 20;
 
-    private final Replica replica;
     private int doublings;
     private long changedNanos;
     /** The leader that was silent for too long and is still linked; 0 for none. */
     private int suspect;
 
-    AdaptiveElectionTimeout(Replica replica) {
-        this.replica = replica;
-    }
-
     /** {@return the time that a leader may be silent} */
-    long electionNanos() {
-        return replica.options.electionNanos() << doublings;
+    long nanos(ReplicaOptions options) {
+        return options.electionNanos() << doublings;
     }
 
-    /** {@return the part of the timeout that earlier false suspicions added} */
-    long extraNanos() {
-        return electionNanos() - replica.options.electionNanos();
-    }
-
-    /** A leader was silent for too long. */
+    /** A leader was silent for too long, although it is linked. */
     void suspect(int leader) {
-        if (replica.links.containsKey(leader)) {
-            suspect = leader;
-        }
+        suspect = leader;
     }
 
     /** A message of a peer arrived. If it is the suspected leader, the suspicion was false. */
-    void heard(int peer) {
+    void heard(int peer, long now) {
         if (peer == suspect) {
             suspect = 0;
             doublings = Math.min(doublings + 1, MOST_DOUBLINGS);
-            changedNanos = replica.now;
+            changedNanos = now;
         }
     }
 
@@ -52,10 +40,10 @@ final class AdaptiveElectionTimeout {
     }
 
     /** Time went on. */
-    void advance() {
-        if (doublings > 0 && replica.now - changedNanos >= CALM_ELECTIONS * replica.options.electionNanos()) {
+    void advance(long now, ReplicaOptions options) {
+        if (doublings > 0 && now - changedNanos >= CALM_ELECTIONS * options.electionNanos()) {
             doublings--;
-            changedNanos = replica.now;
+            changedNanos = now;
         }
     }
 }

@@ -54,11 +54,6 @@ final class BootstrapState extends RoleState {
     }
 
     @Override
-    void entered() {
-        joinOrFound();
-    }
-
-    @Override
     void advance() {
         joinOrFound();
     }
@@ -93,8 +88,7 @@ final class BootstrapState extends RoleState {
     }
 
     /** A leader has a history, though it may have had none when it was linked with. */
-    @Override
-    void onAnything(int from, Message message) {
+    void onMessage(int from, Message message) {
         if (message instanceof Message.SnapshotBlock) {
             unanswered.add(from);
         }
@@ -111,7 +105,7 @@ final class BootstrapState extends RoleState {
         }
     }
 
-    @Override
+    /** A peer belongs to an ensemble, and one of the two does not know the other. */
     void onOtherEnsemble(int peer) {
         otherEnsemble = peer;
     }
@@ -177,9 +171,7 @@ final class BootstrapState extends RoleState {
 
     /** {@return when all members had the time to link, or now if all are linked} */
     private long joinsNanos() {
-        boolean allLinked = replica.membership().members().stream()
-                .allMatch(
-                        member -> member.id() == replica.options.memberId() || replica.links.containsKey(member.id()));
+        boolean allLinked = replica.membership().members().stream().allMatch(member -> replica.isUp(member.id()));
         return allLinked ? replica.now : enteredNanos + JOINING_ELECTIONS * replica.options.electionNanos();
     }
 
@@ -198,9 +190,9 @@ final class BootstrapState extends RoleState {
 
     /** {@return whether this member lists no other voters} Some may have been added since its configuration was written. */
     private boolean listsNoOthers() {
-        int self = replica.options.memberId();
-        ClusterMember listed = replica.membership().find(self);
-        return replica.membership().voters().equals(List.of(self))
+
+        ClusterMember listed = replica.membership().find(replica.self);
+        return replica.membership().voters().equals(List.of(replica.self))
                 && listed != null
                 && !listed.host().isEmpty()
                 && !replica.declaredNew;
@@ -208,13 +200,13 @@ final class BootstrapState extends RoleState {
 
     private boolean isNewMajority() {
         return replica.declaredNew
-                && replica.membership().isVoter(replica.options.memberId())
+                && replica.membership().isVoter(replica.self)
                 && replica.membership().isQuorum(this::isNew);
     }
 
     private boolean isNew(int id) {
         PeerHello hello = replica.link(id);
-        return id == replica.options.memberId() || hello != null && hello.declaredNew();
+        return id == replica.self || hello != null && hello.declaredNew();
     }
 
     /** {@return when a majority of new members begins without the others} */
@@ -226,17 +218,15 @@ final class BootstrapState extends RoleState {
         return majoritySinceNanos + replica.options.electionNanos() * (lowest ? SETTLING_ELECTIONS : LOWER_ELECTIONS);
     }
 
-    /** {@return whether at most so many other voters are not linked} */
+    /** {@return whether this member is a voter, and all others are linked} */
     private boolean allVotersFound() {
         List<Integer> voters = replica.membership().voters();
-        return voters.contains(replica.options.memberId())
-                && voters.stream()
-                        .allMatch(voter -> voter == replica.options.memberId() || replica.links.containsKey(voter));
+        return voters.contains(replica.self) && voters.stream().allMatch(replica::isUp);
     }
 
     /** {@return the member whose cluster it becomes: one that is already there, else the lowest} */
     private int bootstrapVoter() {
-        int lowest = replica.options.memberId();
+        int lowest = replica.self;
         for (Map.Entry<Integer, PeerHello> link : replica.links.entrySet()) {
             boolean voter = replica.membership().isVoter(link.getKey());
             if (voter && link.getValue().joined()) {
@@ -253,7 +243,7 @@ final class BootstrapState extends RoleState {
         adopting = true;
         PeerHello hello = replica.link(from);
         if (hello == null) {
-            replica.effects.joinCluster(0, replica.hello().cluster(), admitted);
+            replica.effects.joinCluster(0, replica.cluster, admitted);
         } else {
             replica.effects.joinCluster(from, hello.cluster(), admitted);
         }

@@ -44,7 +44,7 @@ final class CandidateState extends RoleState {
         replica.leader = 0;
         giveUpAtNanos = replica.after(replica.options.electionNanos());
         if (pre) {
-            granted.add(replica.options.memberId());
+            granted.add(replica.self);
             ask();
             count();
         } else {
@@ -57,7 +57,7 @@ final class CandidateState extends RoleState {
     }
 
     private void ask(int peer) {
-        if (replica.memberships.current().isVoter(peer)) {
+        if (replica.membership().isVoter(peer)) {
             long last = replica.log.lastZxid();
             long noted = replica.eligibility.admittedIncarnation(peer);
             replica.effects.send(peer, new Message.VoteRequest(wantedEpoch(), last, pre, transfer, noted));
@@ -72,21 +72,19 @@ final class CandidateState extends RoleState {
         pre = false;
         granted.clear();
         replica.epoch = wantedEpoch();
-        replica.status().campaigns(replica.options.memberId(), replica.epoch, transfer);
-        replica.votes().voteForMyself();
+        replica.status().campaigns(replica.self, replica.epoch, transfer);
+        replica.votes.voteForMyself();
         ask();
         onVoteSaved();
     }
 
-    @Override
     void onVoteSaved() {
-        if (!pre && replica.votes().isSaved()) {
-            granted.add(replica.options.memberId());
+        if (!pre && replica.votes.isSaved()) {
+            granted.add(replica.self);
             count();
         }
     }
 
-    @Override
     void onVoteReply(int from, Message.VoteReply reply) {
         if (!reply.granted()) {
             goesFirst = false;
@@ -98,19 +96,17 @@ final class CandidateState extends RoleState {
 
     /** {@return whether another candidate has to wait for the result of this one} */
     boolean precedes(int candidate, long lastZxid) {
-        return pre && goesFirst && replica.options.memberId() < candidate && replica.log.lastZxid() == lastZxid;
+        return pre && goesFirst && replica.self < candidate && replica.log.lastZxid() == lastZxid;
     }
 
     private void count() {
-        boolean won = replica.memberships
-                .current()
-                .isQuorum(id -> granted.contains(id) && replica.eligibility.voteCounts(id));
+        boolean won = replica.membership().isQuorum(id -> granted.contains(id) && replica.eligibility.voteCounts(id));
         if (!won) {
             return;
         }
         if (pre) {
             campaign();
-        } else if (replica.votes().isSaved()) {
+        } else if (replica.votes.isSaved()) {
             replica.become(new LeaderState(replica, barrierZxid));
         }
     }

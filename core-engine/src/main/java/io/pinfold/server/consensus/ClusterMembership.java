@@ -5,6 +5,7 @@ import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
@@ -30,7 +31,9 @@ public record ClusterMembership(
     private static final int ZOOKEEPER = 255;
 
     public ClusterMembership {
-        members = List.copyOf(members);
+        members = members.stream()
+                .sorted(Comparator.comparingInt(ClusterMember::id))
+                .toList();
         voters = List.copyOf(voters);
         outgoing = List.copyOf(outgoing);
         removed = List.copyOf(removed);
@@ -38,13 +41,12 @@ public record ClusterMembership(
 
     /** {@return a membership in which every member that is not an observer votes} */
     public static ClusterMembership of(List<ClusterMember> members) {
-        List<ClusterMember> sorted = new ArrayList<>(members);
-        sorted.sort((a, b) -> Integer.compare(a.id(), b.id()));
-        List<Integer> voters = sorted.stream()
+        List<Integer> voters = members.stream()
                 .filter(m -> !m.observer())
                 .map(ClusterMember::id)
+                .sorted()
                 .toList();
-        return new ClusterMembership(sorted, voters, List.of(), List.of());
+        return new ClusterMembership(members, voters, List.of(), List.of());
     }
 
     /** {@return this membership for members that took over from ZooKeeper servers; all later ones remember that} */
@@ -70,6 +72,18 @@ public record ClusterMembership(
             }
         }
         return null;
+    }
+
+    /** {@return the recorded data directory of a member; 0 if there is none} */
+    public long incarnationOf(int id) {
+        ClusterMember member = find(id);
+        return member == null ? 0 : member.incarnation();
+    }
+
+    /** {@return whether a member is a voter or an observer, and does not only learn in order to become one} */
+    boolean isMember(int id) {
+        ClusterMember member = find(id);
+        return member != null && (member.observer() || isVoter(id));
     }
 
     /** {@return whether a member's vote counts in the old or the new majority} */
@@ -119,17 +133,12 @@ public record ClusterMembership(
         return all.length == 0 ? 0 : Math.max(0, all[(all.length - 1) / 2]);
     }
 
-    /** {@return this membership with the data directories that another one knows, or else some source does} */
-    ClusterMembership identified(ClusterMembership known, IntToLongFunction source) {
-        List<ClusterMember> identified = members.stream()
-                .map(m -> m.withIncarnation(known.incarnationOf(m.id(), source)))
+    /** {@return this membership with the data directory that a function gives for each member} */
+    ClusterMembership withIncarnations(IntToLongFunction incarnations) {
+        List<ClusterMember> changed = members.stream()
+                .map(m -> m.withIncarnation(incarnations.applyAsLong(m.id())))
                 .toList();
-        return new ClusterMembership(identified, voters, outgoing, removed);
-    }
-
-    private long incarnationOf(int id, IntToLongFunction source) {
-        ClusterMember member = find(id);
-        return member == null || member.incarnation() == 0 ? source.applyAsLong(id) : member.incarnation();
+        return new ClusterMembership(changed, voters, outgoing, removed);
     }
 
     /** {@return the joint membership that begins the change to another one, without learners that are to leave} */
@@ -140,8 +149,7 @@ public record ClusterMembership(
                 all.add(member);
             }
         }
-        all.sort((a, b) -> Integer.compare(a.id(), b.id()));
-        return new ClusterMembership(all, target.voters, voters, removedWith(target));
+        return new ClusterMembership(all, target.voters, voters, removedWith(target.members));
     }
 
     /** {@return the membership that completes a change: only the new voters and the observers} */
@@ -149,34 +157,22 @@ public record ClusterMembership(
         List<ClusterMember> left = members.stream()
                 .filter(m -> voters.contains(m.id()) || m.observer())
                 .toList();
-        return new ClusterMembership(
-                left, voters, List.of(), removedWith(new ClusterMembership(left, voters, List.of(), List.of())));
+        return new ClusterMembership(left, voters, List.of(), removedWith(left));
     }
 
     /** {@return this membership with additional learners} */
     ClusterMembership withLearners(List<ClusterMember> learners) {
         List<ClusterMember> all = new ArrayList<>(members);
         all.addAll(learners);
-        all.sort((a, b) -> Integer.compare(a.id(), b.id()));
         return new ClusterMembership(all, voters, outgoing, removed);
     }
 
     /** {@return the members that have left when the next membership takes effect} */
-    private List<Integer> removedWith(ClusterMembership next) {
+    private List<Integer> removedWith(List<ClusterMember> next) {
         TreeSet<Integer> ids = new TreeSet<>(removed);
-        members.stream()
-                .filter(member -> member.observer() || isVoter(member.id()))
-                .forEach(member -> ids.add(member.id()));
-        next.members.forEach(member -> ids.remove(member.id()));
+        members.stream().map(ClusterMember::id).filter(this::isMember).forEach(ids::add);
+        next.forEach(member -> ids.remove(member.id()));
         return List.copyOf(ids);
-    }
-
-    /** {@return this membership with another data directory of one member} */
-    ClusterMembership withIncarnation(int id, long incarnation) {
-        List<ClusterMember> changed = members.stream()
-                .map(m -> m.id() == id ? m.withIncarnation(incarnation) : m)
-                .toList();
-        return new ClusterMembership(changed, voters, outgoing, removed);
     }
 
     /** {@return the payload of an entry that makes this the membership} */
@@ -213,7 +209,7 @@ public record ClusterMembership(
 
     /** Reads the payload of an entry that changes the membership. */
     public static ClusterMembership fromPayload(byte[] payload) throws MalformedFrameException {
-        JuteReader in = new JuteReader().reset(payload, 0, payload.length);
+        JuteReader in = new JuteReader(payload);
         if (in.readByte() != PAYLOAD_TYPE) {
             throw new MalformedFrameException("no membership");
         }

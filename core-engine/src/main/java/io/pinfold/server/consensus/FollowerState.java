@@ -31,7 +31,7 @@ final class FollowerState extends RoleState {
 
     @Override
     Role role() {
-        return replica.memberships.current().isVoter(replica.options.memberId()) && replica.eligibility.mayVote()
+        return replica.membership().isVoter(replica.self) && replica.eligibility.mayVote()
                 ? Role.FOLLOWER
                 : Role.LEARNER;
     }
@@ -53,12 +53,13 @@ final class FollowerState extends RoleState {
     /** Restarts the election timeout. */
     void rest() {
         int later = replica.diskSpaceLow ? 2 : 0; // prefers members with more disk space
-        if (isMajorityAlone() && replica.listed.mayHaveVotersWithData()) {
+        if (replica.isQuorumAlone() && replica.listed.mayHaveVotersWithData()) {
             later = UNKNOWN_VOTERS_ELECTIONS;
         }
         electionAtNanos = later * replica.options.electionNanos()
                 + replica.after(replica.options.electionNanos())
-                + replica.electionTimeout.extraNanos();
+                + replica.electionTimeout.nanos(replica.options)
+                - replica.options.electionNanos();
         graceGiven = false;
     }
 
@@ -71,7 +72,7 @@ final class FollowerState extends RoleState {
                 graceGiven = true;
                 electionAtNanos = replica.now + replica.options.staggerNanos();
             } else if (replica.mayLead()) {
-                replica.electionTimeout.suspect(replica.leader);
+                replica.suspectLeader();
                 replica.loseLeader();
                 replica.become(new CandidateState(replica, false));
             } else {
@@ -88,11 +89,10 @@ final class FollowerState extends RoleState {
 
     /** {@return whether it can lead at once: it was alone, and no voter can have joined that its data directory does not know} */
     private boolean isAlone() {
-        return replica.leader == 0 && replica.mayLead() && isMajorityAlone() && !replica.listed.mayHaveVotersWithData();
-    }
-
-    private boolean isMajorityAlone() {
-        return replica.memberships.current().isQuorum(id -> id == replica.options.memberId());
+        return replica.leader == 0
+                && replica.mayLead()
+                && replica.isQuorumAlone()
+                && !replica.listed.mayHaveVotersWithData();
     }
 
     @Override
@@ -123,17 +123,14 @@ final class FollowerState extends RoleState {
     }
 
     private boolean isMajorityLinked(int without) {
-        return replica.memberships
-                .current()
-                .isQuorum(id -> id == replica.options.memberId() || id != without && replica.links.containsKey(id));
+        return replica.membership().isQuorum(id -> id != without && replica.isUp(id));
     }
 
     /** Begins an election earlier than planned. The members do so one after the other. */
     private void beginElectionIn(long nanos, int lost) {
-        int before =
-                replica.diskSpaceLow ? replica.memberships.current().voters().size() : 0;
-        for (int voter : replica.memberships.current().voters()) {
-            if (voter != lost && voter < replica.options.memberId()) {
+        int before = replica.diskSpaceLow ? replica.membership().voters().size() : 0;
+        for (int voter : replica.membership().voters()) {
+            if (voter != lost && voter < replica.self) {
                 before++;
             }
         }
@@ -142,8 +139,34 @@ final class FollowerState extends RoleState {
 
     // ---- entries ----
 
-    @Override
-    void onAppend(int from, Message.Append append) {
+    /** A message of the leader arrived. */
+    void onMessage(int from, Message message) {
+        if (message instanceof Message.Append append) {
+            onAppend(from, append);
+        } else if (message instanceof Message.Committed committed) {
+            onCommitted(committed);
+        } else if (message instanceof Message.SnapshotBlock block) {
+            onSnapshotBlock(block);
+        } else if (message instanceof Message.Reminder reminder) {
+            onReminder(reminder.zxid());
+        } else if (message instanceof Message.TimeoutNow && replica.mayLead()) {
+            replica.become(new CandidateState(replica, true));
+        }
+    }
+
+    /** The leader remembers that this member had acknowledged more than it has now. */
+    private void onReminder(long zxid) {
+        if (replica.log.wasDurable(zxid)) {
+            replica.effects.notice(
+                    ClusterWarning.DIRECTORY_OLDER,
+                    "this member acknowledged everything up to 0x" + Long.toHexString(zxid)
+                            + ", as the leader remembers, but its log ends at 0x"
+                            + Long.toHexString(replica.log.lastZxid())
+                            + ": its data directory is an older copy, or its disk lost what it had forced");
+        }
+    }
+
+    private void onAppend(int from, Message.Append append) {
         rest();
         if (append.round() > round) {
             round = append.round();
@@ -156,9 +179,9 @@ final class FollowerState extends RoleState {
         }
         long place = append.prevZxid();
         if (place >= replica.log.baseZxid() && !agrees(append)) {
-            long hint = replica.log.zxidBefore(replica.log.after(place));
+
             if (place > replica.commitZxid()) {
-                refuse(from, Math.max(replica.commitZxid(), hint));
+                refuse(from, Math.max(replica.commitZxid(), replica.log.floorZxid(place)));
             } else {
                 replica.effects.broken("the leader's log has 0x" + Long.toHexString(place)
                         + ", which is not among what is committed here");
@@ -166,26 +189,19 @@ final class FollowerState extends RoleState {
             return;
         }
         long matched = take(append.entries(), place);
-        if (matched > agreedZxid) {
-            agreedZxid = matched;
-        }
-        commit(append.commitZxid());
+        agreedZxid = Math.max(agreedZxid, matched);
+        replica.commit(agreed(append.commitZxid()));
         if (append.entries().isEmpty() || durableAndAgreed() >= matched) {
             owesReply = true;
         }
     }
 
     /** Sends no reply: the leader sends this after each single write, and already has the acknowledgement. */
-    @Override
-    void onCommitted(Message.Committed committed) {
+    private void onCommitted(Message.Committed committed) {
         rest();
         if (!replica.receiver.isStoring()) {
-            commit(committed.zxid());
+            replica.commit(agreed(committed.zxid()));
         }
-    }
-
-    private void commit(long zxid) {
-        replica.replicatedLog.commit(agreed(zxid));
     }
 
     /** {@return this zxid, or the one up to which the log equals the leader's: what follows that may be truncated later} */
@@ -198,11 +214,10 @@ final class FollowerState extends RoleState {
     }
 
     private boolean agrees(Message.Append append) {
-        long number = replica.log.after(append.prevZxid());
-        if (replica.log.zxidBefore(number) != append.prevZxid()) {
+        if (replica.log.floorZxid(append.prevZxid()) != append.prevZxid()) {
             return false;
         }
-        if (replica.log.chainBefore(number) != append.prevChain()) {
+        if (replica.log.chainAt(append.prevZxid()) != append.prevChain()) {
             replica.effects.broken("the log differs from the leader's before 0x" + Long.toHexString(append.prevZxid())
                     + " although both have that entry");
             return false;
@@ -226,22 +241,16 @@ final class FollowerState extends RoleState {
             return at;
         }
         if (replica.log.lastZxid() > at) {
-            replica.replicatedLog.cutAfter(at);
+            replica.cutAfter(at);
         }
-        List<LogEntry> fresh = List.copyOf(entries.subList(known, entries.size()));
-        for (LogEntry entry : fresh) {
-            replica.replicatedLog.append(entry);
-        }
+        List<LogEntry> fresh = known == 0 ? entries : entries.subList(known, entries.size());
+        fresh.forEach(replica::append);
         replica.effects.disk(new DiskCommand.Append(fresh));
         return replica.log.lastZxid();
     }
 
     private boolean has(long zxid) {
-        if (zxid <= replica.log.baseZxid()) {
-            return true;
-        }
-        long number = replica.log.after(zxid - 1);
-        return number < replica.log.end() && replica.log.zxid(number) == zxid;
+        return zxid <= replica.log.baseZxid() || replica.log.floorZxid(zxid) == zxid;
     }
 
     private long durableAndAgreed() {
@@ -255,8 +264,7 @@ final class FollowerState extends RoleState {
 
     // ---- snapshots ----
 
-    @Override
-    void onSnapshotBlock(int from, Message.SnapshotBlock block) {
+    private void onSnapshotBlock(Message.SnapshotBlock block) {
         rest();
         if (block.zxid() <= replica.commitZxid() || holds(block)) {
             owesReply = true; // the log already has all of it
@@ -268,13 +276,9 @@ final class FollowerState extends RoleState {
 
     /** {@return whether the log contains the last entry of the snapshot: installing it would lose the entries after it} */
     private boolean holds(Message.SnapshotBlock block) {
-        long number = replica.log.after(block.zxid());
-        return !replica.receiver.isStoring()
-                && replica.log.zxidBefore(number) == block.zxid()
-                && replica.log.chainBefore(number) == block.chain();
+        return !replica.receiver.isStoring() && replica.log.holds(block.zxid(), block.chain());
     }
 
-    @Override
     void onSnapshotInstalled() {
         agreedZxid = replica.commitZxid();
         owesReply = true;
@@ -285,7 +289,7 @@ final class FollowerState extends RoleState {
         if (replica.leader == 0 || !replica.links.containsKey(replica.leader)) {
             return;
         }
-        replica.receiver.answer(replica.leader);
+        replica.receiver.answer(replica.leader, replica.epoch);
         if (missedEntries && !replica.receiver.isStoring()) {
             missedEntries = false;
             refuse(replica.leader, replica.commitZxid());

@@ -3,27 +3,25 @@ package io.pinfold.server.consensus;
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.DiskResult;
 import io.pinfold.server.storage.LogEntry;
-import io.pinfold.server.storage.LogSlice;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.function.ToLongFunction;
 
 /**
  * Appends new entries, and commits them when a quorum has them on disk. The first entry is the barrier of the epoch. The leader
  * serves no request before the barrier is committed, because only then all entries that earlier leaders committed are known.
  *
- * <p>{@link LogReplicator} sends the entries to each peer, {@link ReadIndexTracker} confirms the leadership, and {@link
+ * <p>A {@link LogReplicator} sends the entries to each peer, {@link ReadIndexTracker} confirms the leadership, and {@link
  * MembershipChange} changes the members.
  */
 final class LeaderState extends RoleState {
-    private final TreeMap<Integer, PeerProgress> peers = new TreeMap<>();
-    private final LogReplicator replicator;
-    private final ReadIndexTracker readIndexes;
-    private final MembershipChange change;
+    private final TreeMap<Integer, LogReplicator> peers = new TreeMap<>();
+
+    final ReadIndexTracker readIndexes;
+    final MembershipChange change;
     private final SlowDiskDetector slowDiskDetector;
-    private final LeadershipHandover handover;
+    final LeadershipHandover handover;
     private final long barrierZxid;
     private List<LogEntry> batch = new ArrayList<>();
 
@@ -40,8 +38,9 @@ final class LeaderState extends RoleState {
     LeaderState(Replica replica, long barrierZxid) {
         super(replica);
         this.barrierZxid = barrierZxid;
-        this.readIndexes = new ReadIndexTracker(replica, peers);
-        this.replicator = new LogReplicator(replica, readIndexes);
+        this.readIndexes =
+                new ReadIndexTracker(replica.effects, () -> reachedByQuorum(Long.MAX_VALUE, peer -> peer.round));
+
         this.change = new MembershipChange(replica, this, peers);
         this.handover = new LeadershipHandover(replica, peers);
         this.slowDiskDetector = new SlowDiskDetector(replica.options.slowDiskNanos());
@@ -54,15 +53,12 @@ final class LeaderState extends RoleState {
 
     @Override
     void entered() {
-        replica.leader = replica.options.memberId();
-        long last = replica.log.lastZxid();
-        for (int peer : replica.links.keySet()) {
-            progress(peer).linked(last, replica.eligibility.currentIncarnation(peer));
-        }
+        replica.leader = replica.self;
+        replica.links.keySet().forEach(this::onPeerUp);
         // The timeout of members that are not linked begins now, and not with the first check, which may be late.
         for (ClusterMember member : replica.membership().members()) {
-            if (member.id() != replica.options.memberId()) {
-                progress(member.id());
+            if (member.id() != replica.self) {
+                peer(member.id());
             }
         }
         put(new LogEntry(barrierZxid, new byte[0]));
@@ -73,11 +69,7 @@ final class LeaderState extends RoleState {
     void left() {
         over = true;
         readIndexes.lose();
-        for (PeerProgress peer : peers.values()) {
-            if (peer.mode == PeerProgress.Mode.SNAPSHOT) {
-                replica.effects.disk(new DiskCommand.CloseSnapshot(peer.id));
-            }
-        }
+        peers.values().forEach(LogReplicator::stop);
         flushBatch();
     }
 
@@ -89,14 +81,13 @@ final class LeaderState extends RoleState {
         return isServing() && !handover.isUnderWay() && !rolling && !over;
     }
 
-    private PeerProgress progress(int peer) {
-        PeerProgress progress = peers.get(peer);
-        if (progress == null) {
-            progress = new PeerProgress(peer);
-            progress.lastContactNanos = replica.now;
-            peers.put(peer, progress);
+    private LogReplicator peer(int id) {
+        LogReplicator peer = peers.get(id);
+        if (peer == null) {
+            peer = new LogReplicator(id, replica, readIndexes);
+            peers.put(id, peer);
         }
-        return progress;
+        return peer;
     }
 
     // ---- entries ----
@@ -116,7 +107,7 @@ final class LeaderState extends RoleState {
     }
 
     private void put(LogEntry entry) {
-        replica.replicatedLog.append(entry);
+        replica.append(entry);
         batch.add(entry);
     }
 
@@ -126,10 +117,10 @@ final class LeaderState extends RoleState {
     }
 
     private void commitWhatIsDurable() {
-        long durable = replica.memberships.current().reachedByQuorum(this::durableZxid);
+        long durable = reachedByQuorum(replica.durableZxid(), peer -> peer.durableZxid);
         durable = Math.min(durable, replica.log.lastZxid());
         if (durable > replica.commitZxid() && isOfThisEpoch(durable)) {
-            replica.replicatedLog.commit(durable);
+            replica.commit(durable);
             onApplied();
         }
     }
@@ -139,7 +130,7 @@ final class LeaderState extends RoleState {
         return zxid >= barrierZxid;
     }
 
-    @Override
+    /** Committed entries were passed to the state machine. */
     void onApplied() {
         stuckSinceNanos = Long.MAX_VALUE;
         change.onCommitted();
@@ -149,22 +140,21 @@ final class LeaderState extends RoleState {
         }
     }
 
-    private long durableZxid(int id) {
-        if (!replica.eligibility.ackCounts(id)) {
-            return 0;
-        }
-        if (id == replica.options.memberId()) {
-            return replica.durableZxid();
-        }
-        PeerProgress progress = peers.get(id);
-        return progress == null ? 0 : progress.durableZxid;
+    /** {@return how far a quorum has come, of the members whose acknowledgements count} */
+    private long reachedByQuorum(long own, ToLongFunction<LogReplicator> ofPeer) {
+        return replica.membership().reachedByQuorum(id -> {
+            if (!replica.eligibility.ackCounts(id)) {
+                return 0;
+            }
+            return id == replica.self ? own : ofPeer.applyAsLong(peer(id));
+        });
     }
 
-    @Override
+    /** {@return the last entry that every linked peer has from this leader} */
     long matchedByPeers() {
         long matched = Long.MAX_VALUE;
-        for (PeerProgress peer : peers.values()) {
-            if (peer.mode != PeerProgress.Mode.DOWN) {
+        for (LogReplicator peer : peers.values()) {
+            if (peer.mode != LogReplicator.Mode.DOWN) {
                 matched = Math.min(matched, peer.matchedZxid);
             }
         }
@@ -172,94 +162,54 @@ final class LeaderState extends RoleState {
     }
 
     boolean isSynced(int id) {
-        PeerProgress progress = peers.get(id);
-        return progress != null && progress.isSynced(replica.log);
-    }
-
-    int pendingReadIndexes() {
-        return readIndexes.size();
+        LogReplicator peer = peers.get(id);
+        return peer != null && peer.isSynced();
     }
 
     // ---- peers ----
 
     @Override
     void onPeerUp(int peer) {
-        progress(peer).linked(replica.log.lastZxid(), replica.eligibility.currentIncarnation(peer));
+        peer(peer).linked(replica.eligibility.currentIncarnation(peer));
     }
 
     @Override
     void onPeerDown(int peer, boolean closed) {
-        PeerProgress progress = peers.get(peer);
-        if (progress != null) {
-            if (progress.mode == PeerProgress.Mode.SNAPSHOT) {
-                replica.effects.disk(new DiskCommand.CloseSnapshot(peer));
-            }
-            progress.mode = PeerProgress.Mode.DOWN;
-            progress.forgetWindow();
-        }
+        peer(peer).stop();
         handover.onPeerDown(peer);
     }
 
-    @Override
     void onAppendReply(int from, Message.AppendReply reply) {
-        PeerProgress peer = progress(from);
-        peer.lastContactNanos = replica.now;
-        peer.round = Math.max(peer.round, reply.round());
-        long before = peer.durableZxid;
-        replicator.onReply(peer, reply);
-        if (peer.durableZxid > before) {
-            cameCloser(peer);
+        if (peer(from).onReply(reply)) {
+            cameCloser(from);
         }
         readIndexes.confirm(); // what waits for this was asked before what is committed now
         commitWhatIsDurable();
         if (!over) {
-            change.onProgress(peer);
+            change.onProgress(from);
         }
     }
 
-    private void cameCloser(PeerProgress peer) {
-        if (replica.memberships.current().isVoter(peer.id)) {
+    private void cameCloser(int peer) {
+        if (replica.membership().isVoter(peer)) {
             stuckSinceNanos = Long.MAX_VALUE;
         }
     }
 
-    @Override
     void onSnapshotReply(int from, Message.SnapshotReply reply) {
-        PeerProgress peer = progress(from);
-        peer.lastContactNanos = replica.now;
-        if (replicator.onSnapshotReply(peer, reply)) {
-            cameCloser(peer);
+        if (peer(from).onReply(reply)) {
+            cameCloser(from);
         }
     }
 
-    @Override
-    void onLogRead(int peer, LogSlice slice) {
-        replicator.onLogRead(progress(peer), slice);
-    }
-
-    @Override
-    void onLogGone(int peer) {
-        replicator.onLogGone(progress(peer));
-    }
-
-    @Override
-    void onSnapshotRead(DiskResult.SnapshotRead read) {
-        replicator.onSnapshotRead(
-                progress(read.peer()),
-                new Message.SnapshotBlock(
-                        replica.epoch, read.zxid(), read.chain(), read.index(), read.block(), read.last()));
-    }
-
-    @Override
-    void onSnapshotGone(int peer) {
-        replicator.onSnapshotGone(progress(peer));
-    }
-
-    void readIndex(long token) {
-        if (isServing()) {
-            readIndexes.ask(token);
-        } else {
-            replica.effects.readIndexLost(token);
+    /** The disk has read something for a peer. */
+    void onDisk(DiskResult result) {
+        if (result instanceof DiskResult.LogRead read) {
+            peer(read.peer()).onLogRead(read.slice());
+        } else if (result instanceof DiskResult.SnapshotRead read) {
+            peer(read.peer()).onSnapshotRead(read);
+        } else if (result instanceof DiskResult.SnapshotGone gone) {
+            peer(gone.peer()).restartSnapshot();
         }
     }
 
@@ -293,19 +243,11 @@ final class LeaderState extends RoleState {
     }
 
     private boolean hearsQuorum() {
-        return replica.memberships.current().isQuorum(id -> isHeard(id) && !replica.eligibility.isPowerless(id));
-    }
-
-    /** {@return whether a majority of these voters answers} */
-    boolean hears(ClusterMembership membership) {
-        return membership.isQuorum(this::isHeard);
+        return replica.membership().isQuorum(id -> isHeard(id) && !replica.eligibility.isPowerless(id));
     }
 
     boolean isHeard(int id) {
-        if (id == replica.options.memberId()) {
-            return true;
-        }
-        return replica.now - progress(id).lastContactNanos < replica.options.electionNanos() * 2;
+        return id == replica.self || replica.now - peer(id).lastContactNanos < replica.options.electionNanos() * 2;
     }
 
     /** A leader that cannot commit anything steps down. */
@@ -328,39 +270,13 @@ final class LeaderState extends RoleState {
                 : replica.now + replica.options.heartbeatNanos();
     }
 
-    // ---- handover ----
-
-    /** {@return whether there is a member that takes over} */
-    boolean transfer() {
-        return handover.begin();
-    }
-
-    /** This leader has no vote any more: it hands over if possible, and steps down in any case. */
-    void stepAside() {
-        if (!transfer()) {
-            replica.stepDown(replica.epoch);
-        }
-    }
-
-    // ---- membership ----
-
-    boolean change(ClusterMembership target) {
-        return isAccepting() && change.begin(target);
-    }
-
-    MembershipChange change() {
-        return change;
-    }
-
     // ---- the end of a turn ----
 
     @Override
     void endOfTurn() {
         flushBatch();
         readIndexes.open();
-        for (Map.Entry<Integer, PeerProgress> entry : peers.entrySet()) {
-            replicator.feed(entry.getValue());
-        }
+        peers.values().forEach(LogReplicator::feed);
         readIndexes.confirm();
         handover.endOfTurn();
         if (rolling) {
@@ -371,14 +287,9 @@ final class LeaderState extends RoleState {
     private void flushBatch() {
         if (!batch.isEmpty()) {
             List<LogEntry> entries = batch;
-            batch = new ArrayList<>();
+            batch = new ArrayList<>(entries.size());
             replica.effects.disk(new DiskCommand.Append(entries));
         }
-    }
-
-    @Nullable
-    PeerProgress find(int peer) {
-        return peers.get(peer);
     }
 
     @Override

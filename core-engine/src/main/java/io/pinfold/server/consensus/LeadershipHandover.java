@@ -11,7 +11,7 @@ final class LeadershipHandover {
     private static final int DISK_SPACE_PAUSE = 20;
 
     private final Replica replica;
-    private final TreeMap<Integer, PeerProgress> peers;
+    private final TreeMap<Integer, LogReplicator> peers;
     /** The member that is to lead next; 0 for none. */
     private int successor;
 
@@ -20,7 +20,7 @@ final class LeadershipHandover {
     /** From then on this leader may hand over again because its disk is nearly full. */
     private long diskSpaceNanos = Long.MIN_VALUE;
 
-    LeadershipHandover(Replica replica, TreeMap<Integer, PeerProgress> peers) {
+    LeadershipHandover(Replica replica, TreeMap<Integer, LogReplicator> peers) {
         this.replica = replica;
         this.peers = peers;
     }
@@ -39,13 +39,12 @@ final class LeadershipHandover {
         if (successor != 0 || !replica.serving()) {
             return successor != 0;
         }
-        PeerProgress best = null;
-        for (PeerProgress peer : peers.values()) {
-            boolean able = (needsDiskSpace
-                            ? peer.isSynced(replica.log) && !peer.diskSpaceLow
-                            : peer.mode != PeerProgress.Mode.DOWN)
-                    && replica.memberships.current().voters().contains(peer.id)
-                    && replica.eligibility.ackCounts(peer.id);
+        LogReplicator best = null;
+        for (LogReplicator peer : peers.values()) {
+            boolean able =
+                    (needsDiskSpace ? peer.isSynced() && !peer.diskSpaceLow : peer.mode != LogReplicator.Mode.DOWN)
+                            && replica.membership().voters().contains(peer.id)
+                            && replica.eligibility.ackCounts(peer.id);
             if (able && (best == null || isBetter(peer, best))) {
                 best = peer;
             }
@@ -59,8 +58,15 @@ final class LeadershipHandover {
         return best != null;
     }
 
-    private static boolean isBetter(PeerProgress one, PeerProgress other) {
+    private static boolean isBetter(LogReplicator one, LogReplicator other) {
         return one.diskSpaceLow == other.diskSpaceLow ? one.durableZxid > other.durableZxid : !one.diskSpaceLow;
+    }
+
+    /** This leader has no vote any more: it hands over if possible, and steps down in any case. */
+    void stepAside() {
+        if (!begin()) {
+            replica.stepDown(replica.epoch);
+        }
     }
 
     /** Tries now and then to hand over while this disk is nearly full: another member may accept what this one refuses. */
@@ -86,7 +92,7 @@ final class LeadershipHandover {
     /** The successor did not take over: this member goes on leading if it still may vote. */
     private void end() {
         successor = 0;
-        if (replica.memberships.current().isVoter(replica.options.memberId())) {
+        if (replica.membership().isVoter(replica.self)) {
             replica.effects.leadershipChanged();
         } else {
             replica.stepDown(replica.epoch);
@@ -95,7 +101,7 @@ final class LeadershipHandover {
 
     /** Tells the successor to stand for election once it has everything. */
     void endOfTurn() {
-        PeerProgress peer = peers.get(successor);
+        LogReplicator peer = peers.get(successor);
         if (peer != null && !successorNotified && peer.durableZxid == replica.log.lastZxid()) {
             successorNotified = true;
             replica.effects.send(successor, new Message.TimeoutNow(replica.epoch));

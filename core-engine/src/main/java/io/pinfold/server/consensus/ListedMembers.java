@@ -2,6 +2,7 @@ package io.pinfold.server.consensus;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Compares the members in the configuration files with the agreed ones. The files can only add members, and only if those of all
@@ -9,16 +10,18 @@ import java.util.List;
  * {@link Replica}.
  */
 final class ListedMembers {
-    private static final long SETTLED_NANOS = 5_000_000_000L;
 
-    private final Replica replica;
+    private final int self;
     private final ClusterMembership configured;
-    private long tellAtNanos;
-    private String reported = "";
+    private final MembershipHistory memberships;
+    private final Map<Integer, PeerHello> links;
 
-    ListedMembers(Replica replica, ClusterMembership configured) {
-        this.replica = replica;
+    ListedMembers(
+            int self, ClusterMembership configured, MembershipHistory memberships, Map<Integer, PeerHello> links) {
+        this.self = self;
         this.configured = configured;
+        this.memberships = memberships;
+        this.links = links;
     }
 
     /** {@return the members that are new in the files of all voters; none while a voter that is up lists others} */
@@ -47,40 +50,26 @@ final class ListedMembers {
     }
 
     private boolean hasNoData(int id) {
-        PeerHello hello = replica.link(id);
+        PeerHello hello = links.get(id);
         return hello != null && !hello.joined();
     }
 
     private boolean isUp(int id) {
-        return id == replica.options.memberId() || replica.link(id) != null;
-    }
-
-    /** Reports from time to time how this member's file differs from the agreed members. */
-    void advance() {
-        if (replica.leader == 0) {
-            tellAtNanos = replica.now + SETTLED_NANOS;
-        } else if (replica.now >= tellAtNanos) {
-            tellAtNanos = replica.now + SETTLED_NANOS;
-            String difference = difference();
-            if (!difference.equals(reported) && !difference.isEmpty()) {
-                replica.effects.notice(ClusterWarning.CONFIGURATION_DIFFERS, difference);
-            }
-            reported = difference;
-        }
+        return id == self || links.get(id) != null;
     }
 
     /** {@return this member as its file lists it, if it was a server of its own until now and has no address for peers yet} */
-    ClusterMember withAddress(ClusterMember self) {
-        ClusterMember listed = configured.find(self.id());
-        return listed == null || !self.host().isEmpty() ? self : listed.withIncarnation(self.incarnation());
+    ClusterMember withAddress(ClusterMember own) {
+        ClusterMember listed = configured.find(self);
+        return listed == null || !own.host().isEmpty() ? own : listed.withIncarnation(own.incarnation());
     }
 
     /**
      * {@return how this member's file differs from the agreed members, as one sentence without a full stop; empty if it does not}
      */
     String difference() {
-        ClusterMembership agreed = agreed();
-        if (configured.members().isEmpty() || !replica.memberships.isLogged()) {
+        ClusterMembership agreed = memberships.current();
+        if (configured.members().isEmpty() || !memberships.isLogged()) {
             return "";
         }
         List<String> parts = new ArrayList<>();
@@ -90,14 +79,14 @@ final class ListedMembers {
                 parts.add("server." + member.id()
                         + " is listed, but was removed from the ensemble: delete the line, or add the"
                         + " member again with reconfig -add");
-            } else if (known == null || !isMember(agreed, member.id())) {
+            } else if (known == null || !agreed.isMember(member.id())) {
                 parts.add("server." + member.id() + " is listed, but is no member yet: " + obstacle(member));
             } else if (known.observer() != member.observer()
                     || !known.host().equals(member.host())
                     || known.peerPort() != member.peerPort()) {
                 parts.add("server." + member.id() + " is listed as " + value(member) + ", but agreed on as "
                         + value(known) + ": correct the line, or change the member with reconfig -add");
-            } else if (member.id() == replica.options.memberId()
+            } else if (member.id() == self
                     && !known.clients().isEmpty()
                     && !clientHost(known).equals(clientHost(member))) {
                 parts.add("server." + member.id() + " is listed as " + value(member) + ", but agreed on as "
@@ -106,7 +95,7 @@ final class ListedMembers {
             }
         }
         for (ClusterMember member : agreed.members()) {
-            if (configured.find(member.id()) == null && isMember(agreed, member.id())) {
+            if (configured.find(member.id()) == null && agreed.isMember(member.id())) {
                 parts.add("server." + member.id() + " is a member, but is not listed: add the line "
                         + MemberText.line(member) + ", or remove the member with reconfig -remove " + member.id());
             }
@@ -140,36 +129,26 @@ final class ListedMembers {
 
     /** {@return the members in this member's file that are neither agreed on nor removed} */
     List<ClusterMember> added() {
-        ClusterMembership agreed = agreed();
+        ClusterMembership agreed = memberships.current();
         return configured.members().stream()
                 .filter(member ->
-                        !isMember(agreed, member.id()) && !agreed.removed().contains(member.id()))
+                        !agreed.isMember(member.id()) && !agreed.removed().contains(member.id()))
                 .toList();
-    }
-
-    private ClusterMembership agreed() {
-        return replica.memberships.current();
-    }
-
-    private static boolean isMember(ClusterMembership agreed, int id) {
-        ClusterMember member = agreed.find(id);
-        return member != null && (member.observer() || agreed.isVoter(id));
     }
 
     /** {@return the voters that are up and do not list a member} */
     private List<Integer> unaware(ClusterMember member) {
-        return agreed().voters().stream()
-                .filter(id -> replica.link(id) != null && !lists(id, member))
+        return memberships.current().voters().stream()
+                .filter(id -> links.get(id) != null && !lists(id, member))
                 .toList();
     }
 
     private boolean isKnownToMajority(ClusterMember member) {
-        return agreed().isQuorum(id -> lists(id, member));
+        return memberships.current().isQuorum(id -> lists(id, member));
     }
 
     private boolean lists(int id, ClusterMember member) {
-        PeerHello hello = replica.link(id);
-        return id == replica.options.memberId()
-                || hello != null && hello.configured().lists(member);
+        PeerHello hello = links.get(id);
+        return id == self || hello != null && hello.configured().lists(member);
     }
 }

@@ -1,259 +1,357 @@
 package io.pinfold.server.consensus;
 
 import io.pinfold.server.storage.DiskCommand;
+import io.pinfold.server.storage.DiskResult;
 import io.pinfold.server.storage.LogEntry;
 import io.pinfold.server.storage.LogSlice;
+import java.util.ArrayDeque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the leader's log to its peers: from memory while they keep up, and from the disk when they are behind. A peer gets a
- * snapshot when the log begins too late for it. Limits the bytes that are under way to each peer. Confined to its {@link
- * LeaderState}.
+ * Sends the leader's log to one peer, and knows how far that peer has come. Entries come from memory while the peer keeps up, and
+ * from the disk when it is behind. It gets a snapshot when the log begins too late for it. The bytes under way are limited. Confined
+ * to its {@link LeaderState}.
  */
 final class LogReplicator {
+    /** How the peer gets entries. */
+    enum Mode {
+        /** Its link is down. */
+        DOWN,
+        /** A message at each heartbeat finds out up to where the logs are equal. */
+        PROBING,
+        /** Entries are sent without waiting for replies. */
+        STREAMING,
+        /** Entries come from the disk. */
+        READING,
+        /** It gets a snapshot. */
+        SNAPSHOT
+    }
+
+    private record Sent(long zxid, long bytes) {}
+
     private final Replica replica;
+    private final ReplicatedLog log;
     private final ReadIndexTracker readIndexes;
 
-    LogReplicator(Replica replica, ReadIndexTracker readIndexes) {
+    final int id;
+    Mode mode = Mode.DOWN;
+    /** The next message continues after this entry. */
+    private long sentZxid;
+    /** Where the first of the probes under way continues: a peer that accepts it has all of them. */
+    private long probedZxid = Long.MAX_VALUE;
+    /** The logs are equal up to here. */
+    long matchedZxid;
+    /** The peer's log is durable and equal up to here. */
+    long durableZxid;
+    /** The most that this directory of the peer has made durable under this leader, also over earlier links. */
+    private long acknowledgedZxid;
+
+    /** Whether the peer's disk is nearly full, according to its last reply. */
+    boolean diskSpaceLow;
+
+    private long incarnation;
+    /** The highest round the peer answered. */
+    long round;
+    /** The highest round that was sent to the peer, so that each round is sent only once. */
+    private long askedRound;
+
+    long lastContactNanos;
+    /** When the last message was sent; long ago if the next one is due at once. */
+    private long sentNanos = Long.MIN_VALUE / 2;
+
+    /** The last commit point that was sent to the peer. */
+    private long sentCommitZxid;
+    /** Whether the disk is reading for this peer. */
+    private boolean reading;
+    /** Whether what the disk reads is known to continue the peer's log. */
+    private boolean continuesLog;
+    /** The snapshot block that is under way, and of which snapshot. */
+    int snapshotIndex;
+
+    private long snapshotZxid;
+    private boolean snapshotSent;
+
+    /** Whether the peer has got entries since it was linked, so that it follows. */
+    private boolean followed;
+
+    private final ArrayDeque<Sent> window = new ArrayDeque<>();
+    private long windowBytes;
+
+    LogReplicator(int id, Replica replica, ReadIndexTracker readIndexes) {
+        this.id = id;
         this.replica = replica;
+        this.log = replica.log;
         this.readIndexes = readIndexes;
+        this.lastContactNanos = replica.now;
     }
+
+    /** Starts again on a new link: the peer may have lost entries that were not durable, or its whole directory. */
+    void linked(long peerIncarnation) {
+        if (incarnation != peerIncarnation) {
+            incarnation = peerIncarnation;
+            acknowledgedZxid = 0;
+        }
+        matchedZxid = 0;
+        durableZxid = 0;
+        round = 0;
+        askedRound = 0;
+        followed = false;
+        probeFrom(log.lastZxid());
+    }
+
+    /** The link broke, or the leadership ended. */
+    void stop() {
+        enter(Mode.DOWN);
+    }
+
+    private void probeFrom(long zxid) {
+        enter(Mode.PROBING);
+        sentZxid = zxid;
+        probedZxid = Long.MAX_VALUE;
+        sentNanos = Long.MIN_VALUE / 2;
+        window.clear();
+        windowBytes = 0;
+    }
+
+    private void enter(Mode next) {
+        if (mode == Mode.SNAPSHOT) {
+            replica.effects.disk(new DiskCommand.CloseSnapshot(id));
+        }
+        mode = next;
+    }
+
+    /** {@return whether the peer lacks only entries that are in memory, so that it gets each new one at once} */
+    boolean isSynced() {
+        return mode == Mode.STREAMING && matchedZxid >= log.sendableZxid();
+    }
+
+    // ---- sending ----
 
     /** Sends what is due at the end of a turn. */
-    void feed(PeerProgress peer) {
-        if (peer.mode == PeerProgress.Mode.DOWN) {
+    void feed() {
+        if (mode == Mode.DOWN || mode == Mode.STREAMING && stream()) {
             return;
         }
-        boolean sent = false;
-        if (peer.mode == PeerProgress.Mode.STREAMING) {
-            sent = stream(peer);
-        } else if (peer.mode == PeerProgress.Mode.PROBING && isHeartbeatDue(peer)) {
-            sent = probe(peer);
-        } else if (peer.mode == PeerProgress.Mode.SNAPSHOT && peer.snapshotZxid == 0 && isHeartbeatDue(peer)) {
-            replica.effects.disk(new DiskCommand.ReadSnapshot(peer.id, 0));
-        }
-        if (!sent && isHeartbeatDue(peer)) {
-            heartbeat(peer);
-        } else if (!sent && readIndexes.isWantedFrom(peer)) {
-            long before = peer.sentNanos;
-            heartbeat(peer);
-            peer.sentNanos = before; // or many reads would put off what is tried again at each heartbeat
-        } else if (!sent && hasNews(peer)) {
-            peer.sentCommitZxid = replica.commitZxid();
-            replica.effects.send(peer.id, new Message.Committed(replica.epoch, replica.commitZxid()));
-        }
-    }
-
-    private boolean isHeartbeatDue(PeerProgress peer) {
-        return replica.now - peer.sentNanos >= replica.options.heartbeatNanos();
-    }
-
-    private boolean hasNews(PeerProgress peer) {
-        return peer.sentCommitZxid < replica.commitZxid() && peer.isSynced(replica.log);
-    }
-
-    private boolean stream(PeerProgress peer) {
-        boolean sent = false;
-        long last = lastFor(peer);
-        while (peer.sentZxid < last
-                && peer.hasCapacity(replica.options.maxWindowBytes())
-                && peer.mode == PeerProgress.Mode.STREAMING) {
-            long number = replica.log.after(peer.sentZxid);
-            if (peer.sentZxid < replica.log.sendableZxid() || replica.log.entry(number) == null) {
-                read(peer);
-                return sent;
+        if (replica.now - sentNanos >= replica.options.heartbeatNanos()) {
+            if (mode == Mode.PROBING && sentZxid >= log.sendableZxid()) {
+                probed(log.floorZxid(sentZxid));
+            } else if (mode == Mode.PROBING) {
+                read();
+            } else if (mode == Mode.SNAPSHOT && snapshotZxid == 0) {
+                replica.effects.disk(new DiskCommand.ReadSnapshot(id, 0));
             }
-            List<LogEntry> entries = replica.log.slice(number, replica.options.maxBatchBytes());
-            if (last < replica.log.lastZxid()) {
-                entries.removeIf(entry -> entry.zxid() > last);
-            }
-            send(peer, peer.sentZxid, replica.log.chainBefore(number), entries);
-            sent = true;
+            heartbeat();
+        } else if (readIndexes.size() > 0 && askedRound < readIndexes.current()) {
+            long before = sentNanos;
+            heartbeat();
+            sentNanos = before; // or many reads would put off what is tried again at each heartbeat
+        } else if (sentCommitZxid < replica.commitZxid() && isSynced()) {
+            sentCommitZxid = replica.commitZxid();
+            replica.effects.send(id, new Message.Committed(replica.epoch, sentCommitZxid));
         }
-        return sent;
+    }
+
+    /** {@return whether any entries were sent} */
+    private boolean stream() {
+        long from = sentZxid;
+        long last = lastSendable();
+        while (sentZxid < last && windowBytes < replica.options.maxWindowBytes()) {
+            List<LogEntry> entries = sentZxid < log.sendableZxid()
+                    ? List.of()
+                    : log.slice(sentZxid, last, replica.options.maxBatchBytes());
+            if (entries.isEmpty()) {
+                read();
+                break;
+            }
+            send(sentZxid, log.chainAt(sentZxid), entries);
+        }
+        return sentZxid != from;
     }
 
     /**
-     * {@return the last entry that a peer may have now} The new disk of one of two voters must not get ahead of this
+     * {@return the last entry that the peer may have now} The new disk of one of two voters must not get ahead of this
      * one: it cannot lead yet, and would not vote for this member after a crash.
      */
-    private long lastFor(PeerProgress peer) {
-        boolean isNewOfTwo =
-                !replica.eligibility.hasRecordedDirectory(peer.id) && replica.eligibility.ackCounts(peer.id);
-        return isNewOfTwo ? replica.durableZxid() : replica.log.lastZxid();
+    private long lastSendable() {
+        boolean isNewOfTwo = !replica.eligibility.hasRecordedDirectory(id) && replica.eligibility.ackCounts(id);
+        return isNewOfTwo ? log.durableZxid() : log.lastZxid();
     }
 
-    private boolean probe(PeerProgress peer) {
-        if (peer.sentZxid < replica.log.sendableZxid()) {
-            read(peer);
-            return false;
-        }
-        long number = replica.log.after(peer.sentZxid);
-        peer.probed(replica.log.zxidBefore(number));
-        send(peer, peer.sentZxid, replica.log.chainBefore(number), List.of());
-        return true;
+    /** A probe goes out. Those that follow it continue it. */
+    private void probed(long prevZxid) {
+        sentZxid = prevZxid;
+        probedZxid = Math.min(probedZxid, prevZxid);
     }
 
     /** Sends a heartbeat with the last zxid up to which the logs are known to be equal, or with that of the probe. */
-    private void heartbeat(PeerProgress peer) {
-        long place = peer.mode == PeerProgress.Mode.PROBING ? peer.sentZxid : peer.matchedZxid;
-        if (place < replica.log.sendableZxid()) {
+    private void heartbeat() {
+        long place = mode == Mode.PROBING ? sentZxid : matchedZxid;
+        if (place >= log.sendableZxid()) {
+            send(log.floorZxid(place), log.chainAt(place), List.of());
+        } else {
             // This entry is not in memory, but the log of a follower is equal up to its own commit point.
-            post(peer, new Message.Append(replica.epoch, 0, 0, List.of(), 0, readIndexes.current()));
-            return;
+            askedRound = readIndexes.current();
+            post(new Message.Append(replica.epoch, 0, 0, List.of(), 0, askedRound));
         }
-        long number = replica.log.after(place);
-        post(
-                peer,
-                new Message.Append(
-                        replica.epoch,
-                        replica.log.zxidBefore(number),
-                        replica.log.chainBefore(number),
-                        List.of(),
-                        replica.commitZxid(),
-                        readIndexes.current()));
-        peer.sentCommitZxid = replica.commitZxid();
     }
 
-    private void send(PeerProgress peer, long prevZxid, long prevChain, List<LogEntry> entries) {
-        long bytes = 0;
-        for (LogEntry entry : entries) {
-            bytes += RecentLog.size(entry);
-        }
+    private void send(long prevZxid, long prevChain, List<LogEntry> entries) {
         if (!entries.isEmpty()) {
-            peer.sent(entries.get(entries.size() - 1).zxid(), bytes);
-        }
-        peer.sentCommitZxid = replica.commitZxid();
-        post(
-                peer,
-                new Message.Append(
-                        replica.epoch, prevZxid, prevChain, entries, replica.commitZxid(), readIndexes.current()));
-    }
-
-    private void post(PeerProgress peer, Message message) {
-        peer.sentNanos = replica.now;
-        if (message instanceof Message.Append append) {
-            peer.askedRound = append.round();
-        }
-        replica.effects.send(peer.id, message);
-    }
-
-    // ---- answers ----
-
-    void onReply(PeerProgress peer, Message.AppendReply reply) {
-        if (!reply.accepted()) {
-            if (peer.mode == PeerProgress.Mode.PROBING || peer.mode == PeerProgress.Mode.STREAMING) {
-                if (reply.lastZxid() < peer.sentZxid) {
-                    remind(peer, reply.lastZxid());
-                    // This reply was sent before the peer installed a snapshot.
-                    peer.probe(Math.max(reply.lastZxid(), peer.matchedZxid));
-                }
+            long bytes = 0;
+            for (LogEntry entry : entries) {
+                bytes += entry.payload().length + ReplicatedLog.ENTRY_OVERHEAD;
             }
-            return;
+            sentZxid = entries.get(entries.size() - 1).zxid();
+            window.add(new Sent(sentZxid, bytes));
+            windowBytes += bytes;
         }
-        peer.diskSpaceLow = reply.diskSpaceLow();
-        peer.matched(reply.lastZxid());
-        peer.durable(Math.min(reply.durableZxid(), peer.matchedZxid));
-        if (peer.mode == PeerProgress.Mode.SNAPSHOT
-                && reply.lastZxid() >= peer.snapshotZxid
-                && peer.snapshotZxid != 0) {
-            replica.effects.disk(new DiskCommand.CloseSnapshot(peer.id));
-            peer.mode = PeerProgress.Mode.STREAMING;
-            peer.sentZxid = reply.lastZxid();
-            follows(peer, true);
-        } else if (peer.mode == PeerProgress.Mode.STREAMING) {
-            follows(peer, false);
-        }
+        sentCommitZxid = replica.commitZxid();
+        askedRound = readIndexes.current();
+        post(new Message.Append(replica.epoch, prevZxid, prevChain, entries, sentCommitZxid, askedRound));
     }
 
-    private void follows(PeerProgress peer, boolean bySnapshot) {
-        if (!peer.followed) {
-            peer.followed = true;
+    private void post(Message message) {
+        sentNanos = replica.now;
+        replica.effects.send(id, message);
+    }
+
+    // ---- replies ----
+
+    /** {@return whether more is durable on the peer} */
+    boolean onReply(Message.AppendReply reply) {
+        lastContactNanos = replica.now;
+        round = Math.max(round, reply.round());
+        if (!reply.accepted()) {
+            onRefusal(reply.lastZxid());
+            return false;
+        }
+        diskSpaceLow = reply.diskSpaceLow();
+        matched(reply.lastZxid());
+        boolean bySnapshot = mode == Mode.SNAPSHOT && snapshotZxid != 0 && reply.lastZxid() >= snapshotZxid;
+        if (bySnapshot) {
+            enter(Mode.STREAMING);
+            sentZxid = reply.lastZxid();
+        }
+        if (mode == Mode.STREAMING && !followed) {
+            followed = true;
             replica.status().follows(bySnapshot);
         }
+        return durable(Math.min(reply.durableZxid(), matchedZxid));
     }
 
-    /**
-     * Reminds a peer whose log ends before the entries that it acknowledged. Otherwise it could vote for a candidate that lacks
-     * them.
-     */
-    private void remind(PeerProgress peer, long lastZxid) {
-        if (lastZxid < peer.acknowledgedZxid && peer.acknowledgedZxid <= peer.sentZxid) {
-            post(peer, new Message.Reminder(replica.epoch, peer.acknowledgedZxid));
+    private void onRefusal(long lastZxid) {
+        if (mode != Mode.PROBING && mode != Mode.STREAMING || lastZxid >= sentZxid) {
+            return;
         }
+        // A peer whose log ends before what it acknowledged could vote for a candidate that lacks those entries.
+        if (lastZxid < acknowledgedZxid && acknowledgedZxid <= sentZxid) {
+            post(new Message.Reminder(replica.epoch, acknowledgedZxid));
+        }
+        probeFrom(Math.max(lastZxid, matchedZxid)); // the reply may be older than a snapshot that the peer installed
+    }
+
+    /** The peer's log equals the leader's up to here. If that answers a probe, all that follows is sent without waiting. */
+    private void matched(long zxid) {
+        matchedZxid = Math.max(matchedZxid, zxid);
+        if (zxid < probedZxid) {
+            return;
+        }
+        if (mode == Mode.PROBING) {
+            mode = Mode.STREAMING;
+            sentZxid = Math.max(sentZxid, matchedZxid);
+            probedZxid = Long.MAX_VALUE;
+        } else if (mode == Mode.READING) {
+            continuesLog = true;
+        }
+    }
+
+    private boolean durable(long zxid) {
+        while (!window.isEmpty() && window.peekFirst().zxid <= zxid) {
+            windowBytes -= window.pollFirst().bytes;
+        }
+        boolean isMore = zxid > durableZxid;
+        durableZxid = Math.max(durableZxid, zxid);
+        acknowledgedZxid = Math.max(acknowledgedZxid, durableZxid);
+        return isMore;
+    }
+
+    /** {@return whether the peer has one more block} */
+    boolean onReply(Message.SnapshotReply reply) {
+        lastContactNanos = replica.now;
+        if (mode != Mode.SNAPSHOT || reply.zxid() != snapshotZxid) {
+            return false;
+        }
+        boolean next = reply.nextIndex() == snapshotIndex + 1 && !snapshotSent;
+        if (next || reply.nextIndex() == 0) {
+            snapshotIndex = reply.nextIndex();
+            replica.effects.disk(new DiskCommand.ReadSnapshot(id, snapshotIndex));
+        }
+        return next;
     }
 
     // ---- from the disk ----
 
-    private void read(PeerProgress peer) {
-        if (!peer.reading) {
-            peer.reading = true;
-            peer.continuesLog = peer.mode == PeerProgress.Mode.STREAMING;
-            peer.mode = PeerProgress.Mode.READING;
+    private void read() {
+        if (!reading) {
+            reading = true;
+            continuesLog = mode == Mode.STREAMING;
+            mode = Mode.READING;
             // A read may wait for an fsync of new entries: it has to bring more than those.
-            long most = peer.continuesLog ? replica.options.maxWindowBytes() / 4 : replica.options.maxBatchBytes();
-            replica.effects.disk(new DiskCommand.ReadLog(peer.id, peer.sentZxid, (int) most));
+            long most = continuesLog ? replica.options.maxWindowBytes() / 4 : replica.options.maxBatchBytes();
+            replica.effects.disk(new DiskCommand.ReadLog(id, sentZxid, (int) most));
         }
     }
 
-    void onLogRead(PeerProgress peer, LogSlice slice) {
-        peer.reading = false;
-        if (peer.mode != PeerProgress.Mode.READING) {
+    /** @param slice null if the log begins later */
+    void onLogRead(@Nullable LogSlice slice) {
+        reading = false;
+        if (mode != Mode.READING) {
             return;
         }
-        peer.probed(slice.previousZxid());
-        send(peer, slice.previousZxid(), slice.previousChain(), slice.entries());
+        if (slice == null) {
+            mode = Mode.SNAPSHOT;
+            restartSnapshot();
+            replica.effects.disk(new DiskCommand.ReadSnapshot(id, 0));
+            return;
+        }
+        probed(slice.previousZxid());
+        send(slice.previousZxid(), slice.previousChain(), slice.entries());
         // Entries that may not continue the peer's log are sent as a probe.
-        peer.mode = peer.continuesLog && !slice.entries().isEmpty()
-                ? PeerProgress.Mode.STREAMING
-                : PeerProgress.Mode.PROBING;
+        mode = continuesLog && !slice.entries().isEmpty() ? Mode.STREAMING : Mode.PROBING;
     }
 
-    void onLogGone(PeerProgress peer) {
-        peer.reading = false;
-        if (peer.mode == PeerProgress.Mode.READING) {
-            peer.mode = PeerProgress.Mode.SNAPSHOT;
-            peer.snapshotFromItsBeginning();
-            replica.effects.disk(new DiskCommand.ReadSnapshot(peer.id, 0));
+    /** Requests a snapshot at each heartbeat until there is one, if the peer needs one. */
+    void restartSnapshot() {
+        if (mode == Mode.SNAPSHOT) {
+            snapshotIndex = 0;
+            snapshotZxid = 0;
+            snapshotSent = false;
         }
     }
 
-    /** Requests a snapshot at each heartbeat until there is one. */
-    void onSnapshotGone(PeerProgress peer) {
-        if (peer.mode == PeerProgress.Mode.SNAPSHOT) {
-            peer.snapshotFromItsBeginning();
-        }
-    }
-
-    void onSnapshotRead(PeerProgress peer, Message.SnapshotBlock block) {
-        if (peer.mode != PeerProgress.Mode.SNAPSHOT) {
+    void onSnapshotRead(DiskResult.SnapshotRead read) {
+        if (mode != Mode.SNAPSHOT) {
             return;
         }
-        if (block.index() == 0 && block.zxid() <= peer.matchedZxid) {
+        if (read.index() == 0 && read.zxid() <= matchedZxid) {
             // This member's log is damaged after the snapshot. A newer one is being written: try again at the next
             // heartbeat.
-            replica.effects.disk(new DiskCommand.CloseSnapshot(peer.id));
-            peer.probe(peer.matchedZxid);
-            peer.sentNanos = replica.now;
-            return;
-        }
-        if (block.index() == peer.snapshotIndex) {
-            peer.snapshotZxid = block.zxid();
-            peer.snapshotSent = block.last();
-            post(peer, block);
+            probeFrom(matchedZxid);
+            sentNanos = replica.now;
+        } else if (read.index() == snapshotIndex) {
+            snapshotZxid = read.zxid();
+            snapshotSent = read.last();
+            post(new Message.SnapshotBlock(
+                    replica.epoch, read.zxid(), read.chain(), read.index(), read.block(), read.last()));
         }
     }
 
-    /** {@return whether the peer has one more block} */
-    boolean onSnapshotReply(PeerProgress peer, Message.SnapshotReply reply) {
-        if (peer.mode != PeerProgress.Mode.SNAPSHOT || reply.zxid() != peer.snapshotZxid) {
-            return false;
-        }
-        boolean next = reply.nextIndex() == peer.snapshotIndex + 1 && !peer.snapshotSent;
-        if (next || reply.nextIndex() == 0) {
-            peer.snapshotIndex = reply.nextIndex();
-            replica.effects.disk(new DiskCommand.ReadSnapshot(peer.id, peer.snapshotIndex));
-        }
-        return next;
+    @Override
+    public String toString() {
+        return mode + " sent=0x" + Long.toHexString(sentZxid) + " matched=0x" + Long.toHexString(matchedZxid)
+                + " durable=0x" + Long.toHexString(durableZxid) + " window=" + windowBytes
+                + (mode == Mode.SNAPSHOT ? " snapshot=0x" + Long.toHexString(snapshotZxid) + "/" + snapshotIndex : "")
+                + (reading ? " reading" : "");
     }
 }

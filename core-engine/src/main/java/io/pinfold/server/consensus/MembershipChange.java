@@ -21,7 +21,7 @@ final class MembershipChange {
 
     private final Replica replica;
     private final LeaderState leader;
-    private final TreeMap<Integer, PeerProgress> peers;
+    private final TreeMap<Integer, LogReplicator> peers;
     private @Nullable ClusterMembership target;
     private long timeoutNanos;
     /** What was committed one to two heartbeats ago. */
@@ -37,7 +37,7 @@ final class MembershipChange {
     /** The last membership that this member's file would not change; compared by identity, because it is asked in each turn. */
     private @Nullable ClusterMembership complete;
 
-    MembershipChange(Replica replica, LeaderState leader, TreeMap<Integer, PeerProgress> peers) {
+    MembershipChange(Replica replica, LeaderState leader, TreeMap<Integer, LogReplicator> peers) {
         this.replica = replica;
         this.leader = leader;
         this.peers = peers;
@@ -54,7 +54,7 @@ final class MembershipChange {
         target = wanted;
         outcome = UNDER_WAY;
         extend();
-        ClusterMembership current = replica.memberships.current();
+        ClusterMembership current = replica.membership();
         List<ClusterMember> learners = wanted.members().stream()
                 .filter(member -> current.find(member.id()) == null)
                 .toList();
@@ -68,7 +68,7 @@ final class MembershipChange {
 
     /** Something was committed. */
     void onCommitted() {
-        ClusterMembership current = replica.memberships.current();
+        ClusterMembership current = replica.membership();
         if (replica.memberships.isChanging()) {
             return;
         }
@@ -78,10 +78,10 @@ final class MembershipChange {
         } else if (target != null) {
             peers.keySet().forEach(this::readmit); // they may have to agree on the change
             goOn();
-        } else if (!current.isVoter(replica.options.memberId())) {
-            leader.stepAside();
+        } else if (!current.isVoter(replica.self)) {
+            leader.handover.stepAside();
         } else {
-            readmit(replica.options.memberId());
+            readmit(replica.self);
         }
     }
 
@@ -115,7 +115,7 @@ final class MembershipChange {
     private long copied(ClusterMembership wanted) {
         long sum = 0;
         for (int voter : wanted.voters()) {
-            PeerProgress peer = peers.get(voter);
+            LogReplicator peer = peers.get(voter);
             if (peer != null && !replica.eligibility.hasRecordedDirectory(voter)) {
                 sum += peer.durableZxid + peer.snapshotIndex;
             }
@@ -125,20 +125,20 @@ final class MembershipChange {
 
     /** Members that all configuration files list since the last restarts join when they have learned everything. */
     private void admitListed() {
-        ClusterMembership current = replica.memberships.current();
-        if (current == complete || !leader.isAccepting() || replica.memberships.isChanging() || current.isJoint()) {
+        ClusterMembership current = replica.membership();
+        if (current == complete || !leader.isAccepting() || !replica.memberships.isSettled()) {
             return;
         }
         List<ClusterMember> joining = replica.listed.joining();
         boolean ready = joining.stream().allMatch(member -> member.observer() || hasLearned(member.id()));
         List<ClusterMember> members = new ArrayList<>(ready ? joining : List.of());
         for (ClusterMember member : current.completed().members()) {
-            members.add(member.id() == replica.options.memberId() ? replica.listed.withAddress(member) : member);
+            members.add(member.id() == replica.self ? replica.listed.withAddress(member) : member);
         }
         ClusterMembership wanted = ClusterMembership.of(members);
         if (wanted.members().equals(current.completed().members())) {
             complete = replica.listed.added().isEmpty() ? current : null;
-        } else if (leader.hears(wanted)) {
+        } else if (wanted.isQuorum(leader::isHeard)) {
             begin(wanted);
         }
     }
@@ -147,7 +147,7 @@ final class MembershipChange {
     private void giveUp() {
         target = null;
         outcome = GIVEN_UP;
-        ClusterMembership current = replica.memberships.current();
+        ClusterMembership current = replica.membership();
         ClusterMembership before = current.completed();
         if (!before.equals(current)) {
             leader.propose(before.toPayload());
@@ -155,33 +155,24 @@ final class MembershipChange {
     }
 
     /** A peer has come further. */
-    void onProgress(PeerProgress peer) {
-        if (target != null) {
-            goOn();
-        }
-        readmit(peer.id);
+    void onProgress(int peer) {
+        goOn();
+        readmit(peer);
     }
 
     private void goOn() {
         ClusterMembership wanted = target;
+        ClusterMembership current = replica.membership();
         if (wanted == null
-                || replica.memberships.isChanging()
-                || replica.memberships.current().isJoint()) {
+                || !replica.memberships.isSettled()
+                || !wanted.voters().stream().allMatch(id -> current.isVoter(id) || hasLearned(id))) {
             return;
         }
-        ClusterMembership current = replica.memberships.current();
-        ClusterMembership identified = wanted.identified(current, this::learnedIncarnation);
-        for (int voter : wanted.voters()) {
-            if (!current.isVoter(voter)) {
-                if (!hasLearned(voter)) {
-                    return;
-                }
-                // An observer may have another directory than the recorded one.
-                identified = identified.withIncarnation(voter, learnedIncarnation(voter));
-            }
-        }
-        ClusterMembership joint = current.joinedWith(identified);
-        if (canAgree(joint, id -> !current.isVoter(id))) {
+        // An observer that becomes a voter may have another directory than the recorded one.
+        IntPredicate gains = id -> wanted.isVoter(id) && !current.isVoter(id);
+        ClusterMembership joint = current.joinedWith(wanted.withIncarnations(id ->
+                gains.test(id) || current.incarnationOf(id) == 0 ? learnedIncarnation(id) : current.incarnationOf(id)));
+        if (canAgree(joint, gains)) {
             leader.propose(joint.toPayload());
         }
     }
@@ -202,19 +193,21 @@ final class MembershipChange {
 
     /** {@return whether a member has everything but the last entries, which a slower one always lacks while clients write} */
     private boolean hasLearned(int id) {
-        PeerProgress peer = peers.get(id);
-        return id == replica.options.memberId()
+        LogReplicator peer = peers.get(id);
+        return id == replica.self
                 || peer != null
-                        && peer.mode == PeerProgress.Mode.STREAMING
+                        && peer.mode == LogReplicator.Mode.STREAMING
                         && peer.durableZxid >= Math.min(earlierCommitZxid, replica.commitZxid());
     }
 
     /** The first leader of all says whose acknowledgements count. */
     void recordIncarnations() {
         if (!replica.memberships.isLogged()) {
-            ClusterMembership current = replica.memberships.current();
-            leader.propose(current.identified(current, replica.eligibility::currentIncarnation)
-                    .toPayload());
+            ClusterMembership current = replica.membership();
+            ClusterMembership first = current.withIncarnations(id -> current.incarnationOf(id) == 0
+                    ? replica.eligibility.currentIncarnation(id)
+                    : current.incarnationOf(id));
+            leader.propose(first.toPayload());
         }
     }
 
@@ -223,22 +216,20 @@ final class MembershipChange {
      * takes the vote from that first: so the log shows whose votes count also after a restart, when nobody knows yet what is committed.
      */
     private void readmit(int id) {
-        ClusterMember member = replica.memberships.current().find(id);
+        ClusterMembership current = replica.membership();
+        long recorded = current.incarnationOf(id);
         long incarnation = replica.eligibility.currentIncarnation(id);
-        if (member == null
-                || !member.observer() && !replica.memberships.current().isVoter(id)
+        if (recorded == incarnation
                 || incarnation == 0
-                || member.incarnation() == incarnation
+                || !current.isMember(id)
                 || !leader.isAccepting()
-                || replica.memberships.isChanging()
-                || replica.memberships.current().isJoint()
+                || !replica.memberships.isSettled()
                 || !hasLearned(id)) {
             return;
         }
-        boolean replaced =
-                member.incarnation() != 0 && replica.memberships.current().hasVote(id);
-        ClusterMembership next =
-                replica.memberships.current().withIncarnation(id, replaced ? ClusterMember.NO_DIRECTORY : incarnation);
+        boolean replaced = recorded != 0 && current.hasVote(id);
+        long noted = replaced ? ClusterMember.NO_DIRECTORY : incarnation;
+        ClusterMembership next = current.withIncarnations(other -> other == id ? noted : current.incarnationOf(other));
         if (canAgree(next, other -> other == id && !replaced)) {
             leader.propose(next.toPayload());
         }

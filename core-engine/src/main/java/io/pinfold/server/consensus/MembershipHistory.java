@@ -2,8 +2,6 @@ package io.pinfold.server.consensus;
 
 import io.pinfold.server.storage.LogEntry;
 import io.pinfold.wire.MalformedFrameException;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * The memberships in the log. The last one holds even before it is committed, and the one before it holds again when the log is cut.
@@ -11,90 +9,83 @@ import java.util.List;
  * to its {@link Replica}.
  */
 final class MembershipHistory {
-    private record Change(long zxid, ClusterMembership membership) {}
-
-    private final List<Change> changes = new ArrayList<>();
+    private ClusterMembership committed;
+    /** Whether the committed one comes from the log, and not from a configuration file. */
     private boolean logged;
 
+    private ClusterMembership current;
+    /** The entry with the current one while that is not committed; else 0. */
+    private long pendingZxid;
+
     MembershipHistory(ClusterMembership start, boolean logged) {
-        changes.add(new Change(0, start));
+        this.committed = start;
+        this.current = start;
         this.logged = logged;
     }
 
     /** {@return the membership that holds now} */
     ClusterMembership current() {
-        return changes.get(changes.size() - 1).membership;
+        return current;
     }
 
     /** {@return the membership that can no longer be lost} */
     ClusterMembership committed() {
-        return changes.get(0).membership;
-    }
-
-    /** {@return whether {@link #committed} comes from the log, and not from a configuration file} */
-    boolean isCommittedLogged() {
-        return logged;
+        return committed;
     }
 
     /** {@return whether the last change is not committed yet} */
     boolean isChanging() {
-        return changes.size() > 1;
+        return pendingZxid != 0;
     }
 
-    /**
-     * {@return whether only uncommitted memberships give a member a vote, and all of them to this directory} Then the vote of no other
-     * directory of the member counts beside it. Without a snapshot it is not known what is committed, but the log has all memberships.
-     */
-    boolean newlyNames(int id, long incarnation) {
-        if (!isLogged() || firstLogged().hasVote(id) || !current().hasVote(id)) {
-            return false;
-        }
-        for (Change change : changes.subList(logged ? 0 : 1, changes.size())) {
-            ClusterMember member = change.membership.find(id);
-            if (change.membership.hasVote(id) && (member == null || member.incarnation() != incarnation)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** {@return whether a change that is not known to be committed names another data directory of a voter} */
-    boolean replaces(int id, long incarnation) {
-        for (Change change : changes.subList(1, changes.size())) {
-            ClusterMember member = change.membership.find(id);
-            if (member != null && member.incarnation() != 0 && member.incarnation() != incarnation) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * {@return whether an uncommitted membership takes the vote from a member with this directory} Such a member must still be able to
-     * lead: perhaps only such members have that entry, and they do not vote for a member with a shorter log.
-     */
-    boolean isLeaving(int id, long incarnation) {
-        if (current().hasVote(id)) {
-            return false;
-        }
-        for (Change change : changes) {
-            ClusterMember member = change.membership.find(id);
-            if (member != null
-                    && change.membership.hasVote(id)
-                    && (member.incarnation() == 0 || member.incarnation() == incarnation)) {
-                return true;
-            }
-        }
-        return false;
+    /** {@return whether the current membership is committed, and is no step of a change} */
+    boolean isSettled() {
+        return !isChanging() && !current.isJoint();
     }
 
     /** {@return whether any membership comes from the log, and not from a configuration file} */
     boolean isLogged() {
-        return logged || changes.size() > 1;
+        return logged || isChanging();
     }
 
-    private ClusterMembership firstLogged() {
-        return changes.get(logged ? 0 : 1).membership;
+    /** {@return the incarnation of a member in the last membership that is known to be committed; 0 if there is none} */
+    long committedIncarnation(int id) {
+        return logged ? committed.incarnationOf(id) : 0;
+    }
+
+    /** {@return the recorded incarnation of a member, which may not be committed yet; 0 if there is none} */
+    long recordedIncarnation(int id) {
+        long recorded = committed.hasVote(id) ? committedIncarnation(id) : 0;
+        return recorded != 0 ? recorded : current.incarnationOf(id);
+    }
+
+    /**
+     * {@return whether only the uncommitted membership gives a member a vote, and to this directory} Then the vote of no other
+     * directory of the member counts beside it.
+     */
+    boolean newlyNames(int id, long incarnation) {
+        return logged && !committed.hasVote(id) && current.hasVote(id) && current.incarnationOf(id) == incarnation;
+    }
+
+    /**
+     * {@return whether the uncommitted membership names another data directory of a member} That record may be committed without this
+     * member knowing, and what the other directory acknowledged since is not in this one.
+     */
+    boolean replaces(int id, long incarnation) {
+        return logged && isChanging() && !allows(current, id, incarnation);
+    }
+
+    /**
+     * {@return whether the uncommitted membership takes the vote from a member with this directory} Such a member must still be able to
+     * lead: perhaps only such members have that entry, and they do not vote for a member with a shorter log.
+     */
+    boolean isLeaving(int id, long incarnation) {
+        return !current.hasVote(id) && committed.hasVote(id) && allows(committed, id, incarnation);
+    }
+
+    private static boolean allows(ClusterMembership membership, int id, long incarnation) {
+        long recorded = membership.incarnationOf(id);
+        return recorded == 0 || recorded == incarnation;
     }
 
     /** Takes note of an entry. {@return whether it changes the membership} */
@@ -103,8 +94,9 @@ final class MembershipHistory {
             return false;
         }
         try {
-            changes.add(new Change(entry.zxid(), ClusterMembership.fromPayload(entry.payload())));
-            committed(entry.zxid() - 1);
+            commit(entry.zxid() - 1);
+            current = ClusterMembership.fromPayload(entry.payload());
+            pendingZxid = entry.zxid();
             return true;
         } catch (MalformedFrameException e) {
             throw new IllegalStateException("A membership in the log cannot be read: " + e.getMessage(), e);
@@ -113,29 +105,28 @@ final class MembershipHistory {
 
     /** {@return whether the membership is another one after this} */
     boolean cutAfter(long zxid) {
-        boolean changed = false;
-        while (changes.size() > 1 && changes.get(changes.size() - 1).zxid > zxid) {
-            changes.remove(changes.size() - 1);
-            changed = true;
+        if (pendingZxid <= zxid) {
+            return false;
         }
-        return changed;
+        current = committed;
+        pendingZxid = 0;
+        return true;
     }
 
     /** {@return whether a change became final} */
-    boolean committed(long zxid) {
-        boolean changed = false;
-        while (changes.size() > 1 && changes.get(1).zxid <= zxid) {
-            changes.remove(0);
-            logged = true;
-            changed = true;
+    boolean commit(long zxid) {
+        if (!isChanging() || pendingZxid > zxid) {
+            return false;
         }
-        return changed;
+        restart(current);
+        return true;
     }
 
-    /** Starts anew from a snapshot. */
+    /** Starts anew from a committed membership, such as that of a snapshot. */
     void restart(ClusterMembership membership) {
-        changes.clear();
-        changes.add(new Change(0, membership));
+        committed = membership;
+        current = membership;
+        pendingZxid = 0;
         logged = true;
     }
 }

@@ -49,7 +49,7 @@ public sealed interface Message {
      * @param lastZxid if accepted, up to where it agrees; if not, a place from which to try again
      * @param durableZxid up to where the log agrees with the leader's and is durable
      * @param round the highest round seen
-     * @param diskSpaceLow if accepted, whether the follower's disk has hardly any room left
+     * @param diskSpaceLow if accepted, whether the follower's disk is nearly full
      */
     record AppendReply(long epoch, boolean accepted, long lastZxid, long durableZxid, long round, boolean diskSpaceLow)
             implements Message {

@@ -96,44 +96,30 @@ public final class MessageCodec {
     public static Message read(JuteReader in) throws MalformedFrameException {
         int type = in.readByte();
         long epoch = in.readLong();
-        Message message = read(in, type, epoch);
+        Message message = switch (type) {
+            case VOTE_REQUEST ->
+                new Message.VoteRequest(epoch, in.readLong(), in.readBool(), in.readBool(), in.readLong());
+            case VOTE_REPLY -> new Message.VoteReply(epoch, in.readBool(), in.readBool());
+            case APPEND -> readAppend(in, epoch);
+            case APPEND_REPLY -> readAppendReply(in, epoch);
+            case SNAPSHOT_BLOCK ->
+                new Message.SnapshotBlock(epoch, in.readLong(), in.readLong(), in.readInt(), buffer(in), in.readBool());
+            case SNAPSHOT_REPLY -> new Message.SnapshotReply(epoch, in.readLong(), in.readInt());
+            case TIMEOUT_NOW -> new Message.TimeoutNow(epoch);
+            case COMMITTED -> new Message.Committed(epoch, in.readLong());
+            case REMINDER -> new Message.Reminder(epoch, in.readLong());
+            default -> throw new MalformedFrameException("no message has the type " + type);
+        };
         if (in.remaining() != 0) {
             throw new MalformedFrameException(in.remaining() + " bytes too many behind a message of type " + type);
         }
         return message;
     }
 
-    private static Message read(JuteReader in, int type, long epoch) throws MalformedFrameException {
-        switch (type) {
-            case VOTE_REQUEST:
-                return new Message.VoteRequest(epoch, in.readLong(), in.readBool(), in.readBool(), in.readLong());
-            case VOTE_REPLY:
-                return new Message.VoteReply(epoch, in.readBool(), in.readBool());
-            case APPEND:
-                return readAppend(in, epoch);
-            case APPEND_REPLY:
-                int accepted = in.readByte();
-                return new Message.AppendReply(
-                        epoch,
-                        accepted != 0,
-                        in.readLong(),
-                        in.readLong(),
-                        in.readLong(),
-                        accepted == ACCEPTED_DISK_SPACE_LOW);
-            case SNAPSHOT_BLOCK:
-                return new Message.SnapshotBlock(
-                        epoch, in.readLong(), in.readLong(), in.readInt(), buffer(in), in.readBool());
-            case SNAPSHOT_REPLY:
-                return new Message.SnapshotReply(epoch, in.readLong(), in.readInt());
-            case TIMEOUT_NOW:
-                return new Message.TimeoutNow(epoch);
-            case COMMITTED:
-                return new Message.Committed(epoch, in.readLong());
-            case REMINDER:
-                return new Message.Reminder(epoch, in.readLong());
-            default:
-                throw new MalformedFrameException("no message has the type " + type);
-        }
+    private static Message readAppendReply(JuteReader in, long epoch) throws MalformedFrameException {
+        int accepted = in.readByte();
+        boolean diskSpaceLow = accepted == ACCEPTED_DISK_SPACE_LOW;
+        return new Message.AppendReply(epoch, accepted != 0, in.readLong(), in.readLong(), in.readLong(), diskSpaceLow);
     }
 
     private static Message readAppend(JuteReader in, long epoch) throws MalformedFrameException {

@@ -1,7 +1,5 @@
 package io.pinfold.server.consensus;
 
-import io.pinfold.server.storage.LogEntry;
-import java.util.List;
 import java.util.UUID;
 
 /**
@@ -25,36 +23,7 @@ public record RecoveredReplica(
         Vote vote,
         ClusterMembership membership,
         boolean membershipLogged,
-        RecentLog log,
+        ReplicatedLog log,
         long forcedOnceZxid,
         ClusterMembership configured,
-        boolean declaredNew) {
-    /**
-     * A member whose configuration file lists no others, with all entries behind a snapshot of a state, given by its last zxid
-     * and the chain value there.
-     */
-    public RecoveredReplica(
-            UUID cluster,
-            boolean joined,
-            boolean admitted,
-            Vote vote,
-            ClusterMembership membership,
-            boolean membershipLogged,
-            long snapshotZxid,
-            long snapshotChain,
-            List<LogEntry> tail,
-            long forcedOnceZxid) {
-        this(
-                cluster,
-                joined,
-                admitted,
-                vote,
-                membership,
-                membershipLogged,
-                new RecentLog(snapshotZxid, snapshotChain),
-                forcedOnceZxid,
-                ClusterMembership.of(List.of()),
-                false);
-        tail.forEach(log::append);
-    }
-}
+        boolean declaredNew) {}

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
  * @param memberId this member
  * @param incarnation of this member's data directory
  * @param heartbeatNanos how often a leader is heard of at least
- * @param electionNanos how long no leader must be heard of before an election; up to twice that, by chance
+ * @param electionNanos how long no leader must be heard of before an election; up to twice that, at random
  * @param staggerNanos how much later each next member starts when the leader's process is seen to end
  * @param slowDiskNanos for how long a leader's own disk may lag behind the majority before it hands over; 0 for ever
  * @param maxBatchBytes bytes of entries in one message, unless a single entry has more

@@ -2,6 +2,7 @@ package io.pinfold.server.consensus;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What operators want to know about the members that vote, learn or are missing. Confined to the node loop. */
 public final class ReplicaStatus {
@@ -17,15 +18,58 @@ public final class ReplicaStatus {
 
     private record Campaign(int candidate, long epoch, Succession succession) {}
 
+    /** A state is reported when it has lasted so long. */
+    private static final long DELAY_NANOS = 5_000_000_000L;
+
+    private static final long REPEAT_NANOS = 60_000_000_000L;
+
     private final Replica replica;
-    private final NoLeaderReporter noLeaderReporter;
     private long followedByLog;
     private long followedBySnapshot;
     private Campaign latest = new Campaign(0, 0, Succession.UNKNOWN);
 
-    ReplicaStatus(Replica replica, NoLeaderReporter noLeaderReporter) {
+    private boolean hadLeader = true;
+    private long checkAtNanos;
+    private long reportedNanos;
+    private String reportedReason = "";
+    private String reportedDifference = "";
+
+    ReplicaStatus(Replica replica) {
         this.replica = replica;
-        this.noLeaderReporter = noLeaderReporter;
+    }
+
+    /** Warns from time to time: of why there is no leader, or else of how this member's file differs from the agreed members. */
+    void advance() {
+        boolean hasLeader = replica.leader != 0;
+        if (hasLeader != hadLeader) {
+            hadLeader = hasLeader;
+            checkAtNanos = replica.now + DELAY_NANOS;
+            reportedReason = "";
+        }
+        if (replica.now < checkAtNanos) {
+            return;
+        }
+        checkAtNanos = replica.now + DELAY_NANOS;
+        if (hasLeader) {
+            reportDifference(configurationDifference());
+        } else {
+            reportNoLeader(whyNoLeader());
+        }
+    }
+
+    private void reportDifference(String difference) {
+        if (!difference.equals(reportedDifference) && !difference.isEmpty()) {
+            replica.effects.notice(ClusterWarning.CONFIGURATION_DIFFERS, difference);
+        }
+        reportedDifference = difference;
+    }
+
+    private void reportNoLeader(String reason) {
+        if (!reason.equals(reportedReason) || replica.now - reportedNanos >= REPEAT_NANOS) {
+            reportedNanos = replica.now;
+            reportedReason = reason;
+            replica.effects.notice(ClusterWarning.NOBODY_LEADS, "there is no leader: " + reason);
+        }
     }
 
     /** A candidate, perhaps this member, asks for votes. */
@@ -68,17 +112,16 @@ public final class ReplicaStatus {
      * begun}
      */
     public boolean isRelearning() {
-        int self = replica.options.memberId();
-        return replica.memberships.current().isVoter(self) && isRelearning(self)
-                || replica.listed.aboutToVote().contains(self);
+
+        return replica.membership().isVoter(replica.self) && isRelearning(replica.self)
+                || replica.listed.aboutToVote().contains(replica.self);
     }
 
     /** {@return the other linked voters of which that is true, and the members that are about to become voters} */
     public List<Integer> relearningPeers() {
-        List<Integer> peers = new ArrayList<>(replica.memberships.current().voters());
-        peers.removeIf(id -> id == replica.options.memberId()
-                || replica.eligibility.currentIncarnation(id) == 0
-                || !isRelearning(id));
+        List<Integer> peers = new ArrayList<>(replica.membership().voters());
+        peers.removeIf(
+                id -> id == replica.self || replica.eligibility.currentIncarnation(id) == 0 || !isRelearning(id));
         peers.addAll(replica.listed.aboutToVote());
         return peers;
     }
@@ -86,7 +129,7 @@ public final class ReplicaStatus {
     /** {@return whether no quorum has recorded the incarnation of a voter, or it votes only together with those that it joined} */
     private boolean isRelearning(int id) {
         ClusterMembership committed = replica.memberships.committed();
-        return replica.eligibility.committedIncarnation(id) != replica.eligibility.currentIncarnation(id)
+        return replica.memberships.committedIncarnation(id) != replica.eligibility.currentIncarnation(id)
                 || committed.isJoint() && !committed.outgoing().contains(id);
     }
 
@@ -100,7 +143,17 @@ public final class ReplicaStatus {
 
     /** {@return whether there is no leader, and cannot be one before more members are up} */
     public boolean lacksMembers() {
-        return noLeaderReporter.lacksMembers();
+        List<Integer> missing = missing();
+        return replica.leader == 0
+                && !missing.isEmpty()
+                && (replica.role() == Role.FOUNDING || !replica.membership().isQuorum(id -> !missing.contains(id)));
+    }
+
+    /** {@return the voters that are not linked} */
+    private List<Integer> missing() {
+        return replica.membership().voters().stream()
+                .filter(voter -> !replica.isUp(voter))
+                .toList();
     }
 
     /**
@@ -109,7 +162,7 @@ public final class ReplicaStatus {
      */
     public List<Integer> awaitedVoters() {
         ClusterMembership current = replica.membership();
-        List<Integer> missing = noLeaderReporter.missing(current);
+        List<Integer> missing = missing();
         boolean isNextFree = current.voters().stream()
                 .filter(next -> !missing.contains(next))
                 .allMatch(next -> current.isQuorum(id -> !missing.contains(id) && !next.equals(id)));
@@ -119,11 +172,71 @@ public final class ReplicaStatus {
 
     /** {@return for how long the disk has stored nothing although changes wait for it; 0 if none does} */
     public long diskSilenceNanos() {
-        return replica.replicatedLog.diskSilenceNanos();
+        return replica.durableZxid() < replica.lastZxid() ? replica.now - replica.diskProgressNanos : 0;
     }
 
     /** {@return why there is no leader, as one sentence without its end; only useful while there is none} */
     public String whyNoLeader() {
-        return noLeaderReporter.reason();
+        ClusterMembership membership = replica.membership();
+        List<Integer> missing = missing();
+        String obstacle = replica.state() instanceof BootstrapState waiting ? waiting.obstacle() : "";
+        if (!obstacle.isEmpty()) {
+            return "the data directory of this member is empty, and " + obstacle;
+        }
+        if (replica.role() == Role.FOUNDING) {
+            return "the data directory of this member is empty, and a new ensemble begins when all of its voters "
+                    + membership.voters() + " are up: the members " + missing
+                    + " are missing. If the ensemble has data already, start a member that has them; if it is new, a majority is"
+                    + " enough when each of its members has a file named initialize in its data directory";
+        }
+        List<Integer> emptied = emptied();
+        if (emptied.size() > membership.voters().size() / 2) {
+            return lostMajority(membership, emptied);
+        }
+        String here = "";
+        if (replica.log.hasLostTail()) {
+            here = "; what was durable here up to 0x" + Long.toHexString(replica.log.lostZxid())
+                    + " cannot be read any more, so this member waits for one whose log reaches that far";
+        } else if (!replica.eligibility.mayVote()) {
+            here = "; the data directory of this member is new, so it has no vote before a leader has taken note of it";
+        }
+        if (!membership.isQuorum(id -> !missing.contains(id) && !emptied.contains(id))) {
+            return "of the voters " + membership.voters() + " the members " + missing + " are missing"
+                    + (emptied.isEmpty() ? "" : ", and the data directories of the members " + emptied + " are new")
+                    + here;
+        }
+        return here.isEmpty()
+                ? "enough voters are up, but they have not agreed on a leader yet; if this lasts, see the warnings in their logs"
+                : here.substring(2);
+    }
+
+    /** {@return the voters that are up as far as is known, and have lost their data; this member may be one of them} */
+    private List<Integer> emptied() {
+        return replica.membership().voters().stream()
+                .filter(id -> id == replica.self ? !replica.eligibility.mayVote() : isEmptied(id, replica.link(id)))
+                .toList();
+    }
+
+    private boolean isEmptied(int id, @Nullable PeerHello hello) {
+        if (hello == null) {
+            return false;
+        }
+        long recorded = replica.memberships.recordedIncarnation(id);
+        // Without a record, an empty peer has lost its data only if this member is new, too. Otherwise the cluster has
+        // just begun.
+        return recorded == 0 ? !replica.eligibility.mayVote() && !hello.history() : recorded != hello.incarnation();
+    }
+
+    private String lostMajority(ClusterMembership membership, List<Integer> emptied) {
+        List<Integer> left = membership.members().stream()
+                .map(ClusterMember::id)
+                .filter(id -> !emptied.contains(id))
+                .toList();
+        return "a majority of the voters " + membership.voters()
+                + " has lost its data: the data directories of the members "
+                + emptied + " are new. Only the members " + left
+                + " may have a copy. Bring back the old directory of one of the others; or, if they are gone, stop all"
+                + " members, and make new directories from the copy with pinfold export DATA_DIR --to COPY and pinfold"
+                + " import COPY --members CONFIG --data NEW_DIR";
     }
 }

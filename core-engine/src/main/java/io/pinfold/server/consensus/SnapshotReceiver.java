@@ -7,7 +7,7 @@ import io.pinfold.server.storage.DiskCommand;
  * what it has begun. Until then this member appends nothing and begins no election. Confined to its {@link Replica}.
  */
 final class SnapshotReceiver {
-    private final Replica replica;
+    private final ReplicaEffects effects;
     /** The snapshot that is being received; 0 if none is. */
     private long zxid;
 
@@ -17,8 +17,8 @@ final class SnapshotReceiver {
     /** The snapshot for which the leader waits for a reply; 0 for none. */
     private long owedZxid;
 
-    SnapshotReceiver(Replica replica) {
-        this.replica = replica;
+    SnapshotReceiver(ReplicaEffects effects) {
+        this.effects = effects;
     }
 
     boolean isStoring() {
@@ -42,7 +42,7 @@ final class SnapshotReceiver {
         }
         storing = true;
         owedZxid = 0;
-        replica.effects.disk(
+        effects.disk(
                 new DiskCommand.StoreSnapshot(block.zxid(), block.chain(), block.index(), block.block(), block.last()));
     }
 
@@ -66,10 +66,10 @@ final class SnapshotReceiver {
     }
 
     /** Requests the next block, if the leader waits for a reply. */
-    void answer(int leader) {
+    void answer(int leader, long epoch) {
         if (owedZxid != 0 && !storing) {
             int wanted = owedZxid == zxid ? next : 0;
-            replica.effects.send(leader, new Message.SnapshotReply(replica.epoch, owedZxid, wanted));
+            effects.send(leader, new Message.SnapshotReply(epoch, owedZxid, wanted));
             owedZxid = 0;
         }
     }

@@ -21,7 +21,7 @@ final class VoteHandler {
 
     /** This member is a candidate, and votes for itself. */
     void voteForMyself() {
-        give(replica.options.memberId());
+        give(replica.self);
     }
 
     /** {@return whether the vote of this epoch is durable} */
@@ -52,7 +52,7 @@ final class VoteHandler {
         }
         if (request.epoch() > replica.epoch) {
             if (!request.transfer() && from != replica.leader) {
-                replica.electionTimeout.suspect(replica.leader);
+                replica.suspectLeader();
             }
             replica.stepDown(request.epoch());
         }
@@ -84,19 +84,20 @@ final class VoteHandler {
         return mayVote(request)
                 && request.epoch() > replica.epoch
                 && isLongEnough(request)
-                && !replica.precedes(candidate, request.lastZxid());
+                && !(replica.state() instanceof CandidateState own && own.precedes(candidate, request.lastZxid()));
     }
 
     /** This member refuses votes while its leader is alive. */
     boolean leaderLives() {
         return replica.leader != 0
-                && (replica.leader == replica.options.memberId()
+                && (replica.leader == replica.self
                         || replica.links.containsKey(replica.leader)
-                                && replica.now - replica.lastContactNanos < replica.electionTimeout.electionNanos());
+                                && replica.now - replica.lastContactNanos
+                                        < replica.electionTimeout.nanos(replica.options));
     }
 
     private boolean isLongEnough(Message.VoteRequest request) {
-        return request.lastZxid() >= replica.lastZxidForVotes();
+        return request.lastZxid() >= Math.max(replica.log.lastZxid(), replica.log.lostZxid());
     }
 
     private void decide(int from, Message.VoteRequest request) {
@@ -104,7 +105,9 @@ final class VoteHandler {
             refuse(from, request);
             return;
         }
-        replica.voteGiven();
+        if (replica.state() instanceof FollowerState follower) {
+            follower.rest();
+        }
         if (vote.epoch() != request.epoch() || vote.candidate() != from) {
             give(from);
         }
@@ -127,7 +130,7 @@ final class VoteHandler {
         int candidate = vote.candidate();
         if (vote.epoch() == epoch
                 && epoch == replica.epoch
-                && candidate != replica.options.memberId()
+                && candidate != replica.self
                 && replica.links.containsKey(candidate)) {
             grant(candidate);
         }

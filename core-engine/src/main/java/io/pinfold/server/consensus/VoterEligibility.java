@@ -1,6 +1,7 @@
 package io.pinfold.server.consensus;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * Decides whose votes and acknowledgements count. A member with an empty data directory has lost its earlier votes. So the
@@ -9,27 +10,41 @@ import java.util.List;
  * <p>Confined to its {@link Replica}.
  */
 final class VoterEligibility {
-    private final Replica replica;
+    private final MembershipHistory memberships;
+    private final Map<Integer, PeerHello> links;
     private final int self;
     private final long ownIncarnation;
+    /** Whether the directory belongs to a cluster. */
+    private boolean joined;
     /** Whether votes of this member mean something: it was there when its cluster began, or was admitted later. */
     private boolean admitted;
 
-    /** Looks at what the disk knew at the start; the replica has its log by now. */
-    VoterEligibility(Replica replica, RecoveredReplica recovered) {
-        this.replica = replica;
-        this.self = replica.options.memberId();
-        this.ownIncarnation = replica.options.incarnation();
+    /** Looks at what the disk knew at the start; the memberships are those of the recovered log. */
+    VoterEligibility(
+            ReplicaOptions options,
+            RecoveredReplica recovered,
+            MembershipHistory memberships,
+            Map<Integer, PeerHello> links) {
+        this.memberships = memberships;
+        this.links = links;
+        this.self = options.memberId();
+        this.ownIncarnation = options.incarnation();
+        this.joined = recovered.joined();
         this.admitted = recovered.admitted()
-                || recovered.membershipLogged() && incarnationIn(recovered.membership(), self) == ownIncarnation
-                || replica.memberships.newlyNames(self, ownIncarnation);
+                || recovered.membershipLogged() && recovered.membership().incarnationOf(self) == ownIncarnation
+                || memberships.newlyNames(self, ownIncarnation);
+    }
+
+    /** {@return whether the directory belongs to a cluster} */
+    boolean hasJoined() {
+        return joined;
     }
 
     // ---- this member ----
 
     /** {@return whether this member may vote: its empty log must not be the result of a loss} */
     boolean mayVote() {
-        return replica.hasJoined() && admitted;
+        return joined && admitted;
     }
 
     /** {@return whether votes and acknowledgements of this member count, as far as it knows} */
@@ -39,29 +54,28 @@ final class VoterEligibility {
 
     /** {@return whether it may be elected: has a vote, or loses it by a change that is not committed yet} */
     boolean isEligible() {
-        return mayVote() && (voteCounts(self) || replica.memberships.isLeaving(self, ownIncarnation));
+        return mayVote() && (voteCounts(self) || memberships.isLeaving(self, ownIncarnation));
     }
 
     /**
-     * The membership changed. A member whose incarnation is committed is admitted: from now on its votes mean something.
-     * Who becomes a voter has never voted as one, and votes at once, or the change might never be agreed on.
+     * Admits this member if its incarnation is committed: from now on its votes mean something. A new voter has never voted as one,
+     * and votes at once, or the change might never be agreed on.
+     *
+     * @return whether it was admitted just now
      */
-    void membershipChanged() {
-        if (committedIncarnation(self) == ownIncarnation || replica.memberships.newlyNames(self, ownIncarnation)) {
-            admit();
+    boolean admit() {
+        boolean isNamed = memberships.committedIncarnation(self) == ownIncarnation
+                || memberships.newlyNames(self, ownIncarnation);
+        if (admitted || !joined || !isNamed) {
+            return false;
         }
-    }
-
-    /** From now on this member's votes count. */
-    void admit() {
-        if (!admitted && replica.hasJoined()) {
-            admitted = true;
-            replica.effects.joinCluster(0, replica.cluster(), true);
-        }
+        admitted = true;
+        return true;
     }
 
     /** The directory belongs to a cluster now, perhaps as one of those that were there in the beginning. */
     void joined(boolean isAdmitted) {
+        joined = true;
         admitted |= isAdmitted;
     }
 
@@ -69,7 +83,7 @@ final class VoterEligibility {
 
     /** {@return whether the acknowledgements of a member count} */
     boolean ackCounts(int id) {
-        return ackCounts(id, replica.memberships.current());
+        return ackCounts(id, memberships.current());
     }
 
     /** {@return whether the acknowledgements of a member will count with a membership that gives no new directory a vote} */
@@ -84,10 +98,10 @@ final class VoterEligibility {
      */
     boolean hasRecordedDirectory(int id) {
         long current = currentIncarnation(id);
-        return replica.memberships.current().isVoter(id)
+        return memberships.current().isVoter(id)
                 && current != 0
-                && recordedIncarnation(id) == current
-                && !isReplaced(id);
+                && memberships.recordedIncarnation(id) == current
+                && !memberships.replaces(id, current);
     }
 
     /**
@@ -95,14 +109,14 @@ final class VoterEligibility {
      * first; it has to be linked still, so that the elected leader can record it.
      */
     boolean voteCounts(int id) {
-        if (!replica.memberships.current().isVoter(id)) {
+        if (!memberships.current().isVoter(id)) {
             return false;
         }
         long current = currentIncarnation(id);
-        long recorded = recordedIncarnation(id);
+        long recorded = memberships.recordedIncarnation(id);
         return current != 0
-                && (isOtherOfTwo(id, replica.memberships.current())
-                        || (recorded == 0 || recorded == current) && !isReplaced(id));
+                && (isOtherOfTwo(id, memberships.current())
+                        || (recorded == 0 || recorded == current) && !memberships.replaces(id, current));
     }
 
     /** {@return whether a member is linked whose data directory does not count} With such members alone, nothing can be decided. */
@@ -119,7 +133,7 @@ final class VoterEligibility {
                 && membership.isVoter(id)
                 && isPairOrWithout(membership.voters(), id)
                 && isPairOrWithout(membership.outgoing(), id)
-                && recordedIncarnation(self) == ownIncarnation;
+                && memberships.recordedIncarnation(self) == ownIncarnation;
     }
 
     private boolean isPairOrWithout(List<Integer> voters, int id) {
@@ -131,7 +145,7 @@ final class VoterEligibility {
         if (id == self) {
             return ownIncarnation;
         }
-        PeerHello hello = replica.link(id);
+        PeerHello hello = links.get(id);
         return hello == null ? 0 : hello.incarnation();
     }
 
@@ -141,34 +155,7 @@ final class VoterEligibility {
      */
     long admittedIncarnation(int id) {
         long current = currentIncarnation(id);
-        boolean votes = isOtherOfTwo(id, replica.memberships.current()) || replica.memberships.newlyNames(id, current);
-        return current != 0 && votes ? current : committedIncarnation(id);
-    }
-
-    /**
-     * {@return the incarnation of a member in the last membership that is committed as far as is known; 0 if there is none}
-     */
-    long committedIncarnation(int id) {
-        MembershipHistory memberships = replica.memberships;
-        return memberships.isCommittedLogged() ? incarnationIn(memberships.committed(), id) : 0;
-    }
-
-    /** {@return the recorded incarnation of a member, which may not be committed yet; 0 if there is none} */
-    long recordedIncarnation(int id) {
-        long committed = replica.memberships.committed().hasVote(id) ? committedIncarnation(id) : 0;
-        return committed != 0 ? committed : incarnationIn(replica.memberships.current(), id);
-    }
-
-    /**
-     * {@return whether a member has an old data directory again, as far as is known} The record of the one that took its place may
-     * be committed, and what that one acknowledged since is not in the old one.
-     */
-    private boolean isReplaced(int id) {
-        return replica.memberships.isCommittedLogged() && replica.memberships.replaces(id, currentIncarnation(id));
-    }
-
-    private static long incarnationIn(ClusterMembership membership, int id) {
-        ClusterMember member = membership.find(id);
-        return member == null ? 0 : member.incarnation();
+        boolean votes = isOtherOfTwo(id, memberships.current()) || memberships.newlyNames(id, current);
+        return current != 0 && votes ? current : memberships.committedIncarnation(id);
     }
 }

@@ -121,7 +121,7 @@
  *
  * <p>After a start, a member does not know how much of its log is committed. It keeps the zxids and hashes of these
  * entries in memory, but no more payloads than usual, and reads the others from disk when it applies them
- * ({@code RecentLog}).
+ * ({@code ReplicatedLog}).
  *
  * <p>A member that stores a snapshot neither appends entries nor starts elections until it is done
  * ({@code SnapshotReceiver}). After a crash it has its old state.
@@ -168,7 +168,7 @@
  *       ({@code PeerConnectionManager}).
  *   <li><em>Damaged or older data directory:</em> the member remembers, or the leader reminds it of, the last zxid that
  *       it acknowledged. Until its log is complete it is no candidate, and votes only for members that have the missing
- *       part ({@code LostLogTail}). The package {@code storage} describes the damage.
+ *       part ({@code ReplicatedLog.lostZxid}). The package {@code storage} describes the damage.
  * </ul>
  *
  * <p>If the leader's disk is lost just after it committed a new incarnation and before any other member learned of

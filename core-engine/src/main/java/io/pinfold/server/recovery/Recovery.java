@@ -2,9 +2,9 @@ package io.pinfold.server.recovery;
 
 import io.pinfold.evidence.Finding;
 import io.pinfold.server.consensus.ClusterMembership;
-import io.pinfold.server.consensus.RecentLog;
 import io.pinfold.server.consensus.RecoveredReplica;
 import io.pinfold.server.consensus.ReplicaOptions;
+import io.pinfold.server.consensus.ReplicatedLog;
 import io.pinfold.server.consensus.Vote;
 import io.pinfold.server.engine.EngineStart;
 import io.pinfold.server.storage.LogEntry;
@@ -48,11 +48,8 @@ public final class Recovery {
             tree = snapshot == null ? new DataTree() : restore(snapshot);
             chain = snapshot == null ? 0 : snapshot.chain();
         }
-        RecentLog log = new RecentLog(tree.lastZxid(), chain);
-        storage.replay(tree.lastZxid(), entry -> {
-            log.append(entry);
-            log.release(entry.zxid(), options.maxRecentBytes());
-        });
+        ReplicatedLog log = new ReplicatedLog(tree.lastZxid(), chain);
+        storage.replay(tree.lastZxid(), entry -> log.recover(entry, options.maxRecentBytes()));
         boolean logged = tree.membership().length > 0;
         Metadata metadata = storage.metadata();
         RecoveredReplica recovered = new RecoveredReplica(

@@ -55,10 +55,8 @@ class FollowerStateTest {
 
     @Test
     void followerAppendsARepeatedEntryOnce() {
-        LogEntry last = cluster.member(2)
-                .replica
-                .log
-                .entry(cluster.member(2).replica.log.end() - 1);
+        List<LogEntry> entries = cluster.member(2).replica.log.inMemory();
+        LogEntry last = entries.get(entries.size() - 1);
         receive(append(commitZxid() - 1, last));
 
         assertEquals(
@@ -95,7 +93,7 @@ class FollowerStateTest {
         five.run(150);
 
         assertTrue(five.member(1).replica.serving());
-        long timeout = five.member(2).replica.electionTimeout.electionNanos();
+        long timeout = five.member(2).replica.electionTimeout.nanos(five.member(2).replica.options);
         assertEquals(300_000_000, timeout, "member 2 suspected a leader that had stepped down");
     }
 
@@ -120,8 +118,8 @@ class FollowerStateTest {
     }
 
     private Message.Append append(long prevZxid, LogEntry entry) {
-        RecentLog log = cluster.member(2).replica.log;
-        return new Message.Append(2, prevZxid, log.chainBefore(log.after(prevZxid)), List.of(entry), 0, 0);
+        ReplicatedLog log = cluster.member(2).replica.log;
+        return new Message.Append(2, prevZxid, log.chainAt(prevZxid), List.of(entry), 0, 0);
     }
 
     private void receive(Message message) {

@@ -30,10 +30,10 @@ class LostLogTailTest {
             cluster.deliver(List.of(wire));
         }
 
-        LostLogTail lostTail = cluster.member(2).replica.lostTail;
-        assertEquals(cluster.lastCommitted(), lostTail.neededZxid());
+        ReplicatedLog log = cluster.member(2).replica.log;
+        assertEquals(cluster.lastCommitted(), log.lostZxid());
         cluster.run(1000);
-        assertFalse(lostTail.isKnown());
+        assertFalse(log.hasLostTail());
     }
 
     @Test
@@ -71,6 +71,9 @@ class LostLogTailTest {
         for (int id = 1; id <= 3; id++) {
             members.add(new ClusterMember(id, id, false, "m" + id, 1, 2, ""));
         }
+        ReplicatedLog log = new ReplicatedLog(0, 0);
+        log.recover(new LogEntry(1, new byte[] {1}), Long.MAX_VALUE);
+        log.recover(new LogEntry(2, new byte[] {1}), Long.MAX_VALUE);
         RecoveredReplica recovered = new RecoveredReplica(
                 CLUSTER,
                 true,
@@ -78,10 +81,10 @@ class LostLogTailTest {
                 Vote.NONE,
                 ClusterMembership.of(members),
                 true,
-                0,
-                0,
-                List.of(new LogEntry(1, new byte[] {1}), new LogEntry(2, new byte[] {1})),
-                durableOnce);
+                log,
+                durableOnce,
+                ClusterMembership.of(List.of()),
+                false);
         Replica replica = new Replica(ReplicaOptions.defaults(1, 1, () -> 0), new Heard(said), recovered, 0);
         for (int peer = 2; peer <= 3; peer++) {
             replica.onPeerUp(peer, new PeerHello(CLUSTER, peer, true, true));

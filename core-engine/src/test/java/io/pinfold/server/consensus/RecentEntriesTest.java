@@ -50,7 +50,7 @@ class RecentEntriesTest {
     }
 
     private long kept(int member) {
-        RecentLog log = cluster.member(member).replica.log;
-        return log.end() - log.first();
+        ReplicatedLog log = cluster.member(member).replica.log;
+        return log.inMemory().size();
     }
 }

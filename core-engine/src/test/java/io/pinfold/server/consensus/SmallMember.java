@@ -41,11 +41,11 @@ final class SmallMember implements ReplicaEffects {
                 disk.vote,
                 membership,
                 disk.snapshotMembership != null,
-                new RecentLog(disk.snapshotZxid, disk.snapshotChain),
+                new ReplicatedLog(disk.snapshotZxid, disk.snapshotChain),
                 disk.durableOnce,
                 cluster.listed(),
                 false);
-        disk.log.forEach(recovered.log()::append);
+        disk.log.forEach(entry -> recovered.log().recover(entry, Long.MAX_VALUE));
         this.replica = new Replica(cluster.options(id, disk.incarnation), this, recovered, 0);
         this.shown = Told.role(replica);
     }

@@ -125,7 +125,7 @@ final class Told {
         if (replica.log.baseZxid() != 0) {
             text.append("behind ").append(zxid(replica.log.baseZxid())).append(": ");
         }
-        text.append(entries(replica.log.slice(replica.log.first(), Integer.MAX_VALUE)));
+        text.append(entries(replica.log.slice(0, replica.lastZxid(), Integer.MAX_VALUE)));
         return text.append("; durable ")
                 .append(zxid(replica.durableZxid()))
                 .append(", committed ")

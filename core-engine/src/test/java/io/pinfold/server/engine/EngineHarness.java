@@ -4,6 +4,7 @@ import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.RecoveredReplica;
 import io.pinfold.server.consensus.ReplicaOptions;
+import io.pinfold.server.consensus.ReplicatedLog;
 import io.pinfold.server.consensus.Vote;
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.DiskResult;
@@ -48,7 +49,16 @@ final class EngineHarness extends InMemoryEffects {
                 ClusterMembership.of(List.of(new ClusterMember(options.memberId(), 1, false, "", 0, 0, "")));
         UUID cluster = new UUID(1, 1);
         RecoveredReplica replica = new RecoveredReplica(
-                cluster, true, true, new Vote(epoch - 1, 1), alone, true, tree.lastZxid(), 0, List.of(), 0);
+                cluster,
+                true,
+                true,
+                new Vote(epoch - 1, 1),
+                alone,
+                true,
+                new ReplicatedLog(tree.lastZxid(), 0),
+                0,
+                ClusterMembership.of(List.of()),
+                false);
         this.engine = new Engine(
                 options,
                 this,

@@ -8,9 +8,9 @@ import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.Message;
 import io.pinfold.server.consensus.MessageCodec;
 import io.pinfold.server.consensus.PeerHello;
-import io.pinfold.server.consensus.RecentLog;
 import io.pinfold.server.consensus.RecoveredReplica;
 import io.pinfold.server.consensus.ReplicaOptions;
+import io.pinfold.server.consensus.ReplicatedLog;
 import io.pinfold.server.consensus.Vote;
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.tree.DataTree;
@@ -59,7 +59,7 @@ class UnreadableSnapshotTest {
         ClusterMembership members = ClusterMembership.of(three);
         UUID cluster = new UUID(1, 1);
         RecoveredReplica replica = new RecoveredReplica(
-                cluster, true, true, Vote.NONE, members, true, new RecentLog(0, 0), 0, members, false);
+                cluster, true, true, Vote.NONE, members, true, new ReplicatedLog(0, 0), 0, members, false);
         EngineStart start = new EngineStart(new DataTree(), replica, ReplicaOptions.defaults(1, 1, () -> 0));
         Member member = new Member();
         Engine engine = new Engine(EngineHarness.options(), member, start, 0, 0);

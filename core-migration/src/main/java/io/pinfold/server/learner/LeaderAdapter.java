@@ -3,7 +3,7 @@ package io.pinfold.server.learner;
 import io.pinfold.server.consensus.Message;
 import io.pinfold.server.consensus.MessageCodec;
 import io.pinfold.server.consensus.PeerHello;
-import io.pinfold.server.consensus.RecentLog;
+import io.pinfold.server.consensus.ReplicatedLog;
 import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.Engine;
 import io.pinfold.server.engine.PeerLink;
@@ -61,7 +61,7 @@ final class LeaderAdapter {
 
     private final int leaderId;
     private final DataTree tree;
-    private final RecentLog log;
+    private final ReplicatedLog log;
     private final ReceivedChanges received;
     private final Listener listener;
 
@@ -92,7 +92,7 @@ final class LeaderAdapter {
     /** Whether this member took over, so that there is nobody to play any more. */
     private boolean isOver;
 
-    LeaderAdapter(int leaderId, DataTree tree, RecentLog log, ReceivedChanges received, Listener listener) {
+    LeaderAdapter(int leaderId, DataTree tree, ReplicatedLog log, ReceivedChanges received, Listener listener) {
         this.leaderId = leaderId;
         this.tree = tree;
         this.log = log;

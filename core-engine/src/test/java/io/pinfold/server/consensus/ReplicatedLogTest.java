@@ -1,7 +1,6 @@
 package io.pinfold.server.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A member has the places of all entries that may not be committed, and the payloads of as many as fit. */
-class RecentLogTest {
+class ReplicatedLogTest {
     private static final int PAYLOAD = 1000;
     private static final int ENTRIES = 500;
 
@@ -41,14 +40,10 @@ class RecentLogTest {
             ClusterMembership alone =
                     ClusterMembership.of(List.of(new ClusterMember(1, 0, false, "localhost", 1, 2, "")));
             ReplicaOptions options = ReplicaOptions.defaults(1, 1, () -> 0).withRecentBytes(20 * PAYLOAD);
-            RecentLog log =
+            ReplicatedLog log =
                     Recovery.recover(storage, alone, options, false).replica().log();
-            int kept = 0;
-            for (long number = log.first(); number < log.end(); number++) {
-                kept += log.entry(number) == null ? 0 : 1;
-            }
-            assertEquals(20, kept);
-            assertEquals(ENTRIES, log.end() - log.first());
+            assertEquals(20, log.inMemory().size());
+            assertEquals(storage.chainAt(1), log.chainAt(1));
             assertEquals(ENTRIES, log.lastZxid());
             assertEquals(storage.chainAt(ENTRIES), log.lastChain());
         }
@@ -56,33 +51,56 @@ class RecentLogTest {
 
     @Test
     void releasedEntriesAreRestoredUnchanged() {
-        RecentLog log = new RecentLog(0, 0);
+        ReplicatedLog log = new ReplicatedLog(0, 0);
         List<LogEntry> entries = entries();
-        entries.forEach(log::append);
-        log.release(ENTRIES, 0);
-        assertNull(log.entry(7));
-        assertTrue(log.slice(7, PAYLOAD).isEmpty());
+        entries.forEach(entry -> log.recover(entry, 0));
+        assertTrue(log.slice(7, ENTRIES, PAYLOAD).isEmpty());
 
         log.restore(List.of(new LogEntry(8, new byte[PAYLOAD]), entries.get(8)));
-        assertNull(log.entry(7), "an entry with another payload is not the one that was released");
-        LogEntry restored = log.entry(8);
-        assertNotNull(restored);
-        assertEquals(9, restored.zxid());
-        assertEquals(List.of(restored), log.slice(8, 10 * PAYLOAD));
+        assertTrue(
+                log.slice(7, ENTRIES, PAYLOAD).isEmpty(),
+                "an entry with another payload is not the one that was released");
+        assertEquals(List.of(entries.get(8)), log.slice(8, ENTRIES, 10 * PAYLOAD));
     }
 
     @Test
-    void releasedEntriesAreTruncatedAndTrimmedLikeOthers() {
-        RecentLog log = new RecentLog(0, 0);
-        entries().forEach(log::append);
-        long chain = log.chainBefore(100);
-        log.release(200, 0);
+    void releasedEntriesAreTruncatedLikeOthers() {
+        ReplicatedLog log = new ReplicatedLog(0, 0);
+        entries().forEach(entry -> log.recover(entry, 300 * PAYLOAD));
+        long chain = log.chainAt(100);
         log.cutAfter(100);
         assertEquals(100, log.lastZxid());
         assertEquals(chain, log.lastChain());
-        log.append(new LogEntry(1000, new byte[1]));
-        assertNotNull(log.entry(100));
-        log.trim(50, 0);
+
+        LogEntry next = new LogEntry(1000, new byte[1]);
+        log.append(next);
+        assertEquals(List.of(next), log.inMemory());
+    }
+
+    @Test
+    void committedEntryIsNotAppliedWhileItIsReleased() {
+        ReplicatedLog log = new ReplicatedLog(0, 0);
+        List<LogEntry> entries = entries();
+        entries.forEach(entry -> log.recover(entry, 0));
+        log.commit(1);
+        assertNull(log.takeCommitted());
+
+        log.restore(entries);
+        assertEquals(entries.get(0), log.takeCommitted());
+        assertNull(log.takeCommitted(), "the second entry is not committed");
+    }
+
+    @Test
+    void onlyAppliedEntriesAreTrimmedAndTheOthersSurviveGrowth() {
+        ReplicatedLog log = new ReplicatedLog(0, 0);
+        List<LogEntry> entries = entries();
+        entries.subList(0, 100).forEach(log::append);
+        log.commit(50);
+        entries.subList(0, 50).forEach(entry -> assertEquals(entry, log.takeCommitted()));
+        log.trim(Long.MAX_VALUE, 0);
+        entries.subList(100, ENTRIES).forEach(log::append);
+
         assertEquals(50, log.baseZxid());
+        assertEquals(entries.subList(50, ENTRIES), log.inMemory());
     }
 }
