@@ -159,11 +159,12 @@ final class ContenderCalls implements ContenderActions {
     public void enlist(String guid, String request, int round) {
         if (!contender.waits()) {
             create(guid, request, round);
-        } else if (entries.enter(() -> inputs.execute(() -> enlistLater(guid, request, round)))) {
+        } else if (entries.enter(() -> steps.executeInline(() -> enlistLater(guid, request, round)))) {
             createWithinLimit(guid, request, round);
         }
     }
 
+    /** Runs in the thread that admits the waiting contenders, which keeps their order. */
     private void enlistLater(String guid, String request, int round) {
         if (contender.wantsPlace(guid)) {
             createWithinLimit(guid, request, round);

@@ -586,6 +586,17 @@ class ContentionTest {
     }
 
     @Test
+    void orderOfManyWaitersDoesNotDependOnTheThreadsOfTheCallbackExecutor() {
+        for (int i = 0; i <= EntryLimiter.MOST; i++) {
+            enter(OPTIONS);
+        }
+
+        client.answerNextWithoutCallbacks();
+
+        assertEquals(EntryLimiter.MOST, creations(), "the next creation has replaced the answered one");
+    }
+
+    @Test
     void waiterCancelledBeforeItsTurnCreatesNoZnode() {
         for (int i = 0; i < EntryLimiter.MOST; i++) {
             enter(OPTIONS);

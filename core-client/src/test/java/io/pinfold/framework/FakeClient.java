@@ -68,8 +68,12 @@ final class FakeClient implements RecipeClient, AsyncClient {
     }
 
     void answerNext() {
-        pending.remove().answer().run();
+        answerNextWithoutCallbacks();
         time.settle();
+    }
+
+    void answerNextWithoutCallbacks() {
+        pending.remove().answer().run();
     }
 
     void failNext(RuntimeException failure) {
