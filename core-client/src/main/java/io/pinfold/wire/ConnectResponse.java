@@ -21,27 +21,6 @@ public record ConnectResponse(
         boolean readOnly,
         boolean hasReadOnlyFlag) {
 
-    /**
-     * {@return the response that accepts a session}
-     *
-     * @param request the client's request
-     * @param timeoutMillis the negotiated session timeout
-     * @param sessionId the session
-     * @param password the session's password, 16 bytes
-     */
-    public static ConnectResponse accept(ConnectRequest request, int timeoutMillis, long sessionId, byte[] password) {
-        return new ConnectResponse(0, timeoutMillis, sessionId, password, false, request.hasReadOnlyFlag());
-    }
-
-    /**
-     * {@return the response for an expired session or a wrong password; clients cannot tell which}
-     *
-     * @param request the client's request
-     */
-    public static ConnectResponse refuse(ConnectRequest request) {
-        return new ConnectResponse(0, 0, 0, new byte[FrameLimits.PASSWORD_BYTES], false, request.hasReadOnlyFlag());
-    }
-
     /** {@return whether the server accepted the session; if not, the requested one has expired} */
     public boolean isAccepted() {
         return timeoutMillis > 0;

@@ -58,8 +58,13 @@ final class MultiReplyCodec {
         out.writeInt(code.number());
     }
 
-    static List<OpResult> read(JuteReader in) throws MalformedFrameException {
-        List<OpResult> results = new ArrayList<>(4);
+    /** Reads one result, after its header. */
+    private interface Result<T> {
+        T read(int type, JuteReader in) throws MalformedFrameException;
+    }
+
+    private static <T> List<T> readAll(JuteReader in, Result<T> result) throws MalformedFrameException {
+        List<T> results = new ArrayList<>(4);
         while (true) {
             int type = in.readInt();
             boolean done = in.readBool();
@@ -67,8 +72,12 @@ final class MultiReplyCodec {
             if (done) {
                 return List.copyOf(results);
             }
-            results.add(readOne(type, in));
+            results.add(result.read(type, in));
         }
+    }
+
+    static List<OpResult> read(JuteReader in) throws MalformedFrameException {
+        return readAll(in, MultiReplyCodec::readOne);
     }
 
     private static OpResult readOne(int type, JuteReader in) throws MalformedFrameException {
@@ -109,16 +118,7 @@ final class MultiReplyCodec {
     }
 
     static List<ReadResult> readReads(JuteReader in) throws MalformedFrameException {
-        List<ReadResult> results = new ArrayList<>(4);
-        while (true) {
-            int type = in.readInt();
-            boolean done = in.readBool();
-            in.readInt();
-            if (done) {
-                return List.copyOf(results);
-            }
-            results.add(readOneRead(type, in));
-        }
+        return readAll(in, MultiReplyCodec::readOneRead);
     }
 
     private static ReadResult readOneRead(int type, JuteReader in) throws MalformedFrameException {

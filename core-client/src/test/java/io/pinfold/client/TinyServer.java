@@ -82,9 +82,8 @@ final class TinyServer {
             if (request.sessionId() == 0) {
                 sessionId = 0x1000 + zxid++;
             }
-            ConnectResponse response = over
-                    ? ConnectResponse.refuse(request)
-                    : ConnectResponse.accept(request, request.timeoutMillis(), sessionId, new byte[16]);
+            ConnectResponse response = new ConnectResponse(
+                    0, over ? 0 : request.timeoutMillis(), over ? 0 : sessionId, new byte[16], false, true);
             JuteWriter out = new JuteWriter();
             int mark = out.beginFrame();
             response.write(out);

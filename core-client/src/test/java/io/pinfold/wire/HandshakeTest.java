@@ -63,24 +63,24 @@ class HandshakeTest {
     @Test
     void responseHasTheReadOnlyFlagIfAndOnlyIfTheRequestHadIt() throws MalformedFrameException {
         var modern = ConnectRequest.read(reader(REQUEST + "00"));
-        ConnectResponse.accept(modern, 10_000, 0x010000143e350000L, PASSWORD).write(out);
+        new ConnectResponse(0, 10_000, 0x010000143e350000L, PASSWORD, false, modern.hasReadOnlyFlag()).write(out);
         assertWritten(RESPONSE + "00", out);
         assertEquals(37, out.size());
 
         out.reset();
         var old = ConnectRequest.read(reader(REQUEST));
-        ConnectResponse.accept(old, 10_000, 0x010000143e350000L, PASSWORD).write(out);
+        new ConnectResponse(0, 10_000, 0x010000143e350000L, PASSWORD, false, old.hasReadOnlyFlag()).write(out);
         assertWritten(RESPONSE, out);
         assertEquals(36, out.size());
     }
 
     @Test
     void refusalConsistsOfZeros() throws MalformedFrameException {
-        ConnectResponse.refuse(ConnectRequest.read(reader(REQUEST + "00"))).write(out);
+        new ConnectResponse(0, 0, 0, new byte[16], false, true).write(out);
         assertWritten("00000000 00000000 0000000000000000 00000010 16*00 00", out);
         assertFalse(ConnectResponse.read(new JuteReader(out.toByteArray())).isAccepted());
         out.reset();
-        ConnectResponse.refuse(ConnectRequest.read(reader(REQUEST))).write(out);
+        new ConnectResponse(0, 0, 0, new byte[16], false, false).write(out);
         assertWritten("00000000 00000000 0000000000000000 00000010 16*00", out);
     }
 

@@ -103,7 +103,7 @@ public sealed class NettyEnvironment implements ClientEnvironment permits LocalE
 
     @Override
     public String processName() {
-        return ProcessName.hostAndPid();
+        return ProcessName.HOST_AND_PID;
     }
 
     @Override

@@ -90,7 +90,7 @@ public final class SocketEnvironment implements ClientEnvironment {
 
     @Override
     public String processName() {
-        return ProcessName.hostAndPid();
+        return ProcessName.HOST_AND_PID;
     }
 
     @Override
