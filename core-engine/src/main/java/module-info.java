@@ -23,6 +23,9 @@ module io.pinfold.engine {
             io.pinfold.migration,
             io.pinfold.server,
             io.pinfold.testing;
+    exports io.pinfold.server.move to
+            io.pinfold.migration,
+            io.pinfold.server;
     exports io.pinfold.server.recovery to
             io.pinfold.migration,
             io.pinfold.server,

@@ -13,8 +13,9 @@ module io.pinfold.migration {
     requires com.fasterxml.jackson.core;
     requires org.slf4j;
 
-    exports io.pinfold.server.learner to
-            io.pinfold.server;
     exports io.pinfold.server.migration to
             io.pinfold.server;
+
+    provides io.pinfold.server.move.LiveMove.Provider with
+            io.pinfold.server.learner.ZooKeeperMoveProvider;
 }

@@ -33,4 +33,5 @@ module io.pinfold.server {
     uses io.pinfold.server.admin.ConsoleProvider;
     uses io.pinfold.server.admin.SnapshotProvider;
     uses io.pinfold.server.admin.MonitorProvider;
+    uses io.pinfold.server.move.LiveMove.Provider;
 }

@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,6 +113,14 @@ final class ConfigFile {
     /** {@return the values by key} */
     Map<String, String> entries() {
         return new TreeMap<>(entries);
+    }
+
+    /** {@return the entries as {@code key=value} lines, with each value as a function shows it} */
+    String text(BinaryOperator<String> shown) {
+        return entries.entrySet().stream()
+                .map(entry -> entry.getKey() + "="
+                        + shown.apply(entry.getKey(), entry.getValue()).replaceAll("\\R", " ") + "\n")
+                .collect(Collectors.joining());
     }
 
     /** Runs a step whose messages begin with the key that they are about, and adds where that key is. */

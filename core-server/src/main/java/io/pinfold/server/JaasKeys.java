@@ -41,7 +41,7 @@ final class JaasKeys {
         }
         if (section == null) {
             if (security.peerKerberos() == null) { // the file may be for clients alone
-                ServerConfigMapper.withoutEffect(
+                ConfigCheck.withoutEffect(
                         FILE,
                         Set.of(String.valueOf(file)),
                         "it has no section Server, so no client can log in with it");

@@ -1,7 +1,6 @@
 package io.pinfold.server;
 
 import io.pinfold.server.consensus.ClusterMembership;
-import io.pinfold.server.storage.Storage;
 import io.pinfold.server.transport.AgreedPorts;
 import io.pinfold.server.transport.ClientAcceptor;
 import io.pinfold.server.transport.NodeLoop;
@@ -9,6 +8,8 @@ import io.pinfold.server.transport.PeerConnectionManager;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ final class MemberLinks {
     private final NodeLoop node;
     private final ClientAcceptor clients;
     private final Supplier<String> health;
-    private volatile @Nullable PeerConnectionManager peers;
+    private volatile Optional<PeerConnectionManager> peers = Optional.empty();
     private volatile @Nullable AgreedPorts ports;
 
     /** @param health what this member answers when another one asks for its health */
@@ -34,86 +35,70 @@ final class MemberLinks {
     }
 
     /** Takes the address for members, and says nothing to anybody. */
-    void open(Storage storage) throws IOException {
-        FollowedEnsemble.hideFormerLog(config, storage);
-        ClusterMembership configured = ServerConfigMapper.listed(config);
-        InetSocketAddress at = ServerConfigMapper.peerAddress(config, configured);
+    void open() throws IOException {
+        InetSocketAddress at = Objects.requireNonNull(ServerConfigMapper.peerAddress(config));
         PeerConnectionManager opened = new PeerConnectionManager(
                 node,
                 config.memberId(),
-                configured,
+                ServerConfigMapper.membership(config),
                 ServerConfigMapper.elsewhere(config),
                 at,
                 ServerConfigMapper.peers(config.security()),
                 ServerConfigMapper.clientAddresses(config));
         ports = new AgreedPorts(node, config.memberId(), ServerConfigMapper.plainClients(config), clients, opened, at);
         opened.reportHealth(health);
-        peers = opened;
+        peers = Optional.of(opened);
     }
 
     /** Links to the others, when the engine belongs to their ensemble. */
-    void start(Storage storage) throws IOException {
-        PeerConnectionManager opened = peers;
-        if (opened != null) {
+    void start() {
+        peers.ifPresent(opened -> {
             opened.start();
             ServerConfigMapper.furtherPeerAddresses(config)
                     .forEach(at -> opened.listenWhenPossible(at.getHostString(), at.getPort(), true));
-            FollowedEnsemble.inviteOthers(config, storage, node, opened);
-            node.ask(engine -> {
-                changed(engine.membership());
-                return true;
-            });
-        }
+            node.inputLater(engine -> changed(engine.membership()));
+        });
     }
 
     /** These are the members now. On the node loop. */
     void changed(ClusterMembership membership) {
-        PeerConnectionManager opened = peers;
-        AgreedPorts agreed = ports;
-        if (opened != null && agreed != null) {
+        peers.ifPresent(opened -> {
             opened.changed(membership);
-            agreed.changed(membership);
-        }
+            Objects.requireNonNull(ports).changed(membership);
+        });
+    }
+
+    /** {@return whether there is no link to a member} On the node loop. */
+    boolean isMissing(int member) {
+        return peers.orElseThrow().isMissing(member);
     }
 
     /** {@return what another member says about its health; does not complete without a link to it} */
     CompletableFuture<String> askHealth(int member) {
-        PeerConnectionManager opened = peers;
-        return opened == null
-                ? new CompletableFuture<>()
-                : node.ask(engine -> opened.askHealth(member)).thenCompose(answer -> answer);
+        return peers.map(opened -> node.ask(engine -> opened.askHealth(member)).thenCompose(answer -> answer))
+                .orElseGet(CompletableFuture::new);
     }
 
     /** {@return when the certificate expires that this member shows the others; null if there is none} */
     @Nullable
     Instant certificateEnd() {
-        PeerConnectionManager opened = peers;
-        return opened == null ? null : opened.certificateEnd();
+        return peers.map(PeerConnectionManager::certificateEnd).orElse(null);
     }
 
     /** Cuts this member off from the others, or ends that. */
     void isolate(boolean cut) {
-        PeerConnectionManager opened = peers;
-        if (opened != null) {
-            node.call(engine -> {
-                opened.isolate(cut);
-                return true;
-            });
-        }
+        peers.ifPresent(opened -> node.call(engine -> {
+            opened.isolate(cut);
+            return true;
+        }));
     }
 
     /** Ends all links as if this process had died. On the node loop. */
     void reset() {
-        PeerConnectionManager opened = peers;
-        if (opened != null) {
-            opened.reset();
-        }
+        peers.ifPresent(PeerConnectionManager::reset);
     }
 
     void close() {
-        PeerConnectionManager opened = peers;
-        if (opened != null) {
-            opened.close();
-        }
+        peers.ifPresent(PeerConnectionManager::close);
     }
 }

@@ -1,24 +1,35 @@
 package io.pinfold.server;
 
-import io.pinfold.server.admin.AdminServers;
-import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.CommitPoint;
 import io.pinfold.server.engine.Engine;
+import io.pinfold.server.engine.EngineOptions;
 import io.pinfold.server.engine.EngineStart;
 import io.pinfold.server.engine.MemberStatus;
+import io.pinfold.server.move.DirectoryMarker;
+import io.pinfold.server.move.LiveMove;
 import io.pinfold.server.recovery.CommitPointFile;
 import io.pinfold.server.recovery.InitializeFile;
 import io.pinfold.server.recovery.Recovery;
+import io.pinfold.server.rehearsal.ElectionRehearsal;
 import io.pinfold.server.storage.Disk;
 import io.pinfold.server.storage.InMemoryDisk;
+import io.pinfold.server.storage.NoRoomException;
 import io.pinfold.server.storage.SplitDisk;
 import io.pinfold.server.storage.Storage;
-import io.pinfold.server.transport.ClientListeners;
-import io.pinfold.server.transport.DiskSpaceRetry;
+import io.pinfold.server.transport.AuditLog;
+import io.pinfold.server.transport.ClientAcceptor;
+import io.pinfold.server.transport.DiskThread;
+import io.pinfold.server.transport.ListenAddress;
+import io.pinfold.server.transport.MemberStatusMonitor;
+import io.pinfold.server.transport.NodeLoop;
+import io.pinfold.server.transport.SnapshotThread;
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -26,6 +37,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,19 +58,57 @@ public final class PinfoldServer implements AutoCloseable {
     /** A handover takes some milliseconds. It comes to nothing if the other members are stopped at the same time. */
     private static final Duration HAND_OVER_PATIENCE = Duration.ofSeconds(1);
 
-    private final ServerParts parts;
-    private final ClientListeners clients;
-    private final AdminServers admin;
-    private final CompletableFuture<String> failure = new CompletableFuture<>();
-    private final AtomicBoolean closing = new AtomicBoolean();
-    private volatile Runnable saveCommitPoint = () -> {};
-    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
-    private volatile boolean isRestartNeeded;
+    private static final Duration DISK_SPACE_PAUSE = Duration.ofMillis(250);
+    private static final Duration LOOKUP_PAUSE = Duration.ofSeconds(1);
+    private static final int LOOKUPS_PER_MESSAGE = 30;
 
-    private PinfoldServer(ServerParts parts, ClientListeners clients, AdminServers admin) {
-        this.parts = parts;
-        this.clients = clients;
-        this.admin = admin;
+    private final ServerConfig config;
+    private final Storage storage;
+    private final LiveMove move;
+    private final DiskThread disk;
+    private final SnapshotThread snapshots;
+    private final NodeLoop node;
+    private final MemberStatusMonitor status;
+    private final OperatorServices operators;
+    private final ClientAcceptor clients;
+    private final MemberLinks links;
+
+    /** Completes with one sentence when the server has to stop by itself. */
+    private final CompletableFuture<String> broken = new CompletableFuture<>();
+    /** Completes with that sentence when it has stopped. */
+    private final CompletableFuture<String> failure = new CompletableFuture<>();
+
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    private volatile @Nullable InetSocketAddress plainAddress;
+    private volatile @Nullable InetSocketAddress secureAddress;
+    private volatile Runnable saveCommitPoint = () -> {};
+    private volatile boolean isRestartNeeded;
+    /** Confined to the node loop. */
+    private boolean hasServed;
+
+    /** Makes the parts, none of which does anything yet. */
+    private PinfoldServer(ServerConfig config, Storage storage, LiveMove move) {
+        String member = Integer.toString(config.memberId());
+        this.config = config;
+        this.storage = storage;
+        this.move = move;
+        disk = new DiskThread(member, storage);
+        snapshots = new SnapshotThread(member, storage);
+        node = new NodeLoop(member, disk, snapshots, (reason, cause) -> {
+            LOG.error("member-stopped member={} reason={}", member, reason, cause);
+            broken.complete(reason + ": " + (cause instanceof IOException ? cause.getMessage() : cause.toString()));
+        });
+        node.audit(new AuditLog(config.audit().kinds()));
+        status = new MemberStatusMonitor(member);
+        operators = new OperatorServices(config, node, move);
+        clients = new ClientAcceptor(
+                node,
+                ServerConfigMapper.clients(config),
+                operators.words(),
+                config.security().logins());
+        links = new MemberLinks(config, node, clients, operators::health);
+        node.tell(links::changed, this::onStatus);
     }
 
     /**
@@ -75,16 +126,16 @@ public final class PinfoldServer implements AutoCloseable {
      *     fails; the message is one sentence for an operator
      */
     public static PinfoldServer start(ServerConfig given) throws IOException {
-        ServerConfig config = FollowedEnsemble.current(given);
-        ServerConfigMapper.awaitOwnHost(config);
+        ServerConfig config = current(given);
+        awaitOwnHost(config);
         check(config);
         Path dir = config.dataDir();
         if (dir == null) {
             return start(config, new InMemoryDisk("memory"));
         }
-        Migration.checkDataDir(dir);
+        ConfigCheck.checkDataDir(dir);
         if (config.followedEnsemble() != null) {
-            FollowedEnsemble.mark(dir);
+            DirectoryMarker.FOLLOWS_ZOOKEEPER.create(dir); // before there is anything else in it
         }
         return start(config, SplitDisk.open(dir, config.dataLogDir()));
     }
@@ -98,14 +149,7 @@ public final class PinfoldServer implements AutoCloseable {
      *     of its TLS cannot be used; the message is one sentence for an operator
      */
     public static void check(ServerConfig config) {
-        ServerConfigMapper.checkSecurity(config);
-        ServerConfigMapper.warnOfMisspelled(config);
-        FollowedEnsemble.check(config);
-        try {
-            ServerConfigMapper.checkFiles(config);
-        } catch (IOException e) {
-            throw new ConfigException(String.valueOf(e.getMessage()), e);
-        }
+        ConfigCheck.check(config);
     }
 
     /** As {@link #start(ServerConfig)}, on a disk that may be one of a test's. */
@@ -115,115 +159,166 @@ public final class PinfoldServer implements AutoCloseable {
 
     /** As {@link #start(ServerConfig, Disk)}; {@code isNew} declares that the ensemble is new. */
     static PinfoldServer start(ServerConfig config, Disk disk, boolean isNew) throws IOException {
-        return DiskSpaceRetry.whileFull(disk.location(), () -> startOnce(config, disk, isNew));
+        for (int attempt = 0; ; attempt++) {
+            try {
+                return recoverAndOpen(config, disk, isNew);
+            } catch (IOException e) {
+                // The recovery after a crash writes a new log file. A failed start leaves the data as a crash would.
+                if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                        .noneMatch(NoRoomException.class::isInstance)) {
+                    throw e;
+                }
+            }
+            if (attempt == 0) {
+                LOG.warn("room-low dir={} reason=the server starts when there is disk space", disk.location());
+            }
+            sleep(DISK_SPACE_PAUSE, "there was disk space in " + disk.location());
+        }
     }
 
-    private static PinfoldServer startOnce(ServerConfig config, Disk disk, boolean isNew) throws IOException {
+    /** {@return the configuration that holds: a server that took over does not follow any more, whatever the file says} */
+    private static ServerConfig current(ServerConfig config) {
+        if (config.followedEnsemble() == null || !LiveMoveHost.tookOver(config)) {
+            return config;
+        }
+        LOG.warn(
+                "takeover-done dir={} reason=this server took over from the ZooKeeper ensemble: remove pinfold.follow and"
+                        + " pinfold.followClients from its configuration, or give it an empty dataDir to move from ZooKeeper once more",
+                config.dataDir());
+        return LiveMoveHost.afterTakeover(config);
+    }
+
+    /** Waits until the address at which peers reach this member is known: a container often starts before its name is in the DNS. */
+    private static void awaitOwnHost(ServerConfig config) throws IOException {
+        for (int attempt = 0; ; attempt++) {
+            InetSocketAddress own = ServerConfigMapper.peerAddress(config);
+            if (own == null || !own.isUnresolved()) {
+                return;
+            }
+            if (attempt % LOOKUPS_PER_MESSAGE == 0) {
+                LOG.warn(
+                        "host-unknown member={} host={} reason=this member cannot listen to its peers before the name"
+                                + " in its server.{} line is known; it looks it up again every second. Correct the name if"
+                                + " it is wrong, or say quorumListenOnAllIPs=true",
+                        config.memberId(),
+                        own.getHostString(),
+                        config.memberId());
+            }
+            sleep(LOOKUP_PAUSE, "the host " + own.getHostString() + " was known");
+        }
+    }
+
+    private static void sleep(Duration pause, String awaited) throws InterruptedIOException {
+        LockSupport.parkNanos(pause.toNanos());
+        if (Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("interrupted before " + awaited);
+        }
+    }
+
+    private static PinfoldServer recoverAndOpen(ServerConfig config, Disk disk, boolean isNew) throws IOException {
         Storage storage = Storage.open(
                 disk, ServerConfigMapper.storage(config).force(config.forceSync() && !(disk instanceof InMemoryDisk)));
+        PinfoldServer server = null;
         boolean isStarted = false;
         try {
-            if (config.followedEnsemble() != null) {
-                FollowedEnsemble.join(storage);
-            }
-            Set<Long> takenOver = FollowedEnsemble.completeTakeover(config, storage);
-            ClusterMembership configured = ServerConfigMapper.membership(config);
+            LiveMove move = LiveMoveHost.open(config);
+            Set<Long> takenOver = move.recover(storage);
             EngineStart start = Recovery.recover(
                     storage,
-                    configured,
-                    ServerConfigMapper.replica(config, storage.identity().incarnation(), ServerParts.budget(config)),
+                    move.membership(ServerConfigMapper.membership(config)),
+                    ServerConfigMapper.replica(config, storage.identity().incarnation()),
                     isNew || InitializeFile.counts(config.dataDir(), storage));
             LOG.info(
                     "recovered dir={} zxid=0x{} snapshot=0x{}",
                     disk.location(),
                     Long.toHexString(storage.lastZxid()),
                     Long.toHexString(start.tree().lastZxid()));
-            PinfoldServer server = start(config, start, storage, takenOver);
+            server = new PinfoldServer(config, storage, move);
+            server.open(start, takenOver);
             isStarted = true;
             return server;
         } finally {
-            if (!isStarted) {
+            if (server == null) {
                 storage.close();
+            } else if (!isStarted) {
+                server.abortStart();
             }
         }
     }
 
-    private static PinfoldServer start(ServerConfig config, EngineStart start, Storage storage, Set<Long> takenOver)
-            throws IOException {
-        ServerParts parts = new ServerParts(config, start, storage);
-        boolean isStarted = false;
-        try {
-            parts.openMemberPort();
-            parts.reportStatus();
-            Engine engine = parts.engine(takenOver);
-            parts.node.prepare(engine);
-            ClientListeners clients = ClientListeners.open(
-                    parts.acceptor, ServerConfigMapper.plainClients(config), ServerConfigMapper.secureClients(config));
-            parts.node.start(engine);
-            PinfoldServer server = new PinfoldServer(parts, clients, parts.openAdmin());
-            parts.broken.thenAccept(server::stopBecause);
-            server.rememberCommitPoint(config);
-            server.meetOthers(config, start);
-            server.announce(config);
-            isStarted = true;
-            return server;
-        } catch (IOException e) {
-            throw ClientListeners.explained(e);
-        } finally {
-            if (!isStarted) {
-                parts.close();
-            }
+    /** @param takenOver the sessions that were taken over from ZooKeeper, with their passwords */
+    private void open(EngineStart start, Set<Long> takenOver) throws IOException {
+        move.attach(
+                new LiveMoveHost(config, node, links, storage.identity().incarnation(), this::restart), storage, start);
+        openMemberPort();
+        Engine engine = newEngine(start, takenOver);
+        node.prepare(engine);
+        openClientPorts();
+        node.start(engine);
+        operators.open(clients, links);
+        broken.thenAccept(this::stopBecause);
+        rememberCommitPoint();
+        links.start();
+        move.start();
+        announce();
+    }
+
+    /** Opens the port for the other members, which are heard only later. */
+    private void openMemberPort() throws IOException {
+        InetSocketAddress at = ServerConfigMapper.peerAddress(config);
+        if (at == null) {
+            return;
+        }
+        if (!followsZooKeeper()) {
+            links.open();
+        }
+        if (config.security().believesPeers(at.getAddress())) {
+            LOG.warn(
+                    "peers-unproven member={} address={} reason=whoever reaches this address can pose as a"
+                            + " member, read and change all data and stop the ensemble: set pinfold.peerSecretFile"
+                            + " or sslQuorum=true, or admit only the members to this port",
+                    memberId(),
+                    ListenAddress.text(at));
         }
     }
 
-    private void meetOthers(ServerConfig config, EngineStart start) throws IOException {
-        if (parts.follower == null) {
-            parts.links.start(parts.storage);
-        } else {
-            FollowedEnsemble.start(
-                    parts.follower, config, parts.node, start, parts.storage, lead -> join(lead, config));
+    private Engine newEngine(EngineStart start, Set<Long> takenOver) {
+        EngineOptions options =
+                ServerConfigMapper.engine(config, storage.metadata().sessionKey());
+        Engine engine = new Engine(options, node, start, node.nowNanos(), System.currentTimeMillis());
+        engine.acceptZooKeeperPasswords(takenOver);
+        if (config.zooKeeperPasswords()) {
+            engine.useZooKeeperPasswords();
         }
+        return engine;
     }
 
-    private void announce(ServerConfig config) {
+    private void openClientPorts() throws IOException {
+        ListenAddress secure = ServerConfigMapper.secureClients(config);
+        ListenAddress plain = ServerConfigMapper.plainClients(config);
+        secureAddress = secure == null ? null : clients.open(secure);
+        plainAddress = plain == null ? null : clients.open(plain);
+    }
+
+    private void announce() {
         LOG.info(
                 "listening member={} address={} tls={}",
                 config.memberId(),
-                ClientListeners.text(clients.plain()),
-                ClientListeners.text(clients.secure()));
+                ListenAddress.text(plainAddress),
+                ListenAddress.text(secureAddress));
         if (config.clientsKeptLocal()) {
             LOG.warn(
                     "clients-kept-local member={} address={} reason=the configuration names no address for clients"
                             + " and has no TLS, so those of other machines are not served: set secureClientPort, or"
                             + " say pinfold.allowPlaintext=clients if the network is safe",
                     config.memberId(),
-                    ClientListeners.text(clients.plain()));
+                    ListenAddress.text(plainAddress));
         }
-        parts.node.auditLog().server(config.memberId(), "serverStart");
-    }
-
-    /** Becomes a member of the ensemble that took over from the one that was followed. Clients keep their connections. */
-    private void join(Runnable lead, ServerConfig config) {
-        try {
-            parts.links.open(parts.storage);
-            ServerConfig member = config.withFollowedEnsemble(null).withClientsWhileFollowing(false);
-            parts.node.call(engine -> {
-                engine.use(ServerConfigMapper.replica(
-                        member, parts.storage.identity().incarnation(), ServerParts.budget(member)));
-                return true;
-            });
-            lead.run();
-            parts.links.start(parts.storage);
-        } catch (IOException | RuntimeException e) {
-            LOG.warn("takeover-restart reason={}", e.getMessage());
-            isRestartNeeded = true;
-            parts.broken.complete(
-                    "it took over from the ZooKeeper ensemble, and has to start again as a member of the new one");
-        }
+        node.auditLog().server(config.memberId(), "serverStart");
     }
 
     /** A member that serves reads without a leader needs to know after a restart how much of its log is committed. */
-    private void rememberCommitPoint(ServerConfig config) {
+    private void rememberCommitPoint() {
         Path dataDir = config.dataDir();
         if (dataDir == null || !config.policy().readOnlyMode()) {
             return;
@@ -231,58 +326,76 @@ public final class PinfoldServer implements AutoCloseable {
         CommitPointFile file = new CommitPointFile(dataDir);
         CommitPoint known = file.read();
         if (known != null) {
-            parts.node.call(engine -> {
+            node.call(engine -> {
                 engine.onCommitPoint(known);
                 return true;
             });
         }
-        saveCommitPoint = () -> file.write(parts.node.call(Engine::commitPoint));
-        parts.node.every(COMMIT_POINT_SECONDS, saveCommitPoint);
+        saveCommitPoint = () -> file.write(node.call(Engine::commitPoint));
+        node.every(COMMIT_POINT_SECONDS, saveCommitPoint);
+    }
+
+    /** The state of the member has changed. On the node loop. */
+    private void onStatus(MemberStatus now) {
+        status.accept(now);
+        operators.changed(now);
+        if (now.serving() && !hasServed) {
+            hasServed = true;
+            node.beside(() -> InitializeFile.delete(config.dataDir()));
+            if (!config.members().isEmpty()) {
+                node.beside(ElectionRehearsal::runOnce);
+            }
+        }
+    }
+
+    private InetSocketAddress clientAddress() {
+        return Objects.requireNonNull(plainAddress == null ? secureAddress : plainAddress);
     }
 
     /** {@return the port on which clients are served, without TLS if there is such a port} */
     public int clientPort() {
-        return clients.main().getPort();
+        return clientAddress().getPort();
     }
 
     /** {@return the port on which clients are served with TLS; −1 if there is none} */
     public int secureClientPort() {
-        return clients.securePort();
+        return secureAddress == null ? -1 : secureAddress.getPort();
     }
 
     /** {@return the address as clients want it: host, colon, port} */
     public String connectString() {
-        return clients.connectString();
+        String host = clientAddress().getAddress().getHostAddress();
+        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + clientPort();
     }
 
     /** {@return the address where operators are served over HTTP; null if the configuration has none} */
     public @Nullable InetSocketAddress adminAddress() {
-        return admin.adminAddress();
+        return operators.adminAddress();
     }
 
     /** {@return the address where metrics are served, besides the port for operators; null if the configuration has none} */
     public @Nullable InetSocketAddress metricsAddress() {
-        return admin.metricsAddress();
+        return operators.metricsAddress();
     }
 
     /** {@return the number of this member} */
     public int memberId() {
-        return parts.config.memberId();
+        return config.memberId();
     }
 
     /** {@return whether this server keeps a copy of a running ZooKeeper ensemble, or did so when it started} */
     public boolean followsZooKeeper() {
-        return parts.follower != null;
+        return config.followedEnsemble() != null;
     }
 
     /** {@return whether this member leads its ensemble, as far as it knows; a server of its own does, once it serves} */
     public boolean isLeader() {
-        return parts.statusMonitor.isLeading();
+        return status.isLeading();
     }
 
     /** {@return whether requests of clients are carried out at the moment; without a majority of members they are not} */
     public boolean isServing() {
-        return parts.statusMonitor.isServing();
+        return status.isServing();
     }
 
     /**
@@ -293,7 +406,7 @@ public final class PinfoldServer implements AutoCloseable {
      * @throws InterruptedException if the thread is interrupted meanwhile
      */
     public boolean awaitServing(Duration timeout) throws InterruptedException {
-        return parts.statusMonitor.await(MemberStatus::serving, timeout);
+        return status.await(MemberStatus::serving, timeout);
     }
 
     /**
@@ -303,7 +416,7 @@ public final class PinfoldServer implements AutoCloseable {
      */
     public String notReadyReason() {
         try {
-            return parts.node.ask(engine -> engine.readiness().reason()).get(ANSWER_SECONDS, TimeUnit.SECONDS);
+            return node.ask(engine -> engine.readiness().reason()).get(ANSWER_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             return "the server has not responded for " + ANSWER_SECONDS + " seconds";
         } catch (InterruptedException e) {
@@ -328,7 +441,7 @@ public final class PinfoldServer implements AutoCloseable {
             if (closing.get() || left.isNegative() || left.isZero()) {
                 return false;
             }
-            parts.statusMonitor.awaitChange(left.compareTo(READINESS_INTERVAL) < 0 ? left : READINESS_INTERVAL);
+            status.awaitChange(left.compareTo(READINESS_INTERVAL) < 0 ? left : READINESS_INTERVAL);
         }
         return true;
     }
@@ -357,7 +470,7 @@ public final class PinfoldServer implements AutoCloseable {
      * @return whether there was such a session
      */
     public boolean expireSession(long sessionId) {
-        return parts.node.call(engine -> engine.expireSession(sessionId));
+        return node.call(engine -> engine.expireSession(sessionId));
     }
 
     /**
@@ -367,59 +480,49 @@ public final class PinfoldServer implements AutoCloseable {
      * @return whether it was connected
      */
     public boolean dropConnection(long sessionId) {
-        return parts.node.call(engine -> engine.dropConnection(sessionId));
+        return node.call(engine -> engine.dropConnection(sessionId));
     }
 
     /** Waits until clients are served and this member has its vote. */
     boolean awaitVoting(Duration timeout) throws InterruptedException {
-        return parts.statusMonitor.await(now -> now.serving() && now.voting(), timeout);
+        return status.await(now -> now.serving() && now.voting(), timeout);
     }
 
     /** {@return the highest epoch that this member knows} */
     long epoch() {
-        return parts.statusMonitor.epoch();
+        return status.epoch();
     }
 
     void awaitChange(Duration timeout) throws InterruptedException {
-        parts.statusMonitor.awaitChange(timeout);
+        status.awaitChange(timeout);
     }
 
     /** Dies as a process does that is killed: nothing is said or stored any more. */
     void kill() {
-        if (!closing.compareAndSet(false, true)) {
-            closed.join();
-            return;
-        }
-        parts.stopMonitor();
-        admin.close();
-        if (parts.follower != null) {
-            parts.follower.close();
-        }
-        parts.node.die(() -> {
-            parts.acceptor.reset();
-            parts.links.reset();
+        stopOnce(() -> {
+            operators.close();
+            move.stop(false);
+            node.die(() -> {
+                clients.reset();
+                links.reset();
+            });
+            disk.abandon();
+            snapshots.close();
+            clients.close();
+            node.stop();
+            closeStorage(storage::abandon);
+            status.closed();
         });
-        parts.disk.abandon();
-        parts.snapshots.close();
-        parts.acceptor.close();
-        parts.node.stop();
-        try {
-            parts.storage.abandon();
-        } catch (IOException e) {
-            LOG.warn("close-incomplete reason={}", e.getMessage());
-        }
-        parts.statusMonitor.closed();
-        closed.complete(true);
     }
 
     /** Stands still as a process does that is stopped by a signal, until the future completes. */
     void pause(CompletableFuture<Boolean> until) {
-        parts.node.pause(until);
+        node.pause(until);
     }
 
     /** Cuts this member off from its peers, or ends that. Clients reach it all the time. */
     void isolate(boolean cut) {
-        parts.links.isolate(cut);
+        links.isolate(cut);
     }
 
     /**
@@ -429,49 +532,68 @@ public final class PinfoldServer implements AutoCloseable {
      */
     @Override
     public void close() {
-        close(true);
+        stop(true);
     }
 
-    private void close(boolean able) {
+    private void stop(boolean isOrderly) {
+        stopOnce(() -> {
+            if (isOrderly && status.isLeading() && node.call(Engine::transferLeadership)) {
+                status.awaitFollowing(HAND_OVER_PATIENCE);
+            }
+            saveCommitPoint.run();
+            release(isOrderly);
+            node.auditLog().server(memberId(), "serverStop");
+            LOG.info("stopped member={} address={}", memberId(), connectString());
+        });
+    }
+
+    private void abortStart() {
+        stopOnce(() -> release(false));
+    }
+
+    /** The first call counts, and later ones wait for it. */
+    private void stopOnce(Runnable steps) {
         if (!closing.compareAndSet(false, true)) {
             closed.join();
             return;
         }
         try {
-            closeAll(able);
+            operators.stopAlarms();
+            steps.run();
         } finally {
             closed.complete(true);
         }
     }
 
-    private void closeAll(boolean able) {
-        parts.stopMonitor();
-        if (able && parts.statusMonitor.isLeading() && parts.node.call(Engine::transferLeadership)) {
-            parts.statusMonitor.awaitFollowing(HAND_OVER_PATIENCE);
-        }
-        saveCommitPoint.run();
-        if (parts.follower != null && able) {
-            parts.follower.leave();
-        } else if (parts.follower != null) {
-            parts.follower.close();
-        }
-        parts.statusMonitor.closed();
-        admin.close();
-        parts.acceptor.close();
-        parts.links.close();
-        parts.stopThreads();
+    /** Closes all parts, after what was taken is durable. */
+    private void release(boolean isOrderly) {
+        move.stop(isOrderly);
+        status.closed();
+        operators.close();
+        clients.close();
+        links.close();
+        disk.close();
+        snapshots.close();
+        node.stop();
+        closeStorage(storage::close);
+    }
+
+    private static void closeStorage(Closeable storage) {
         try {
-            parts.storage.close();
+            storage.close();
         } catch (IOException e) {
             LOG.warn("close-incomplete reason={}", e.getMessage());
         }
-        parts.node.auditLog().server(memberId(), "serverStop");
-        LOG.info("stopped member={} address={}", memberId(), connectString());
+    }
+
+    private void restart() {
+        isRestartNeeded = true;
+        broken.complete("it took over from the ZooKeeper ensemble, and has to start again as a member of the new one");
     }
 
     /** After a failure nobody may get an answer any more. Called on the node loop, which must not wait for its own end. */
     private void stopBecause(String sentence) {
-        CompletableFuture.runAsync(() -> close(false), task -> new Thread(task, "pinfold-stop").start())
+        CompletableFuture.runAsync(() -> stop(false), task -> new Thread(task, "pinfold-stop").start())
                 .whenComplete((done, problem) -> failure.complete(sentence));
     }
 }

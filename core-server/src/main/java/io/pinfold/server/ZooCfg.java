@@ -89,7 +89,7 @@ final class ZooCfg {
         }
         config = AdminKeys.apply(keptLocal(withMembers(readMyId(config, dataDir))), entries);
         checkTogether(config);
-        Migration.checkDataDir(dataDir);
+        ConfigCheck.checkDataDir(dataDir);
         return config.withIgnoredKeys(unsupported.check(config));
     }
 
@@ -293,12 +293,11 @@ final class ZooCfg {
                 "clientPortAddress",
                 (config, value) -> config.withClientAddress(ConfigValues.address("clientPortAddress", value)));
         settings.put(
-                FollowedEnsemble.KEY,
-                (config, value) -> config.withFollowedEnsemble(ConfigValues.file(FollowedEnsemble.KEY, value)));
+                "pinfold.follow",
+                (config, value) -> config.withFollowedEnsemble(ConfigValues.file("pinfold.follow", value)));
         settings.put(
-                FollowedEnsemble.CLIENTS_KEY,
-                (config, value) ->
-                        config.withClientsWhileFollowing(ConfigValues.flag(FollowedEnsemble.CLIENTS_KEY, value)));
+                "pinfold.followClients",
+                (config, value) -> config.withClientsWhileFollowing(ConfigValues.flag("pinfold.followClients", value)));
         settings.put(
                 "pinfold.zooKeeperPasswords",
                 (config, value) ->

@@ -1,5 +1,6 @@
 package io.pinfold.server;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
@@ -30,6 +31,8 @@ class ArchitectureTest {
                 .definedBy("io.pinfold.server.learner..")
                 .layer("migration")
                 .definedBy("io.pinfold.server.migration..")
+                .layer("move")
+                .definedBy("io.pinfold.server.move..")
                 .layer("admin")
                 .definedBy("io.pinfold.server.admin..")
                 .layer("config")
@@ -49,9 +52,11 @@ class ArchitectureTest {
                 .whereLayer("server")
                 .mayNotBeAccessedByAnyLayer()
                 .whereLayer("recovery")
-                .mayOnlyBeAccessedByLayers("server")
+                .mayOnlyBeAccessedByLayers("server", "migration")
                 .whereLayer("learner")
-                .mayOnlyBeAccessedByLayers("server", "transport")
+                .mayNotBeAccessedByAnyLayer()
+                .whereLayer("move")
+                .mayOnlyBeAccessedByLayers("server", "transport", "learner", "migration")
                 .whereLayer("migration")
                 .mayOnlyBeAccessedByLayers("server", "learner")
                 .whereLayer("admin")
@@ -61,16 +66,38 @@ class ArchitectureTest {
                 .whereLayer("transport")
                 .mayOnlyBeAccessedByLayers("server")
                 .whereLayer("engine")
-                .mayOnlyBeAccessedByLayers("server", "admin", "transport", "recovery", "learner")
+                .mayOnlyBeAccessedByLayers("server", "admin", "transport", "recovery", "learner", "move")
                 .whereLayer("watch")
                 .mayOnlyBeAccessedByLayers("engine")
                 .whereLayer("storage")
                 .mayOnlyBeAccessedByLayers(
-                        "server", "admin", "migration", "transport", "recovery", "engine", "consensus", "learner")
+                        "server",
+                        "admin",
+                        "migration",
+                        "transport",
+                        "recovery",
+                        "engine",
+                        "consensus",
+                        "learner",
+                        "move")
                 .whereLayer("consensus")
-                .mayOnlyBeAccessedByLayers("server", "admin", "transport", "recovery", "engine", "learner")
+                .mayOnlyBeAccessedByLayers(
+                        "server", "admin", "transport", "recovery", "engine", "learner", "move", "migration")
                 .whereLayer("tree")
                 .mayOnlyBeAccessedByLayers("server", "admin", "migration", "recovery", "engine", "learner")
+                .check(CLASSES);
+    }
+
+    @Test
+    void onlyTheFacadeOfTheServerNamesClassesOfTheMigration() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("..learner", "..migration")
+                .and()
+                .doNotBelongToAnyOf(Migration.class)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("..learner", "..migration")
                 .check(CLASSES);
     }
 

@@ -2,7 +2,6 @@ package io.pinfold.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.pinfold.server.config.HeapBudget;
 import io.pinfold.server.engine.Engine;
 import io.pinfold.server.engine.EngineStart;
 import io.pinfold.server.recovery.Recovery;
@@ -10,6 +9,7 @@ import io.pinfold.server.storage.InMemoryDisk;
 import io.pinfold.server.storage.Storage;
 import io.pinfold.server.transport.ClientAcceptor;
 import io.pinfold.server.transport.DiskThread;
+import io.pinfold.server.transport.ListenAddress;
 import io.pinfold.server.transport.NodeLoop;
 import io.pinfold.server.transport.SnapshotThread;
 import java.net.InetAddress;
@@ -23,29 +23,30 @@ class FailedAnswerTest {
     @Test
     void connectionClosesWhenTheAnswerToAnOperatorCannotBeWritten() throws Exception {
         ServerConfig config = ServerConfig.standalone();
-        HeapBudget budget = HeapBudget.of(1 << 28, 0, 0);
+
         try (Storage storage = Storage.open(
                 new InMemoryDisk("memory"), ServerConfigMapper.storage(config).force(false))) {
             EngineStart start = Recovery.recover(
                     storage,
                     ServerConfigMapper.membership(config),
-                    ServerConfigMapper.replica(config, storage.identity().incarnation(), budget),
+                    ServerConfigMapper.replica(config, storage.identity().incarnation()),
                     false);
             DiskThread disk = new DiskThread("1", storage);
             SnapshotThread snapshots = new SnapshotThread("1", storage);
             NodeLoop node = new NodeLoop("1", disk, snapshots, (reason, cause) -> {});
             ClientAcceptor acceptor = new ClientAcceptor(
                     node,
-                    ServerConfigMapper.clients(config, budget),
+                    ServerConfigMapper.clients(config),
                     (word, view, now) -> CompletableFuture.failedFuture(new IllegalStateException("a test's")),
                     config.security().logins());
             node.start(new Engine(
-                    ServerConfigMapper.engine(config, storage.metadata().sessionKey(), budget),
+                    ServerConfigMapper.engine(config, storage.metadata().sessionKey()),
                     node,
                     start,
                     node.nowNanos(),
                     0));
-            InetSocketAddress address = acceptor.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null);
+            InetSocketAddress address = acceptor.open(
+                    new ListenAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, false));
             try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
                 socket.setSoTimeout(20_000);
                 socket.getOutputStream().write("ruok".getBytes(StandardCharsets.US_ASCII));

@@ -14,9 +14,11 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.learner.TakeoverInvitation;
+import io.pinfold.server.migration.DirectoryConverter;
 import io.pinfold.server.migration.TakeoverFile;
 import io.pinfold.server.migration.TreeDigest;
 import io.pinfold.server.migration.ZooKeeperCopy;
+import io.pinfold.server.move.DirectoryMarker;
 import io.pinfold.server.storage.FileDisk;
 import io.pinfold.server.storage.Identity;
 import io.pinfold.server.storage.LogEntry;
@@ -69,22 +71,25 @@ class TakeoverTest {
     /** {@return the digest} @param entries how many of them its log has */
     private static long copyInto(ServerConfig config, int entries) throws IOException {
         Path data = Objects.requireNonNull(config.dataDir());
-        FollowedEnsemble.mark(data);
+        DirectoryMarker.FOLLOWS_ZOOKEEPER.create(data);
         try (Storage storage =
                 Storage.open(new FileDisk(data), StorageOptions.defaults().memberId(config.memberId()))) {
-            FollowedEnsemble.join(storage);
-            return copyInto(storage, config.memberId(), entries);
+            LiveMoveHost.open(config).recover(storage);
+            return copyInto(storage, whileFollowing(config), entries);
         }
     }
 
-    private static long copyInto(Storage storage, int copiedBy, int entries) throws IOException {
-        DataTree tree = ZooKeeperCopy.fresh()
-                .toDataTree(FollowedEnsemble.membership(copiedBy).toPayload());
+    private static ClusterMembership whileFollowing(ServerConfig config) throws IOException {
+        return LiveMoveHost.open(config).membership(ServerConfigMapper.membership(config));
+    }
+
+    private static long copyInto(Storage storage, ClusterMembership members, int entries) throws IOException {
+        DataTree tree = ZooKeeperCopy.fresh().toDataTree(members.toPayload());
         tree.apply(new TxnRecord(1, 0, SESSION, 0, new Txn.CreateSession(60_000)), TreeListener.NONE);
         if (entries == 0) {
             tree.skip(LAST);
         }
-        Migration.store(tree, storage);
+        DirectoryConverter.store(tree, storage);
         for (int i = entries - 1; i >= 0; i--) {
             storage.append(List.of(new LogEntry(LAST - i, new byte[0])));
         }
@@ -201,7 +206,7 @@ class TakeoverTest {
                 new FileDisk(dir.resolve("new")), StorageOptions.defaults().memberId(3))) {
             storage.saveMetadata(
                     storage.metadata().joined(new UUID(1, 2), new byte[Identity.SESSION_KEY_BYTES], false));
-            copyInto(storage, 1, 3);
+            copyInto(storage, whileFollowing(follower(dir.resolve("other"), ServerConfig.standalone())), 3);
         }
         try (PinfoldServer first = PinfoldServer.start(configs.get(0));
                 PinfoldServer second = PinfoldServer.start(configs.get(1));

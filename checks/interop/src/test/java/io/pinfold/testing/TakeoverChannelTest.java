@@ -3,8 +3,8 @@ package io.pinfold.testing;
 import static org.awaitility.Awaitility.await;
 
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.learner.TakeoverCaller;
-import io.pinfold.server.learner.TakeoverNetwork;
+import io.pinfold.server.move.TakeoverCaller;
+import io.pinfold.server.move.TakeoverNetwork;
 import io.pinfold.server.storage.InMemoryDisk;
 import io.pinfold.server.storage.Storage;
 import io.pinfold.server.storage.StorageOptions;

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.migration.TakeoverFile;
+import io.pinfold.server.move.TakeoverCaller;
+import io.pinfold.server.move.TakeoverNetwork;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,6 +2,7 @@ package io.pinfold.server.learner;
 
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.migration.TakeoverFile;
+import io.pinfold.server.move.TakeoverCaller;
 import java.io.IOException;
 import java.util.HexFormat;
 import org.slf4j.Logger;

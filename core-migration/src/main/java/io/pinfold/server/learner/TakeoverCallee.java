@@ -1,6 +1,7 @@
 package io.pinfold.server.learner;
 
 import io.pinfold.server.migration.TakeoverFile;
+import io.pinfold.server.move.TakeoverNetwork;
 import java.io.IOException;
 import java.util.HexFormat;
 

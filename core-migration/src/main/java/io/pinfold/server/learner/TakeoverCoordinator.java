@@ -3,6 +3,7 @@ package io.pinfold.server.learner;
 import io.pinfold.PinfoldException;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.migration.TakeoverFile;
+import io.pinfold.server.move.TakeoverCaller;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.pinfold.server.learner;
 
 import io.pinfold.server.engine.EngineStart;
 import io.pinfold.server.migration.ZooKeeperCopy;
+import io.pinfold.server.move.TakeoverNetwork;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.TxnRecord;
 import java.io.IOException;

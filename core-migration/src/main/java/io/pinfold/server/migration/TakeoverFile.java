@@ -2,6 +2,7 @@ package io.pinfold.server.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pinfold.server.move.DirectoryMarker;
 import io.pinfold.server.storage.DiskFile;
 import io.pinfold.server.storage.FileDisk;
 import java.io.IOException;
@@ -67,7 +68,7 @@ public record TakeoverFile(
         }
     }
 
-    private static final String NAME = "took-over";
+    private static final String NAME = DirectoryMarker.TOOK_OVER.fileName();
     private static final String FORMAT = "format 1";
     private static final String ENSEMBLE_FORMAT = "format 2";
     private static final int HEX = 16;

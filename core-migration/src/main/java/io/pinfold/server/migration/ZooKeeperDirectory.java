@@ -49,18 +49,6 @@ public final class ZooKeeperDirectory {
         return new ZooKeeperDirectory(versioned(dataDir), versioned(logDir));
     }
 
-    /** {@return whether a server of ZooKeeper whose {@code dataDir} this is has written something} */
-    public static boolean holdsData(Path dataDir) throws IOException {
-        Path inside = dataDir.resolve(VERSIONED);
-        if (!Files.isDirectory(inside)) {
-            return false;
-        }
-        try (Stream<Path> files = Files.list(inside)) {
-            return files.map(path -> path.getFileName().toString())
-                    .anyMatch(name -> name.startsWith("log.") || name.startsWith("snapshot."));
-        }
-    }
-
     private static Path versioned(Path dir) {
         Path inside = dir.resolve(VERSIONED);
         return Files.isDirectory(inside) ? inside : dir;

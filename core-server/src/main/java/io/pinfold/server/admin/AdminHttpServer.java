@@ -1,5 +1,12 @@
 package io.pinfold.server.admin;
 
+import static io.netty.handler.codec.http.HttpResponseStatus.BAD_REQUEST;
+import static io.netty.handler.codec.http.HttpResponseStatus.FORBIDDEN;
+import static io.netty.handler.codec.http.HttpResponseStatus.METHOD_NOT_ALLOWED;
+import static io.netty.handler.codec.http.HttpResponseStatus.NOT_FOUND;
+import static io.netty.handler.codec.http.HttpResponseStatus.OK;
+import static io.netty.handler.codec.http.HttpResponseStatus.SERVICE_UNAVAILABLE;
+
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.Unpooled;
@@ -8,6 +15,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.group.ChannelGroup;
@@ -32,13 +40,13 @@ import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.handler.timeout.WriteTimeoutHandler;
 import io.pinfold.netty.EventLoops;
 import io.pinfold.server.engine.EngineView;
-import io.pinfold.tls.TlsConfig;
 import io.pinfold.tls.netty.ReloadingSslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
-import java.util.ServiceLoader;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -49,7 +57,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,27 +79,30 @@ public final class AdminHttpServer implements AutoCloseable {
         <T> CompletableFuture<T> ask(BiFunction<EngineView, Long, T> question);
     }
 
-    /** What a port serves, besides whether the member lives and serves. */
-    public enum Content {
-        /** Metrics and commands. */
-        EVERYTHING,
-        /** Metrics: whoever collects them need not see who is connected, nor reset anything. */
-        METRICS
+    /**
+     * What a port serves, besides metrics and whether the member lives and serves. It is closed with the port.
+     *
+     * @param hasCommands whether Apache ZooKeeper's commands are answered
+     * @param console answers below its path; null for none
+     * @param files the files of this member; null for none
+     * @param transfers sends and restores snapshots; null if the module for that is not there
+     */
+    public record Content(
+            boolean hasCommands,
+            ConsoleProvider.@Nullable Console console,
+            @Nullable FileDownload files,
+            SnapshotProvider.@Nullable Transfers transfers) {
+        /** Nothing more: a collector of metrics need not see who is connected, nor reset anything. */
+        public static final Content METRICS = new Content(false, null, null, null);
     }
 
-    /** What is sent back. */
-    private record Reply(HttpResponseStatus status, String type, String text) {
-        static Reply text(HttpResponseStatus status, String text) {
-            return new Reply(status, "text/plain; charset=utf-8", text + "\n");
-        }
-
-        FullHttpResponse toResponse() {
-            FullHttpResponse response = new DefaultFullHttpResponse(
-                    HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8)));
-            response.headers().set(HttpHeaderNames.CONTENT_TYPE, type).set(HttpHeaderNames.CACHE_CONTROL, "no-store");
-            return response;
-        }
-    }
+    /**
+     * How a port is encrypted.
+     *
+     * @param keys closed with the port
+     * @param onRefusal gets the connections whose TLS failed, and the reason
+     */
+    public record Tls(ReloadingSslContext keys, BiConsumer<Channel, String> onRefusal) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminHttpServer.class);
     private static final long PATIENCE_SECONDS = 2;
@@ -107,11 +118,7 @@ public final class AdminHttpServer implements AutoCloseable {
     private final MemberInfo info;
     private final Member member;
     private final Content content;
-    private final ConsoleProvider.@Nullable Console console;
-    private final @Nullable FileDownload files;
-    private final SnapshotProvider.@Nullable Transfers transfers;
-    private final @Nullable ReloadingSslContext tls;
-    private final BiConsumer<Channel, String> onRefusal;
+    private final @Nullable Tls tls;
     private final EventLoopGroup group;
     private final Executor answers = AnswerThread.create();
     private final ChannelGroup connections;
@@ -123,51 +130,18 @@ public final class AdminHttpServer implements AutoCloseable {
     /**
      * Opens a port, which serves at once.
      *
-     * @param tls encrypts the port; null for plain HTTP
-     * @param onRefusal gets those whose TLS failed, and the reason
-     * @param console answers below its path, and is closed with the port; null for none
-     * @param files the files of this member; null for none
-     * @param snapshots whose snapshots are sent and restored, if the module for that is there; null for none
+     * @param tls null for plain HTTP
      * @throws IOException if the address cannot be had
      */
-    AdminHttpServer(
-            MemberInfo info,
-            Member member,
-            Content content,
-            InetSocketAddress wanted,
-            @Nullable TlsConfig tls,
-            BiConsumer<Channel, String> onRefusal,
-            ConsoleProvider.@Nullable Console console,
-            @Nullable FileDownload files,
-            SnapshotProvider.@Nullable Host snapshots)
+    public AdminHttpServer(MemberInfo info, Member member, InetSocketAddress wanted, @Nullable Tls tls, Content content)
             throws IOException {
-        this.files = files;
-        ReloadingSslContext encryption = tls == null ? null : ReloadingSslContext.forServer(tls);
-        if (encryption != null) {
-            info.certificates().add("operators", encryption::certificateEnd);
-        }
-        this.tls = encryption;
-        this.onRefusal = onRefusal;
-        this.content = content;
-        this.console = console;
         this.info = info;
         this.member = member;
-        String thread = "pinfold-" + info.memberId() + "-admin";
-        this.group = EventLoops.newLoop(task -> daemon(task, thread));
+        this.tls = tls;
+        this.content = content;
+        this.group = EventLoops.newLoop(AnswerThread.daemons("pinfold-" + info.memberId() + "-admin"));
         this.connections = new DefaultChannelGroup(group.next());
-        this.transfers = snapshots == null
-                ? null
-                : ServiceLoader.load(SnapshotProvider.class, SnapshotProvider.class.getClassLoader())
-                        .findFirst()
-                        .map(provider -> provider.open(snapshots))
-                        .orElse(null);
         this.address = bind(wanted);
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     private InetSocketAddress bind(InetSocketAddress wanted) throws IOException {
@@ -182,7 +156,7 @@ public final class AdminHttpServer implements AutoCloseable {
                 });
         ChannelFuture bound = bootstrap.bind(wanted).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            close();
             throw new IOException("The port for operators, " + wanted + ", cannot be opened: "
                     + bound.cause().getMessage());
         }
@@ -199,31 +173,29 @@ public final class AdminHttpServer implements AutoCloseable {
         accepted.add(channel);
         channel.closeFuture().addListener(closed -> accepted.remove(channel));
         connections.add(channel);
+        ChannelPipeline pipeline = channel.pipeline();
         if (tls != null) {
             String host =
                     ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
-            channel.pipeline()
-                    .addLast(
-                            tls.accepted(channel.alloc()),
-                            tls.ready(host, reason -> onRefusal.accept(channel, reason)));
+            pipeline.addLast(
+                    tls.keys.accepted(channel.alloc()),
+                    tls.keys.ready(host, reason -> tls.onRefusal.accept(channel, reason)));
         }
-        channel.pipeline()
-                .addLast(
-                        new SilenceTimeoutHandler(IDLE_SECONDS),
-                        new WriteTimeoutHandler(IDLE_SECONDS),
-                        new HttpServerCodec(
-                                console == null ? LONGEST_LINE : LONGEST_CONSOLE_LINE,
-                                LONGEST_HEADERS,
-                                LONGEST_HEADERS));
-        if (transfers != null) {
-            channel.pipeline().addLast(transfers.newHandler());
+        pipeline.addLast(
+                new SilenceTimeoutHandler(IDLE_SECONDS),
+                new WriteTimeoutHandler(IDLE_SECONDS),
+                new HttpServerCodec(
+                        content.console == null ? LONGEST_LINE : LONGEST_CONSOLE_LINE,
+                        LONGEST_HEADERS,
+                        LONGEST_HEADERS));
+        if (content.transfers != null) {
+            pipeline.addLast(content.transfers.newHandler());
         }
-        channel.pipeline()
-                .addLast(
-                        new HttpObjectAggregator(console == null ? LONGEST_HEADERS : console.longestBody()),
-                        new ChunkedWriteHandler(),
-                        new FlowControlHandler(), // requests may arrive together
-                        new Handler());
+        pipeline.addLast(
+                new HttpObjectAggregator(content.console == null ? LONGEST_HEADERS : content.console.longestBody()),
+                new ChunkedWriteHandler(),
+                new FlowControlHandler(), // requests may arrive together
+                new Handler());
     }
 
     /** {@return where operators are served} */
@@ -231,26 +203,19 @@ public final class AdminHttpServer implements AutoCloseable {
         return address;
     }
 
-    /** Follows the files of TLS. Blocks; one thread at a time. */
-    void refreshKeys() {
-        if (tls != null) {
-            tls.refresh();
-        }
-    }
-
     /** Closes every connection and the port. Blocks until the thread has ended. */
     @Override
     public void close() {
         connections.close().awaitUninterruptibly();
-        if (console != null) {
-            console.close();
+        if (content.console != null) {
+            content.console.close();
         }
-        if (transfers != null) {
-            transfers.close();
+        if (content.transfers != null) {
+            content.transfers.close();
         }
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         if (tls != null) {
-            tls.close();
+            tls.keys.close();
         }
     }
 
@@ -262,26 +227,8 @@ public final class AdminHttpServer implements AutoCloseable {
                     HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess();
             context.channel().config().setAutoRead(false);
             answer(context, request)
-                    .whenComplete((response, problem) -> context.executor()
-                            .execute(() -> send(
-                                    context,
-                                    keep,
-                                    problem == null
-                                            ? response
-                                            : Reply.text(HttpResponseStatus.SERVICE_UNAVAILABLE, why(problem))
-                                                    .toResponse())));
-        }
-
-        private CompletableFuture<FullHttpResponse> answer(ChannelHandlerContext context, FullHttpRequest request) {
-            if (request.decoderResult().isSuccess()) {
-                if (console != null && request.uri().startsWith(ConsoleProvider.PATH)) {
-                    return console.answer(context, request);
-                }
-                if (files != null && request.uri().matches(FileDownload.PATH + "([/?].*)?")) {
-                    return files.answer(context, request);
-                }
-            }
-            return reply(request).thenApply(Reply::toResponse);
+                    .exceptionally(problem -> text(SERVICE_UNAVAILABLE, why(problem)))
+                    .thenAcceptAsync(response -> send(context, keep, response), context.executor());
         }
 
         @Override
@@ -308,112 +255,98 @@ public final class AdminHttpServer implements AutoCloseable {
                 : "the member cannot answer: " + cause;
     }
 
-    private CompletableFuture<Reply> reply(FullHttpRequest request) {
+    private CompletableFuture<FullHttpResponse> answer(ChannelHandlerContext context, FullHttpRequest request) {
         if (!request.decoderResult().isSuccess()) {
-            return done(HttpResponseStatus.BAD_REQUEST, "that is no request");
+            return now(BAD_REQUEST, "that is no request");
+        }
+        if (content.console != null && request.uri().startsWith(ConsoleProvider.PATH)) {
+            return content.console.answer(context, request);
+        }
+        if (content.files != null && request.uri().matches(FileDownload.PATH + "([/?].*)?")) {
+            return content.files.answer(context, request);
         }
         QueryStringDecoder query = new QueryStringDecoder(request.uri());
         String path = query.path().equals(PREFIX + "/") ? PREFIX : query.path();
         if (path.startsWith(PREFIX) && address.getAddress().isLoopbackAddress() && !LocalHost.isNamed(request)) {
-            return done(HttpResponseStatus.FORBIDDEN, "this port serves only its own machine; call it localhost");
+            return now(FORBIDDEN, "this port serves only its own machine; call it localhost");
         }
-        boolean isCommand = content == Content.EVERYTHING && path.startsWith(PREFIX + "/");
-        String name = isCommand ? path.substring(PREFIX.length() + 1) : "";
+        String command =
+                content.hasCommands && path.startsWith(PREFIX + "/") ? path.substring(PREFIX.length() + 1) : "";
         boolean isRead = request.method() == HttpMethod.GET || request.method() == HttpMethod.HEAD;
-        if (!isRead && !Commands.isRefused(name)) {
-            return done(HttpResponseStatus.METHOD_NOT_ALLOWED, "only GET and HEAD are allowed");
+        if (!isRead && !Commands.isRefused(command)) {
+            return now(METHOD_NOT_ALLOWED, "only GET and HEAD are allowed");
         }
-        if (content == Content.METRICS && path.startsWith(PREFIX)) {
-            return done(
-                    HttpResponseStatus.NOT_FOUND, "there are /metrics, /livez, /readyz, /startz, /status and /alarms");
+        if (!content.hasCommands && path.startsWith(PREFIX)) {
+            return now(NOT_FOUND, "there are /metrics, /livez, /readyz, /startz, /status and /alarms");
         }
-        if (isCommand) {
-            DataDirectoryInfo directory =
-                    Commands.readsDirectory(name) ? info.directory().get() : DataDirectoryInfo.NONE;
-            HttpResponseStatus status =
-                    Commands.isRefused(name) ? HttpResponseStatus.SERVICE_UNAVAILABLE : HttpResponseStatus.OK;
-            return askFor(directory, answers, adminRequest -> {
-                Supplier<String> text = Commands.answer(name, query.parameters(), adminRequest, new LongLists(member));
-                return () -> new Reply(status, "application/json", text.get());
-            });
-        }
+        return command.isEmpty() ? page(path) : command(command, query.parameters());
+    }
+
+    /** The node loop collects what is asked for; a long text is made of it beside the loop. */
+    private CompletableFuture<FullHttpResponse> command(String name, Map<String, List<String>> arguments) {
+        HttpResponseStatus status = Commands.isRefused(name) ? SERVICE_UNAVAILABLE : OK;
+        return ask(request -> Commands.answer(name, arguments, request, new LongLists(member)))
+                .thenApplyAsync(json -> response(status, "application/json", json.get()), answers);
+    }
+
+    private CompletableFuture<FullHttpResponse> page(String path) {
         return switch (path) {
-            case PREFIX ->
-                CompletableFuture.completedFuture(
-                        new Reply(HttpResponseStatus.OK, "text/html; charset=utf-8", index()));
+            case PREFIX -> CompletableFuture.completedFuture(response(OK, "text/html; charset=utf-8", index()));
             case "/metrics" ->
-                ask(
-                        info.directory().get(),
-                        adminRequest -> new Reply(
-                                HttpResponseStatus.OK,
-                                "text/plain; version=0.0.4; charset=utf-8",
-                                PrometheusText.of(adminRequest)));
-            case "/livez" -> ask(DataDirectoryInfo.NONE, adminRequest -> Reply.text(HttpResponseStatus.OK, "ok"));
-            case "/readyz" -> ask(DataDirectoryInfo.NONE, AdminHttpServer::ready);
-            case "/startz" -> ask(DataDirectoryInfo.NONE, AdminHttpServer::nextWanted);
-            case "/alarms" -> CompletableFuture.completedFuture(alarms());
-            case "/status" ->
-                ask(
-                        info.directory().get(),
-                        adminRequest -> Reply.text(HttpResponseStatus.OK, MembersReport.of(adminRequest)));
-            default ->
-                done(
-                        HttpResponseStatus.NOT_FOUND,
-                        "there are /commands, /metrics, /livez, /readyz, /startz, /status and /alarms");
+                ask(request -> response(OK, "text/plain; version=0.0.4; charset=utf-8", PrometheusText.of(request)));
+            case "/livez" -> ask(request -> text(OK, "ok"));
+            case "/readyz" -> ask(AdminHttpServer::ready);
+            case "/startz" ->
+                ask(request ->
+                        request.view().readiness().isNextWanted() ? text(OK, "start the next member") : ready(request));
+            case "/status" -> ask(request -> text(OK, MembersReport.of(request)));
+            case "/alarms" -> {
+                String problems =
+                        info.monitor().get().alarms() + info.monitor().get().unchecked();
+                yield problems.isEmpty() ? now(OK, "no alarms") : now(SERVICE_UNAVAILABLE, problems.stripTrailing());
+            }
+            default -> now(NOT_FOUND, "there are /commands, /metrics, /livez, /readyz, /startz, /status and /alarms");
         };
     }
 
     /** Each command on a line of its own, to be clicked on. */
     private static String index() {
-        StringBuilder links = new StringBuilder();
-        for (String name : Commands.names()) {
-            links.append("<a href=\"%s/%s\">%s</a>\n<br/>\n".formatted(PREFIX, name, name));
-        }
-        return links.toString();
+        return Commands.names().stream()
+                .map(name -> "<a href=\"%s/%s\">%s</a>\n<br/>\n".formatted(PREFIX, name, name))
+                .collect(Collectors.joining());
     }
 
-    private static Reply ready(AdminRequest adminRequest) {
-        String reason = adminRequest.view().readiness().reason();
-        return reason.isEmpty()
-                ? Reply.text(HttpResponseStatus.OK, "ok")
-                : Reply.text(HttpResponseStatus.SERVICE_UNAVAILABLE, "not ready: " + reason);
+    private static FullHttpResponse ready(AdminRequest request) {
+        String reason = request.view().readiness().reason();
+        return reason.isEmpty() ? text(OK, "ok") : text(SERVICE_UNAVAILABLE, "not ready: " + reason);
     }
 
-    private Reply alarms() {
-        MonitorProvider.Monitor monitor = info.monitor().get();
-        String problems = monitor == null
-                ? "? Nothing is checked: io.pinfold:pinfold-console is not on the class path."
-                : monitor.alarms() + monitor.unchecked();
-        return problems.isEmpty()
-                ? Reply.text(HttpResponseStatus.OK, "no alarms")
-                : Reply.text(HttpResponseStatus.SERVICE_UNAVAILABLE, problems.stripTrailing());
-    }
-
-    private static Reply nextWanted(AdminRequest adminRequest) {
-        return adminRequest.view().readiness().isNextWanted()
-                ? Reply.text(HttpResponseStatus.OK, "start the next member")
-                : ready(adminRequest);
-    }
-
-    private static CompletableFuture<Reply> done(HttpResponseStatus status, String text) {
-        return CompletableFuture.completedFuture(Reply.text(status, text));
-    }
-
-    private CompletableFuture<Reply> ask(DataDirectoryInfo directory, Function<AdminRequest, Reply> question) {
-        return askFor(directory, group.next(), request -> {
-            Reply reply = question.apply(request);
-            return () -> reply;
-        });
-    }
-
-    /** The node loop collects what is asked for; a long text is made of it beside the loop. */
-    private CompletableFuture<Reply> askFor(
-            DataDirectoryInfo directory, Executor writer, Function<AdminRequest, Supplier<Reply>> question) {
-        CompletableFuture<Supplier<Reply>> answer =
-                member.ask((view, nowNanos) -> question.apply(new AdminRequest(info, view, nowNanos, directory)));
+    /** Asks on the node loop, and fails if that does not answer in time. */
+    private <T> CompletableFuture<T> ask(Function<AdminRequest, T> question) {
+        CompletableFuture<T> answer =
+                member.ask((view, nowNanos) -> question.apply(new AdminRequest(info, view, nowNanos)));
         Future<?> tooLate = group.next()
                 .schedule(
                         () -> answer.completeExceptionally(new TimeoutException()), PATIENCE_SECONDS, TimeUnit.SECONDS);
-        return answer.whenComplete((reply, problem) -> tooLate.cancel(false)).thenApplyAsync(Supplier::get, writer);
+        return answer.whenComplete((reply, problem) -> tooLate.cancel(false));
+    }
+
+    static CompletableFuture<FullHttpResponse> now(HttpResponseStatus status, String line) {
+        return CompletableFuture.completedFuture(text(status, line));
+    }
+
+    static FullHttpResponse text(HttpResponseStatus status, String line) {
+        return response(status, "text/plain; charset=utf-8", line + "\n");
+    }
+
+    private static FullHttpResponse response(HttpResponseStatus status, String type, String body) {
+        return response(status, type, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static FullHttpResponse response(HttpResponseStatus status, String type, byte[] body) {
+        FullHttpResponse response =
+                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, type).set(HttpHeaderNames.CACHE_CONTROL, "no-store");
+        return response;
     }
 }

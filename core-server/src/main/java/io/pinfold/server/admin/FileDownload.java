@@ -1,15 +1,15 @@
 package io.pinfold.server.admin;
 
-import io.netty.buffer.Unpooled;
+import static io.pinfold.server.admin.AdminHttpServer.now;
+import static io.pinfold.server.admin.AdminHttpServer.response;
+import static io.pinfold.server.admin.AdminHttpServer.text;
+
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.AttributeKey;
 import io.pinfold.server.engine.AuditLine;
@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -34,6 +33,7 @@ public final class FileDownload {
 
     private static final String USER = PATH + "/user";
 
+    private static final String BYTES = "application/octet-stream";
     private static final int PIECE_BYTES = 4 << 20;
 
     /** The file that a connection read last. */
@@ -41,18 +41,18 @@ public final class FileDownload {
 
     private final SharedFiles files;
     private final Operator.Login login;
-    private final Consumer<AuditLine> audit;
+    private final ConsoleProvider.People people;
     private final AdminHttpServer.Member member;
     private final Executor reader = AnswerThread.create();
 
     /**
      * Gives out the files of a data directory.
      *
-     * @param audit gets a line for each file that somebody copies
+     * @param people writes a line to the audit log for each file that somebody copies
      */
     public FileDownload(
-            Path directory, Operator.Login login, Consumer<AuditLine> audit, AdminHttpServer.Member member) {
-        this.audit = audit;
+            Path directory, AdminHttpServer.Member member, Operator.Login login, ConsoleProvider.People people) {
+        this.people = people;
         this.member = member;
         this.files = new SharedFiles(directory);
         this.login = login;
@@ -62,15 +62,15 @@ public final class FileDownload {
     CompletableFuture<FullHttpResponse> answer(ChannelHandlerContext context, HttpRequest request) {
         Operator operator = new Operator(context, request);
         if (!operator.isPrivate()) {
-            return refused(
+            return now(
                     HttpResponseStatus.FORBIDDEN,
                     "without TLS, the files go to this machine only; set admin.forceHttps, or use an SSH tunnel");
         }
         if (!operator.isSuperUser(login)) {
-            return refused(HttpResponseStatus.UNAUTHORIZED, "only the super user may read the files of this member");
+            return now(HttpResponseStatus.UNAUTHORIZED, "only the super user may read the files of this member");
         }
         if (!request.method().equals(HttpMethod.GET)) {
-            return refused(HttpResponseStatus.METHOD_NOT_ALLOWED, "only GET is allowed");
+            return now(HttpResponseStatus.METHOD_NOT_ALLOWED, "only GET is allowed");
         }
         QueryStringDecoder query = new QueryStringDecoder(request.uri());
         if (query.path().equals(USER)) {
@@ -78,8 +78,9 @@ public final class FileDownload {
                     query.parameters().getOrDefault("session", List.of("")).get(0);
             return session.matches("[0-9a-f]{1,16}")
                     ? member.ask((view, now) -> view.userOf(Long.parseUnsignedLong(session, 16)))
-                            .thenApply(user -> text(HttpResponseStatus.OK, user))
-                    : refused(HttpResponseStatus.BAD_REQUEST, "that is no session");
+                            .thenApply(user -> response(
+                                    HttpResponseStatus.OK, BYTES, (user + "\n").getBytes(StandardCharsets.UTF_8)))
+                    : now(HttpResponseStatus.BAD_REQUEST, "that is no session");
         }
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -96,7 +97,8 @@ public final class FileDownload {
     /** Writes one line for a file, not for each of its pieces. */
     private void audit(Channel channel, Operator operator, String path) {
         if (!path.equals(channel.attr(LAST).getAndSet(path))) {
-            audit.accept(operator.did("readFile").with("file", path.substring(PATH.length() + 1)));
+            AuditLine line = operator.did("readFile").with("file", path.substring(PATH.length() + 1));
+            people.audit(AuditLine.Kind.SECURITY, line, AuditLine.Result.SUCCESS);
         }
     }
 
@@ -106,37 +108,18 @@ public final class FileDownload {
                 String list = files.list().entrySet().stream()
                         .map(file -> file.getKey() + " " + file.getValue() + "\n")
                         .collect(Collectors.joining());
-                return response(HttpResponseStatus.OK, list.getBytes(StandardCharsets.UTF_8));
+                return response(HttpResponseStatus.OK, BYTES, list.getBytes(StandardCharsets.UTF_8));
             }
             String from = query.parameters().getOrDefault("from", List.of("0")).get(0);
             if (!from.matches("\\d{1,18}")) {
                 return text(HttpResponseStatus.BAD_REQUEST, "from is no position in a file");
             }
             String name = query.path().substring(PATH.length() + 1);
-            return response(HttpResponseStatus.OK, files.read(name, Long.parseLong(from), PIECE_BYTES));
+            return response(HttpResponseStatus.OK, BYTES, files.read(name, Long.parseLong(from), PIECE_BYTES));
         } catch (NoSuchFileException e) {
             return text(HttpResponseStatus.NOT_FOUND, "there is no such file, or not any more");
         } catch (IOException e) {
             return text(HttpResponseStatus.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
         }
-    }
-
-    private static CompletableFuture<FullHttpResponse> refused(HttpResponseStatus status, String why) {
-        return CompletableFuture.completedFuture(text(status, why));
-    }
-
-    private static FullHttpResponse text(HttpResponseStatus status, String text) {
-        return response(status, (text + "\n").getBytes(StandardCharsets.UTF_8));
-    }
-
-    private static FullHttpResponse response(HttpResponseStatus status, byte[] body) {
-        FullHttpResponse response =
-                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
-        response.headers()
-                .set(
-                        HttpHeaderNames.CONTENT_TYPE,
-                        status.equals(HttpResponseStatus.OK) ? "application/octet-stream" : "text/plain; charset=utf-8")
-                .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
-        return response;
     }
 }

@@ -169,7 +169,7 @@ public final class FourLetterWords {
                         .filter(other -> other.id() != request.info().memberId())
                         .map(other -> seen(other, request.view()))
                         .collect(Collectors.joining())
-                + request.info().monitor().lines(MonitorProvider.Monitor::facts);
+                + request.info().monitor().get().facts();
     }
 
     /** {@return whether this member is connected to another one, and where clients reach that} */
@@ -323,7 +323,7 @@ public final class FourLetterWords {
     static Map<String, String> environment(MemberInfo info) {
         Map<String, String> environment = new LinkedHashMap<>();
         environment.put("zookeeper.version", info.version());
-        environment.put("host.name", info.hostName());
+        environment.put("host.name", System.getenv().getOrDefault("HOSTNAME", "<NA>"));
         for (String key : List.of(
                 "java.version",
                 "java.vendor",

@@ -1,6 +1,8 @@
 package io.pinfold.server.admin;
 
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version of this software
  * @param memberId its number
- * @param hostName of the machine
  * @param port where clients are served, as configured; -1 for nowhere
  * @param securePort where they are served with TLS, as configured; -1 for nowhere
  * @param dataDir the directory of log and snapshots; null in memory
@@ -24,14 +25,13 @@ import org.jspecify.annotations.Nullable;
  * @param words the four-letter words that are answered
  * @param configuration the configuration file as it was read, without secrets; empty without one
  * @param directory what the data directory held a moment ago; never blocks
- * @param certificates when those expire that this server shows
+ * @param certificates when those expire that this server shows to {@code clients}, {@code members} and {@code operators}
  * @param monitor knows the alarms
  * @param followed how a ZooKeeper ensemble is followed, as one JSON object in one line; null if there is none
  */
 public record MemberInfo(
         String version,
         int memberId,
-        String hostName,
         int port,
         int securePort,
         @Nullable Path dataDir,
@@ -45,6 +45,6 @@ public record MemberInfo(
         Set<String> words,
         String configuration,
         Supplier<DataDirectoryInfo> directory,
-        CertificateEnds certificates,
-        LoadedMonitor monitor,
+        Supplier<Map<String, Instant>> certificates,
+        Supplier<MonitorProvider.Monitor> monitor,
         @Nullable Supplier<String> followed) {}

@@ -29,7 +29,7 @@ final class MembersReport {
                                     ? "the configuration file lists the same members"
                                     : "the configuration file lists other members: " + difference);
         }
-        text.append('\n').append(request.info().monitor().lines(MonitorProvider.Monitor::alarms));
+        text.append('\n').append(request.info().monitor().get().alarms());
         return text.toString().stripTrailing();
     }
 

@@ -38,19 +38,33 @@ public interface MonitorProvider {
 
     /** What was found out last, in whole lines, and only with paths that everybody may read. Thread-safe; never blocks. */
     interface Monitor extends AutoCloseable {
+        /** Stands in where the module is not there, and says so. */
+        Monitor NONE = new Monitor() {
+            @Override
+            public String unchecked() {
+                return "? Nothing is checked: io.pinfold:pinfold-console is not on the class path.";
+            }
+        };
+
         /** {@return the alarms, for people; empty if none is raised} */
-        String alarms();
+        default String alarms() {
+            return "";
+        }
 
         /** {@return what could not be checked, for people; empty if everything was} */
         String unchecked();
 
         /** {@return the same for other members and {@code pinfold status}, as lines of the word {@code load}} */
-        String facts();
+        default String facts() {
+            return "";
+        }
 
         /** {@return the same and the metrics of recipes, in the format of Prometheus} */
-        String metrics();
+        default String metrics() {
+            return "";
+        }
 
         @Override
-        void close();
+        default void close() {}
     }
 }

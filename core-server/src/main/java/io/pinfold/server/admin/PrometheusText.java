@@ -51,10 +51,10 @@ final class PrometheusText {
             long free = request.directory().freeBytes();
             value(text, "pinfold_disk_free_bytes", "gauge", free < 0 ? "NaN" : Long.toString(free));
         }
-        certificates(text, request.info().certificates().now());
+        certificates(text, request.info().certificates().get());
         phases(text, request.view().latencies());
         JvmMetrics.write(text);
-        text.append(request.info().monitor().lines(MonitorProvider.Monitor::metrics));
+        text.append(request.info().monitor().get().metrics());
         return text.toString();
     }
 

@@ -74,8 +74,7 @@ public final class AgreedPorts {
             open(
                     clientPort,
                     clientPorts,
-                    port -> ClientListeners.openPlain(
-                            clients, plain.at(at.substring(0, Math.max(0, at.lastIndexOf(':'))), port)));
+                    port -> clients.open(plain.at(at.substring(0, Math.max(0, at.lastIndexOf(':'))), port)));
         }
     }
 
@@ -99,11 +98,7 @@ public final class AgreedPorts {
     /** The port may still belong to a program that ends soon. */
     private void tryAgain(int port, Set<Integer> opened, IOException failure) {
         if (missing.add(port)) {
-            LOG.warn(
-                    "port-not-opened member={} port={} reason={}",
-                    memberId,
-                    port,
-                    ClientListeners.explained(failure).getMessage());
+            LOG.warn("port-not-opened member={} port={} reason={}", memberId, port, failure.getMessage());
         }
         node.loop()
                 .schedule(

@@ -33,7 +33,14 @@ public final class LocalClient implements ServerConnection, FrameDecoder.FrameCo
     /** Confined to the client's loop. */
     private boolean isClosed;
 
-    private LocalClient(
+    /**
+     * Makes a client that is not connected yet.
+     *
+     * @param address of the person
+     * @param proven who the person is, besides that address
+     * @param loop the client's loop, which calls the listener
+     */
+    public LocalClient(
             NodeLoop node,
             ClientAcceptor acceptor,
             String address,
@@ -49,27 +56,14 @@ public final class LocalClient implements ServerConnection, FrameDecoder.FrameCo
         this.frames = new FrameDecoder(acceptor.maxFrameBytes());
     }
 
-    /**
-     * Connects a client. Called on the client's loop.
-     *
-     * @param address of the person
-     * @param proven who the person is, besides that address
-     * @param loop the client's loop, which calls the listener
-     */
-    public static ServerConnection connect(
-            NodeLoop node,
-            ClientAcceptor acceptor,
-            String address,
-            List<AuthId> proven,
-            Executor loop,
-            ServerConnectionListener listener) {
-        LocalClient client = new LocalClient(node, acceptor, address, proven, loop, listener);
+    /** Connects the client. Called on the client's loop. */
+    public ServerConnection connect() {
         if (acceptor.admit(address)) {
-            client.input(engine -> client.open(engine));
+            input(this::open);
         } else {
-            client.tell(() -> client.end("the server has too many connections from " + address));
+            tell(() -> end("the server has too many connections from " + address));
         }
-        return client;
+        return this;
     }
 
     private void open(Engine engine) {

@@ -22,7 +22,8 @@ public record LoginOptions(
         @Nullable KerberosService kerberos,
         Set<String> saslSuperUsers,
         String certificateSuperUser) {
-    static final AuthId SUPER = new AuthId("super", "");
+    /** The identity that may do everything. */
+    public static final AuthId SUPER = new AuthId("super", "");
 
     /** Copies the users. */
     public LoginOptions {
@@ -31,7 +32,7 @@ public record LoginOptions(
     }
 
     /** {@return the owner of a certificate, by the name that ZooKeeper gives it; nobody without one} */
-    List<AuthId> ownerOf(@Nullable X509Certificate certificate) {
+    public List<AuthId> ownerOf(@Nullable X509Certificate certificate) {
         if (certificate == null) {
             return List.of();
         }

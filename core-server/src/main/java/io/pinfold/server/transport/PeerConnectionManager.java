@@ -104,23 +104,15 @@ public final class PeerConnectionManager implements AutoCloseable {
     }
 
     private Channel bind(InetSocketAddress address) throws IOException {
-        ChannelFuture bound = new ServerBootstrap()
+        ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(node.group())
                 .channel(node.serverChannel())
-                .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .childHandler(initializer(0, null))
-                .bind(address)
-                .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IOException(
-                    "Peers cannot be served on " + address.getHostString() + ":" + address.getPort() + ": "
-                            + bound.cause().getMessage(),
-                    bound.cause());
-        }
-        listening.add(bound.channel());
-        return bound.channel();
+                .childHandler(initializer(0, null));
+        Channel port = ListenAddress.bind(bootstrap, address, "Peers");
+        listening.add(port);
+        return port;
     }
 
     /**
@@ -259,7 +251,7 @@ public final class PeerConnectionManager implements AutoCloseable {
             return false;
         }
         if (!link.isDialled() && strangers.size() >= MAX_STRANGERS) {
-            makeRoom();
+            closeOldestStranger();
         }
         strangers.add(link);
         return true;
@@ -269,7 +261,7 @@ public final class PeerConnectionManager implements AutoCloseable {
      * Closes the oldest of the connections from the address that has most of those whose greeting is not over: they may be there only
      * to keep members out.
      */
-    private void makeRoom() {
+    private void closeOldestStranger() {
         Map<String, List<PeerHandler>> accepted = strangers.stream()
                 .filter(link -> !link.isDialled())
                 .collect(Collectors.groupingBy(PeerHandler::host, TreeMap::new, Collectors.toList()));

@@ -17,7 +17,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.learner.TakeoverNetwork;
+import io.pinfold.server.move.TakeoverNetwork;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -69,29 +69,17 @@ public final class TakeoverChannel implements TakeoverNetwork {
     /** Any thread but the node loop. */
     @Override
     public void listen(InetSocketAddress address, Supplier<Callee> callee) throws IOException {
-        ChannelFuture bound = new ServerBootstrap()
+        ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(node.group())
                 .channel(node.serverChannel())
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childHandler(initializer(null, callee))
-                .bind(address)
-                .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IOException(
-                    "Other servers cannot be served on " + address.getHostString() + ":" + address.getPort() + ": "
-                            + bound.cause().getMessage(),
-                    bound.cause());
-        }
-        sockets.add(bound.channel());
+                .childHandler(initializer(null, callee));
+        sockets.add(ListenAddress.bind(bootstrap, address, "Other servers"));
     }
 
     /** Blocks for fifteen seconds at most. */
     @Override
     public Call call(ClusterMember member) throws IOException {
-        return call(new InetSocketAddress(member.host(), member.peerPort()));
-    }
-
-    private Call call(InetSocketAddress to) throws IOException {
+        InetSocketAddress to = new InetSocketAddress(member.host(), member.peerPort());
         ChannelFuture connected = new Bootstrap()
                 .group(node.loop())
                 .channel(node.clientChannel())

@@ -4,17 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
 import io.pinfold.server.admin.AdminHttpServer;
-import io.pinfold.server.admin.CertificateEnds;
 import io.pinfold.server.admin.DataDirectoryInfo;
 import io.pinfold.server.admin.FourLetterWords;
-import io.pinfold.server.admin.LoadedMonitor;
 import io.pinfold.server.admin.MemberInfo;
+import io.pinfold.server.admin.MonitorProvider;
 import io.pinfold.server.engine.EngineHarness.Client;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -75,7 +75,6 @@ class LongAnswersTest {
         MemberInfo info = new MemberInfo(
                 "",
                 1,
-                "",
                 0,
                 0,
                 null,
@@ -89,8 +88,8 @@ class LongAnswersTest {
                 WORDS,
                 "",
                 () -> DataDirectoryInfo.NONE,
-                new CertificateEnds(),
-                new LoadedMonitor(),
+                Map::of,
+                () -> MonitorProvider.Monitor.NONE,
                 null);
         int number = 0;
         for (byte letter : word.getBytes(StandardCharsets.US_ASCII)) {

@@ -62,7 +62,8 @@ class AgreedPortsTest {
                             new LoginOptions(Map.of(), null, Set.of(), ""));
                     PeerConnectionManager peers = new PeerConnectionManager(
                             node, 1, agreed, List.of(), anyPort, PeerSecurity.NONE, ClientAddresses.UNKNOWN)) {
-                AgreedPorts ports = new AgreedPorts(node, 1, new ListenAddress(anyPort, null), clients, peers, anyPort);
+                AgreedPorts ports =
+                        new AgreedPorts(node, 1, new ListenAddress(anyPort, null, true), clients, peers, anyPort);
                 node.loop().submit(() -> ports.changed(agreed)).sync();
                 await().until(() -> log.list.toString().contains("port-not-opened member=1 port=" + port));
                 other.close();

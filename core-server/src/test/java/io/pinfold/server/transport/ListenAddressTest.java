@@ -17,7 +17,7 @@ class ListenAddressTest {
     })
     void hostOnWhichMembersAgreedRestrictsOnlyTheAddressThatStandsForAll(String own, String host, String expected)
             throws Exception {
-        ListenAddress moved = new ListenAddress(new InetSocketAddress(own, 1), null).at(host, 2);
+        ListenAddress moved = new ListenAddress(new InetSocketAddress(own, 1), null, true).at(host, 2);
 
         assertEquals(expected, moved.address().getAddress().getHostAddress());
         assertEquals(2, moved.address().getPort());

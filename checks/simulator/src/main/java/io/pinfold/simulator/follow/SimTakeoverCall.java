@@ -2,7 +2,7 @@ package io.pinfold.simulator.follow;
 
 import io.pinfold.client.Blocking;
 import io.pinfold.server.learner.TakeoverCallee;
-import io.pinfold.server.learner.TakeoverCaller;
+import io.pinfold.server.move.TakeoverCaller;
 import io.pinfold.testing.sim.SimCluster;
 import io.pinfold.testing.sim.SimMember;
 import java.io.IOException;

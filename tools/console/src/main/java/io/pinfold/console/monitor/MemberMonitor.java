@@ -156,7 +156,7 @@ final class MemberMonitor implements MonitorProvider.Monitor {
         if (info.dataDir() != null) {
             checks.checkDisk(info.directory().get());
         }
-        checks.checkCertificates(info.certificates().now());
+        checks.checkCertificates(info.certificates().get());
         Supplier<String> followed = info.followed();
         if (followed != null && local.members().isEmpty()) {
             return checks.checkCopy(followed.get());

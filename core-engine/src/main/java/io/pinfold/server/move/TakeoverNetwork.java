@@ -1,4 +1,4 @@
-package io.pinfold.server.learner;
+package io.pinfold.server.move;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -4,25 +4,30 @@ import io.pinfold.AuthId;
 import io.pinfold.client.net.ServerConnection;
 import io.pinfold.client.net.ServerConnectionListener;
 import io.pinfold.server.admin.ConsoleProvider;
+import io.pinfold.server.admin.Operator;
 import io.pinfold.server.engine.AuditLine;
-import io.pinfold.server.transport.AuditLog;
+import io.pinfold.server.engine.Policy;
 import io.pinfold.server.transport.ClientAcceptor;
 import io.pinfold.server.transport.LocalClient;
+import io.pinfold.server.transport.LoginOptions;
 import io.pinfold.server.transport.NodeLoop;
-import io.pinfold.server.transport.OperatorLogin;
 import io.pinfold.tls.TlsConfig;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
-/** How people log in to the console of a server: as its clients do, as far as a browser can. Thread-safe. */
-final class ConsolePeople implements ConsoleProvider.People {
+/** How people log in at the port for operators: as the clients of the server do, as far as a browser can. Thread-safe. */
+final class OperatorLogins implements ConsoleProvider.People, Operator.Login {
     private final NodeLoop node;
     private final ClientAcceptor acceptor;
-    private final AuditLog audit;
-    private final OperatorLogin login;
+    private final Policy.Login digests;
+    private final LoginOptions logins;
     /** One of these schemes is needed; empty for none. */
     private final Set<String> required;
     /** The schemes of the identities that a password gives. */
@@ -30,16 +35,16 @@ final class ConsolePeople implements ConsoleProvider.People {
 
     private final boolean asksForCertificates;
 
-    ConsolePeople(ServerConfig config, NodeLoop node, ClientAcceptor acceptor, AuditLog audit) {
+    OperatorLogins(ServerConfig config, NodeLoop node, ClientAcceptor acceptor) {
         this.node = node;
         this.acceptor = acceptor;
-        this.audit = audit;
-        this.login = ServerConfigMapper.operators(config, audit);
-        this.required = config.policy().values().login().requiredSchemes();
-        if (!config.policy().values().login().digestAlgorithm().isEmpty()) {
+        this.digests = config.policy().values().login();
+        this.logins = config.security().logins();
+        this.required = digests.requiredSchemes();
+        if (!digests.digestAlgorithm().isEmpty()) {
             ofPasswords.add("digest");
         }
-        if (!config.security().logins().saslUsers().isEmpty()) {
+        if (!logins.saslUsers().isEmpty()) {
             ofPasswords.add("sasl");
         }
         TlsConfig tls = config.adminTls();
@@ -78,9 +83,9 @@ final class ConsolePeople implements ConsoleProvider.People {
 
     @Override
     public List<AuthId> identify(ConsoleProvider.Visitor visitor, String user, String password) {
-        List<AuthId> identities = new ArrayList<>(login.identify(visitor.certificate()));
+        List<AuthId> identities = new ArrayList<>(logins.ownerOf(visitor.certificate()));
         if (!user.isEmpty()) {
-            List<AuthId> known = login.identify(user, password);
+            List<AuthId> known = identify(user, password);
             if (known.isEmpty()) {
                 return List.of();
             }
@@ -94,14 +99,57 @@ final class ConsolePeople implements ConsoleProvider.People {
         return identities;
     }
 
+    /**
+     * {@return who somebody with a user name and a password is; nobody if the password is wrong} Where a file has the users, only they and
+     * the super user have passwords. Otherwise each password makes an identity, as for clients.
+     */
+    private List<AuthId> identify(String user, String password) {
+        AuthId digest = digests.digestOf((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+        boolean isSuper = digest != null && digests.isSuper(digest);
+        String expected = logins.saslUsers().get(user);
+        boolean isSasl = expected != null
+                && MessageDigest.isEqual(
+                        expected.getBytes(StandardCharsets.UTF_8), password.getBytes(StandardCharsets.UTF_8));
+        if (!isSasl && !isSuper && !logins.saslUsers().isEmpty()) {
+            return List.of();
+        }
+        List<AuthId> identities = new ArrayList<>();
+        if (isSuper || isSasl && logins.saslSuperUsers().contains(user)) {
+            identities.add(LoginOptions.SUPER);
+        }
+        if (digest != null) {
+            identities.add(digest);
+        }
+        if (isSasl) {
+            identities.add(new AuthId("sasl", user));
+        }
+        return identities;
+    }
+
+    @Override
+    public boolean admits(String address, @Nullable X509Certificate certificate, String credentials) {
+        int colon = credentials.indexOf(':');
+        String user = colon < 0 ? "" : credentials.substring(0, colon);
+        boolean isSuper = logins.ownerOf(certificate).contains(LoginOptions.SUPER)
+                || colon > 0 && identify(user, credentials.substring(colon + 1)).contains(LoginOptions.SUPER);
+        if (!isSuper) {
+            AuditLine line = new AuditLine().with("user", user).with("ip", address);
+            audit(
+                    AuditLine.Kind.SECURITY,
+                    line.with("operation", "authenticate").with("scheme", "http"),
+                    AuditLine.Result.FAILURE);
+        }
+        return isSuper;
+    }
+
     @Override
     public ServerConnection connect(
             String address, List<AuthId> proven, Executor loop, ServerConnectionListener listener) {
-        return LocalClient.connect(node, acceptor, address, proven, loop, listener);
+        return new LocalClient(node, acceptor, address, proven, loop, listener).connect();
     }
 
     @Override
     public void audit(AuditLine.Kind kind, AuditLine line, AuditLine.Result result) {
-        audit.write(kind, line, result);
+        node.auditLog().write(kind, line, result);
     }
 }

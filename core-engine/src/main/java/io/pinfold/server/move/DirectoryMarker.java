@@ -1,19 +1,22 @@
-package io.pinfold.server.migration;
+package io.pinfold.server.move;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.pinfold.server.storage.FileDisk;
+import io.pinfold.server.storage.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** An empty file in a data directory that says what the data are. Immutable. */
+/** A file in a data directory that says what the data are. Immutable. */
 public enum DirectoryMarker {
     /** An import has not filled the directory completely. */
     IMPORT_UNFINISHED("import-unfinished"),
     /** The data are a copy of a running ZooKeeper ensemble, which decides what changes. */
-    FOLLOWS_ZOOKEEPER("follows-zookeeper");
+    FOLLOWS_ZOOKEEPER("follows-zookeeper"),
+    /** The server took over from a ZooKeeper ensemble. The file says when, and with whom. */
+    TOOK_OVER("took-over");
 
     private final String fileName;
 
@@ -21,8 +24,14 @@ public enum DirectoryMarker {
         this.fileName = fileName;
     }
 
-    /** Creates the file. */
+    /** {@return the name of the file} */
+    public String fileName() {
+        return fileName;
+    }
+
+    /** Creates an empty file, and the directory if that is missing. */
     public void create(Path dataDir) throws IOException {
+        PrivateFiles.createDirectory(dataDir);
         Files.writeString(dataDir.resolve(fileName), "", CREATE, WRITE);
     }
 

@@ -1,9 +1,7 @@
-package io.pinfold.server;
+package io.pinfold.server.learner;
 
 import io.pinfold.server.engine.Engine;
-import io.pinfold.server.learner.LearnerEnvironment;
-import io.pinfold.server.transport.NodeLoop;
-import io.pinfold.server.transport.UninterruptibleJoin;
+import io.pinfold.server.move.LiveMove;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.SecureRandom;
@@ -18,28 +16,27 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The process of a server, for what follows a ZooKeeper ensemble in it. Thread-safe. */
-final class NodeLoopEnvironment implements LearnerEnvironment {
-    private final NodeLoop node;
+final class HostEnvironment implements LearnerEnvironment {
+    private final LiveMove.Host server;
     private final SecureRandom random = new SecureRandom();
 
-    /** @param node drives the engine */
-    NodeLoopEnvironment(NodeLoop node) {
-        this.node = node;
+    HostEnvironment(LiveMove.Host server) {
+        this.server = server;
     }
 
     @Override
     public void inputLater(Consumer<Engine> input) {
-        node.inputLater(input);
+        server.inputLater(input);
     }
 
     @Override
     public <T> T call(Function<Engine, T> work) {
-        return node.call(work);
+        return server.call(work);
     }
 
     @Override
     public void beside(Runnable task) {
-        node.beside(task);
+        server.beside(task);
     }
 
     @Override
@@ -57,7 +54,7 @@ final class NodeLoopEnvironment implements LearnerEnvironment {
 
     @Override
     public void join(Thread thread) {
-        UninterruptibleJoin.join(thread);
+        server.join(thread);
     }
 
     @Override

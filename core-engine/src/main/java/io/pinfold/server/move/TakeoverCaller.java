@@ -1,4 +1,4 @@
-package io.pinfold.server.learner;
+package io.pinfold.server.move;
 
 import io.pinfold.server.consensus.ClusterMember;
 import java.io.IOException;
@@ -6,7 +6,7 @@ import java.io.IOException;
 /** Connects a server with others that will be members of the same ensemble. A simulation has connections of its own. Thread-safe. */
 @FunctionalInterface
 public interface TakeoverCaller {
-    /** A connection to another server, where a {@link TakeoverCallee} answers. Confined to one thread. */
+    /** A connection to another server, which answers each line. Confined to one thread. */
     interface Call extends AutoCloseable {
         /** {@return the answer of the other server} Blocks. */
         String ask(String line, long timeoutMillis) throws IOException;

@@ -1,0 +1,176 @@
+package io.pinfold.server;
+
+import io.pinfold.server.admin.FourLetterWords;
+import io.pinfold.server.engine.Policy;
+import io.pinfold.server.move.DirectoryMarker;
+import io.pinfold.server.storage.FileDisk;
+import io.pinfold.server.storage.SplitDisk;
+import io.pinfold.server.storage.Storage;
+import io.pinfold.server.transport.LoginOptions;
+import io.pinfold.tls.TlsConfig;
+import io.pinfold.tls.netty.ReloadingSslContext;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Refuses configurations that cannot work or are not safe, before anything is opened. Changes nothing. Stateless. */
+final class ConfigCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(PinfoldServer.class);
+
+    private ConfigCheck() {}
+
+    static void check(ServerConfig config) {
+        InetSocketAddress peers = ServerConfigMapper.peerAddress(config);
+        config.security().check(config.clientAddress(), peers == null ? null : peers.getAddress());
+        ServerConfigMapper.furtherPeerAddresses(config)
+                .forEach(at -> config.security().check(config.clientAddress(), at.getAddress()));
+        checkConsole(config);
+        checkLogins(config.security(), config.policy().values().login());
+        warnOfMisspelled(config);
+        if (!LiveMoveHost.tookOver(config)) {
+            checkMove(config);
+        }
+        try {
+            checkFiles(config);
+        } catch (IOException e) {
+            throw new ConfigException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Names settings that cannot have any effect, because they were probably misspelled. */
+    private static void warnOfMisspelled(ServerConfig config) {
+        Set<String> words = new TreeSet<>(config.fourLetterWords());
+        FourLetterWords.known().forEach(words::remove);
+        if (!words.isEmpty()) {
+            withoutEffect("4lw.commands.whitelist", words, "there are no such words");
+        }
+        LoginOptions logins = config.security().logins();
+        Set<String> users = new TreeSet<>(logins.saslSuperUsers());
+        users.removeAll(logins.saslUsers().keySet());
+        if (!users.isEmpty() && logins.kerberos() == null && !logins.saslUsers().isEmpty()) {
+            withoutEffect("superUser", users, "pinfold.saslUsersFile has no such users, so nobody has their rights");
+        }
+    }
+
+    static void withoutEffect(String key, Set<String> values, String reason) {
+        LOG.warn("setting-without-effect key={} value={} reason={}", key, String.join(",", values), reason);
+    }
+
+    /** Refuses a server that asks clients for what it lets none of them prove. */
+    private static void checkLogins(TransportSecurity security, Policy.Login login) {
+        Set<String> possible = new TreeSet<>(Set.of("ip"));
+        if (!login.digestAlgorithm().isEmpty()) {
+            possible.add("digest");
+        }
+        if (security.logins().hasSasl()) {
+            possible.add("sasl");
+        }
+        if (security.clients() != null || security.onPlainPort() != null) {
+            possible.add("x509");
+        }
+        Set<String> required = login.requiredSchemes();
+        if (!required.isEmpty() && required.stream().noneMatch(possible::contains)) {
+            throw new ConfigException("clients must authenticate by " + String.join(" or ", required)
+                    + ", and none of them can: for sasl, set java.security.auth.login.config for Kerberos or"
+                    + " pinfold.saslUsersFile for passwords; for x509, set secureClientPort");
+        }
+    }
+
+    private static void checkConsole(ServerConfig config) {
+        if (config.console() == ConsoleMode.OFF) {
+            return;
+        }
+        InetSocketAddress admin = config.adminAddress();
+        if (admin == null || admin.getAddress() == null) {
+            throw new ConfigException("pinfold.console needs a port for operators; set admin.serverPort");
+        }
+        TlsConfig tls = config.adminTls();
+        boolean isGuarded = tls != null
+                && (tls.clients() == TlsConfig.PeerCertificate.NEEDED
+                        || !config.security().logins().saslUsers().isEmpty());
+        if (!admin.getAddress().isLoopbackAddress() && !isGuarded) {
+            throw new ConfigException(
+                    "pinfold.console would be served to other machines, because admin.serverAddress is "
+                            + admin.getHostString()
+                            + "; set it to 127.0.0.1 and use an SSH tunnel, or set admin.forceHttps=true"
+                            + " and pinfold.saslUsersFile or admin.needClientAuth=true");
+        }
+    }
+
+    /** Reads what the server needs, for nothing but to see that it can be used. */
+    private static void checkFiles(ServerConfig config) throws IOException {
+        Path dataDir = config.dataDir();
+        if (dataDir != null) {
+            SplitDisk.check(dataDir, config.dataLogDir());
+        }
+        TransportSecurity security = config.security();
+        TlsConfig admin = config.adminAddress() == null ? null : config.adminTls();
+        TlsConfig[] all = {security.clients(), security.onPlainPort(), security.peers(), admin};
+        for (@Nullable TlsConfig tls : all) {
+            if (tls != null) {
+                ReloadingSslContext.forServer(tls).close();
+            }
+        }
+    }
+
+    /** Refuses to follow ZooKeeper with other data than its copy, and to use that copy for anything else. */
+    private static void checkMove(ServerConfig config) {
+        Path dir = config.dataDir();
+        boolean isCopy = dir != null && DirectoryMarker.FOLLOWS_ZOOKEEPER.exists(dir);
+        if (config.followedEnsemble() == null) {
+            if (isCopy) {
+                throw new ConfigException(
+                        "dataDir=" + dir + " holds a copy of a running ZooKeeper ensemble; set pinfold.follow,"
+                                + " or give another directory");
+            }
+            if (config.clientsWhileFollowing()) {
+                throw new ConfigException("pinfold.followClients=true needs pinfold.follow");
+            }
+            return;
+        }
+        if (config.policy().readOnlyMode()) {
+            throw new ConfigException("pinfold.follow and readonlymode.enabled exclude each other; remove one of them");
+        }
+        // ZooKeeper's servers stop at a change that they cannot read, and then cannot load their own log. Nobody can
+        // ask for their limit.
+        if (config.clientsWhileFollowing() && config.maxFrameBytes() > ServerConfig.DEFAULT_MAX_FRAME_BYTES) {
+            throw new ConfigException(
+                    "jute.maxbuffer=" + config.maxFrameBytes() + " and pinfold.followClients=true exclude"
+                            + " each other, because larger changes can stop the ZooKeeper servers; remove one of them");
+        }
+        try {
+            LiveMoveHost.open(config);
+            if (dir != null && !isCopy && Storage.isOn(new FileDisk(dir))) {
+                throw new ConfigException("dataDir=" + dir + " holds data of a server of its own, and pinfold.follow"
+                        + " would replace them; give another directory");
+            }
+        } catch (IOException e) {
+            throw new ConfigException("pinfold.follow=" + config.followedEnsemble() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** A server that starts empty beside ZooKeeper's data would look like a loss of all of it. */
+    static void checkDataDir(Path dataDir) {
+        if (DirectoryMarker.IMPORT_UNFINISHED.exists(dataDir)) {
+            throw new ConfigException(
+                    "dataDir=" + dataDir + " holds only a part of the data of Apache ZooKeeper, because an"
+                            + " import did not come to its end; delete it and import again");
+        }
+        Path inside = dataDir.resolve("version-2");
+        try (Stream<Path> files = Files.isDirectory(inside) ? Files.list(inside) : Stream.empty()) {
+            if (files.anyMatch(file -> file.getFileName().toString().matches("(log|snapshot)\\..*"))) {
+                throw new ConfigException("dataDir=" + dataDir + " holds data of Apache ZooKeeper; take it over with"
+                        + " pinfold import, into another directory");
+            }
+        } catch (IOException e) {
+            throw new ConfigException("dataDir=" + dataDir + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+}

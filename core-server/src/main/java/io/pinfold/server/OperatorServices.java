@@ -1,0 +1,226 @@
+package io.pinfold.server;
+
+import io.pinfold.server.admin.AdminHttpServer;
+import io.pinfold.server.admin.ConsoleProvider;
+import io.pinfold.server.admin.DataDirectoryScanner;
+import io.pinfold.server.admin.FileDownload;
+import io.pinfold.server.admin.FourLetterWords;
+import io.pinfold.server.admin.MemberInfo;
+import io.pinfold.server.admin.MonitorProvider;
+import io.pinfold.server.admin.SnapshotProvider;
+import io.pinfold.server.admin.ZooKeeperBeans;
+import io.pinfold.server.engine.EngineView;
+import io.pinfold.server.engine.MemberStatus;
+import io.pinfold.server.move.LiveMove;
+import io.pinfold.server.transport.ClientAcceptor;
+import io.pinfold.server.transport.NodeLoop;
+import io.pinfold.tls.netty.ReloadingSslContext;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that a server does for its operators: four-letter words, the ports for HTTP with the console, alarms, and beans for JMX.
+ * Opened by the thread that starts the server, and thread-safe afterwards.
+ */
+final class OperatorServices {
+    /** The version of Apache ZooKeeper whose clients, words and files this server follows. */
+    private static final String PROTOCOL = "3.9.5";
+    /** How old the sizes may be that operators see. */
+    private static final int SCAN_SECONDS = 1;
+
+    private final ServerConfig config;
+    private final NodeLoop node;
+    private final AdminHttpServer.Member member;
+    private final MemberInfo info;
+    private final @Nullable ZooKeeperBeans beans;
+    /** When the certificates expire, by those to whom they are shown; null while there is none. */
+    private final Map<String, Supplier<@Nullable Instant>> certificates = new ConcurrentHashMap<>();
+
+    private volatile MonitorProvider.Monitor monitor = MonitorProvider.Monitor.NONE;
+    private volatile Optional<AdminHttpServer> admin = Optional.empty();
+    private volatile Optional<AdminHttpServer> metrics = Optional.empty();
+
+    OperatorServices(ServerConfig config, NodeLoop node, LiveMove move) {
+        this.config = config;
+        this.node = node;
+        this.member = new AdminHttpServer.Member() {
+            @Override
+            public <T> CompletableFuture<T> ask(BiFunction<EngineView, Long, T> question) {
+                return node.ask(engine -> question.apply(engine.inspect(), node.nowNanos()));
+            }
+        };
+        DataDirectoryScanner scanner = new DataDirectoryScanner(config.dataDir(), config.dataLogDir());
+        node.every(SCAN_SECONDS, scanner::scan);
+        boolean follows = config.followedEnsemble() != null;
+        this.info = new MemberInfo(
+                version(),
+                config.memberId(),
+                config.security().plainPort() ? config.clientPort() : -1,
+                config.security().securePort(),
+                config.dataDir(),
+                config.dataLogDir() == null ? config.dataDir() : config.dataLogDir(),
+                (int) config.tickTime().toMillis(),
+                (int) config.minSessionTimeout().toMillis(),
+                (int) config.maxSessionTimeout().toMillis(),
+                config.maxClientCnxns(),
+                !config.members().isEmpty() || follows,
+                node.nowNanos(),
+                words(config),
+                config.fileText(),
+                scanner::last,
+                this::certificateEnds,
+                () -> monitor,
+                follows ? move::status : null);
+        this.beans = config.jmx() ? new ZooKeeperBeans(info, member, node::beside) : null;
+    }
+
+    /** {@return the version and the time of the build, in the form that agents read from Apache ZooKeeper's answers} */
+    private static String version() {
+        Properties build = new Properties();
+        try (InputStream in = OperatorServices.class.getResourceAsStream("version.properties")) {
+            build.load(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException("this program's own files cannot be read", e);
+        }
+        return PROTOCOL + "-pinfold-" + build.getProperty("version") + ", built on "
+                + build.getProperty("built").replaceFirst("T(\\d+:\\d+).*", " $1 UTC");
+    }
+
+    /** Clients that were served reads only look by a word for a member that serves everything, and consoles ask other members. */
+    private static Set<String> words(ServerConfig config) {
+        Set<String> words = new TreeSet<>(config.fourLetterWords());
+        if (config.policy().readOnlyMode()) {
+            words.add("isro");
+        }
+        if (words.contains("srvr")) {
+            words.add("load");
+            if (config.followedEnsemble() != null) {
+                words.add("move");
+            }
+        }
+        return words;
+    }
+
+    private Map<String, Instant> certificateEnds() {
+        Map<String, Instant> ends = new TreeMap<>();
+        certificates.forEach((use, end) -> ends.compute(use, (key, none) -> end.get()));
+        return ends;
+    }
+
+    /** {@return what answers four-letter words at the ports for clients} */
+    ClientAcceptor.Words words() {
+        return new FourLetterWords(info, member)::answer;
+    }
+
+    /** {@return what this member answers when another one asks for its health} */
+    String health() {
+        return monitor.facts();
+    }
+
+    /** The state of the member has changed. On the node loop. */
+    void changed(MemberStatus status) {
+        if (beans != null) {
+            beans.accept(status);
+        }
+    }
+
+    /** Starts the alarms and opens the ports, if there are any. The engine runs. */
+    void open(ClientAcceptor clients, MemberLinks links) throws IOException {
+        certificates.put("clients", clients::certificateEnd);
+        certificates.put("members", links::certificateEnd);
+        OperatorLogins logins = new OperatorLogins(config, node, clients);
+        startMonitor(new MonitorProvider.Host(
+                info, member, links::askHealth, config.alarmLimits(), logins.areServedUnknown()));
+        if (config.adminAddress() != null) {
+            admin = Optional.of(openAdmin(config.adminAddress(), logins, clients));
+        }
+        if (config.metricsAddress() != null) {
+            metrics = Optional.of(
+                    new AdminHttpServer(info, member, config.metricsAddress(), null, AdminHttpServer.Content.METRICS));
+        }
+    }
+
+    private void startMonitor(MonitorProvider.Host host) throws IOException {
+        if (host.limits().equals(MonitorProvider.Limits.DEFAULT)) {
+            Providers.find(MonitorProvider.class).ifPresent(provider -> monitor = provider.start(host));
+        } else {
+            monitor = Providers.require(
+                            MonitorProvider.class,
+                            "alarms are configured, but their module is not there; add"
+                                    + " io.pinfold:pinfold-console to the class path, or remove the settings that begin with pinfold.alarm")
+                    .start(host);
+        }
+    }
+
+    private AdminHttpServer openAdmin(InetSocketAddress address, OperatorLogins logins, ClientAcceptor clients)
+            throws IOException {
+        AdminHttpServer.Tls tls = null;
+        if (config.adminTls() != null) {
+            tls = new AdminHttpServer.Tls(ReloadingSslContext.forServer(config.adminTls()), clients::notEncrypted);
+            certificates.put("operators", tls.keys()::certificateEnd);
+            node.every(ClientAcceptor.KEY_SECONDS, tls.keys()::refresh);
+        }
+        Path dir = config.dataDir();
+        SnapshotProvider.Host snapshots =
+                new SnapshotProvider.Host(dir, member, logins, logins, config.disabledCommands());
+        return new AdminHttpServer(
+                info,
+                member,
+                address,
+                tls,
+                new AdminHttpServer.Content(
+                        true,
+                        config.console() == ConsoleMode.OFF ? null : openConsole(address, logins),
+                        dir == null ? null : new FileDownload(dir, member, logins, logins),
+                        Providers.find(SnapshotProvider.class)
+                                .map(provider -> provider.open(snapshots))
+                                .orElse(null)));
+    }
+
+    private ConsoleProvider.Console openConsole(InetSocketAddress address, OperatorLogins logins) throws IOException {
+        boolean isRemote = !address.getAddress().isLoopbackAddress();
+        return Providers.require(
+                        ConsoleProvider.class,
+                        "pinfold.console is set, but the console is not there; add"
+                                + " io.pinfold:pinfold-console to the class path, or remove the setting")
+                .open(new ConsoleProvider.Host(info, member, logins, config.console() == ConsoleMode.WRITE, isRemote));
+    }
+
+    @Nullable
+    InetSocketAddress adminAddress() {
+        return admin.map(AdminHttpServer::address).orElse(null);
+    }
+
+    @Nullable
+    InetSocketAddress metricsAddress() {
+        return metrics.map(AdminHttpServer::address).orElse(null);
+    }
+
+    /** Stops the alarms, which must come first: a member that stops loses its leader and its peers. */
+    void stopAlarms() {
+        monitor.close();
+    }
+
+    void close() {
+        if (beans != null) {
+            beans.close();
+        }
+        admin.ifPresent(AdminHttpServer::close);
+        metrics.ifPresent(AdminHttpServer::close);
+    }
+}
