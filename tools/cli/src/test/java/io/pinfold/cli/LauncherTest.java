@@ -143,9 +143,11 @@ class LauncherTest {
 
         Result brief = run(Map.of(), "sim", "--seed", "7");
         Result lengthy = run(Map.of(), "sim", "--seed", "7", "--minutes", "30");
+        Result many = run(Map.of(), "sim", "--seeds", "20000");
 
         assertTrue(brief.out().contains("TieredStopAtLevel=1"), brief.out());
         assertFalse(lengthy.out().contains("TieredStopAtLevel"), lengthy.out());
+        assertFalse(many.out().contains("TieredStopAtLevel"), many.out());
 
         Result chosen = run(Map.of("PINFOLD_JAVA_OPTS", "-XX:+UseG1GC"), "sim", "--minutes", "30");
 
