@@ -25,6 +25,16 @@
     <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -Xmx1g -Xmn300m</test.jvm>
   </properties>
 
+  <profiles>
+    <profile>
+      <id>long</id>
+      <properties>
+        <!-- These tests compute for minutes, so Java's optimizing compiler pays off. -->
+        <test.jvm>-XX:+UseSerialGC -Xmx1g -Xmn300m</test.jvm>
+      </properties>
+    </profile>
+  </profiles>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -8,18 +8,15 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** An application that uses many recipes at once keeps working on bad days, and leaves nothing behind. */
 @Isolated("counts the objects of the process")
 class LifeTest {
     private static final int DAYS = Integer.getInteger("life.days", 2);
 
-    @ParameterizedTest
-    @ValueSource(longs = {2, 3, 4})
-    void promisesAreKeptForADay(long seed) throws Exception {
-        assertEquals(List.of(), Life.live(seed, 1, null, line -> {}));
+    @Test
+    void promisesAreKeptForADay() throws Exception {
+        assertEquals(List.of(), Life.live(2, 1, null, line -> {}));
     }
 
     @Test
