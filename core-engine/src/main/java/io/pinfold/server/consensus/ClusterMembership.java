@@ -88,7 +88,17 @@ public record ClusterMembership(
 
     /** {@return whether a member's vote counts in the old or the new majority} */
     public boolean isVoter(int id) {
-        return voters.contains(id) || outgoing.contains(id);
+        return contains(voters, id) || contains(outgoing, id);
+    }
+
+    /** Each turn asks this many times, and {@link List#contains} would box the id and call {@code equals}. */
+    private static boolean contains(List<Integer> ids, int id) {
+        for (int i = 0; i < ids.size(); i++) {
+            if (ids.get(i) == id) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** {@return whether a member is a voter, and has not lost the data directory whose vote counted} */

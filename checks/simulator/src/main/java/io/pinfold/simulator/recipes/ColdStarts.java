@@ -19,6 +19,10 @@ import java.util.Map;
 final class ColdStarts {
     static final String PROMISE = "ConfigColdStart";
 
+    /** In memory where Linux offers that: on a disk, a run would wait for each of its many forced writes. */
+    private static final Path DIRECTORY =
+            Files.isWritable(Path.of("/dev/shm")) ? Path.of("/dev/shm") : Path.of(System.getProperty("java.io.tmpdir"));
+
     private final WorkloadContext context;
     private final SimContext simContext;
     private final Map<String, Path> files = new HashMap<>();
@@ -68,7 +72,7 @@ final class ColdStarts {
 
     private static Path newName() {
         try {
-            Path file = Files.createTempFile("pinfold-sim-", ".config");
+            Path file = Files.createTempFile(DIRECTORY, "pinfold-sim-", ".config");
             Files.delete(file); // there is no configuration yet
             file.toFile().deleteOnExit(); // for runs that fail
             return file;

@@ -33,6 +33,8 @@ final class MemberReporter {
     private final SimMember member;
     private final MemberDisk disk;
     /** All entries that were appended and not truncated, durable or not. */
+    private final String lookKind;
+
     private final TreeMap<Long, LogEntry> log = new TreeMap<>();
 
     private final TreeMap<Integer, Long> lastContactNanos = new TreeMap<>();
@@ -48,6 +50,7 @@ final class MemberReporter {
         this.simCluster = machine.simCluster();
         this.member = member;
         this.disk = disk;
+        this.lookKind = "look" + id;
         this.reportedZxid = snapshotZxid;
         tail.forEach(entry -> log.put(entry.zxid(), entry));
         if (snapshotZxid > 0) {
@@ -199,7 +202,7 @@ final class MemberReporter {
     private void checkMessage(int peer, Message message) {
         if (message instanceof Message.AppendReply reply) {
             if (reply.accepted()) {
-                boolean deep = !machine.isDamaged() && simCluster.below("look" + id, DEEP_LOOK_ONE_IN) == 0;
+                boolean deep = !machine.isDamaged() && simCluster.below(lookKind, DEEP_LOOK_ONE_IN) == 0;
                 long kept = deep ? machine.durableZxid() : disk.keptZxid();
                 simCluster.report(new SimEvent.Acknowledged(simCluster.nowNanos(), id, reply.durableZxid(), kept));
             } else {

@@ -386,6 +386,7 @@ final class SimMachine {
     }
 
     private ReplicaOptions replicaOptions(long incarnation) {
+        String kind = "replica" + id;
         return new ReplicaOptions(
                 id,
                 incarnation,
@@ -397,7 +398,7 @@ final class SimMachine {
                 cluster.setup.windowBytes(),
                 cluster.setup.recentBytes(),
                 cluster.setup.maxCounter(),
-                () -> cluster.draw("replica" + id));
+                () -> cluster.draw(kind));
     }
 
     /** The member refused to start. */

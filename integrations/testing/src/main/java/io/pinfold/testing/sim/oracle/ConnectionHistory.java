@@ -3,7 +3,9 @@ package io.pinfold.testing.sim.oracle;
 import io.pinfold.wire.OpCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The frames of one connection between a client and a member. Confined to the simulation thread. */
@@ -12,7 +14,8 @@ final class ConnectionHistory {
 
     final long connection;
     final long greetedNanos;
-    final List<RequestRecord> questions = new ArrayList<>();
+    private final List<RequestRecord> writes = new ArrayList<>();
+    private final Map<Integer, List<RequestRecord>> writesByXid = new HashMap<>();
     private final ArrayDeque<RequestRecord> unanswered = new ArrayDeque<>();
     private final ArrayDeque<RequestRecord> pings = new ArrayDeque<>();
 
@@ -38,8 +41,30 @@ final class ConnectionHistory {
     }
 
     void ask(RequestRecord request) {
-        questions.add(request);
+        if (request.isWrite()) {
+            writes.add(request);
+            writesByXid.computeIfAbsent(request.xid, xid -> new ArrayList<>(1)).add(request);
+        }
         (request.request.opCode() == OpCode.PING ? pings : unanswered).add(request);
+    }
+
+    /** {@return the requests without a reply, in order, except pings} */
+    Iterable<RequestRecord> unanswered() {
+        return unanswered;
+    }
+
+    /** {@return the writes that were sent after a request of any connection, in order} */
+    List<RequestRecord> writesAfter(RequestRecord request) {
+        int first = writes.size();
+        while (first > 0 && writes.get(first - 1).number > request.number) {
+            first--;
+        }
+        return writes.subList(first, writes.size());
+    }
+
+    /** {@return the writes that were sent with this xid, in order} */
+    List<RequestRecord> writesWith(int xid) {
+        return writesByXid.getOrDefault(xid, List.of());
     }
 
     /** {@return the request for a reply with this xid, or null if the reply is out of order} */

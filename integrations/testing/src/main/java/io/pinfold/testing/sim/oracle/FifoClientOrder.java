@@ -37,11 +37,9 @@ final class FifoClientOrder implements Invariant {
             return;
         }
         for (ConnectionHistory other : session.conversations) {
-            for (RequestRecord earlier : other.questions) {
-                if (earlier.step != null
-                        && earlier.number > request.number
-                        && earlier.step.entry().zxid() < zxid) {
-                    throw violation(request + " happened after " + earlier);
+            for (RequestRecord later : other.writesAfter(request)) {
+                if (later.step != null && later.step.entry().zxid() < zxid) {
+                    throw violation(request + " happened after " + later);
                 }
             }
             if (fencesConnections
@@ -57,14 +55,11 @@ final class FifoClientOrder implements Invariant {
 
     /** All requests of the same connection in between were refused, or must have been. */
     private void requireNoGap(SessionHistory.Match match, History history) {
-        for (RequestRecord earlier : match.requestRecord().connectionHistory.questions) {
-            if (earlier == match.requestRecord()) {
+        for (RequestRecord earlier : match.requestRecord().connectionHistory.unanswered()) {
+            if (earlier.number >= match.requestRecord().number) {
                 return;
             }
-            if (earlier.isWrite()
-                    && earlier.step == null
-                    && earlier.header == null
-                    && !refusable(earlier, match, history)) {
+            if (earlier.isWrite() && earlier.step == null && !refusable(earlier, match, history)) {
                 throw violation(match.requestRecord() + " happened, but " + earlier + " did not");
             }
         }

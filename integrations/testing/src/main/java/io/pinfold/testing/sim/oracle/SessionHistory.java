@@ -100,10 +100,14 @@ final class SessionHistory {
 
     /** The requests that may have caused this change: the next ones in order, or otherwise any. */
     private List<RequestRecord> candidates(Model.Step step) {
+        TxnRecord txn = step.txn();
+        if (txn == null) {
+            return List.of();
+        }
         List<RequestRecord> inTurn = new ArrayList<>();
         List<RequestRecord> any = new ArrayList<>();
         for (ConnectionHistory connection : conversations) {
-            for (RequestRecord request : connection.questions) {
+            for (RequestRecord request : connection.writesWith(txn.cxid())) {
                 if (request.step == null && fits(request, step)) {
                     (request.number > lastMatched ? inTurn : any).add(request);
                 }
@@ -114,7 +118,7 @@ final class SessionHistory {
 
     private static boolean fits(RequestRecord request, Model.Step step) {
         TxnRecord txn = step.txn();
-        if (txn == null || !request.isWrite() || request.xid != txn.cxid() || wasRefused(request)) {
+        if (txn == null || request.xid != txn.cxid() || !request.isWrite() || wasRefused(request)) {
             return false;
         }
         if (txn.body() instanceof Txn.CloseSession) {
