@@ -12,8 +12,8 @@ import io.pinfold.server.recovery.InitializeFile;
 import io.pinfold.server.recovery.Recovery;
 import io.pinfold.server.rehearsal.ElectionRehearsal;
 import io.pinfold.server.storage.Disk;
+import io.pinfold.server.storage.DiskFullException;
 import io.pinfold.server.storage.InMemoryDisk;
-import io.pinfold.server.storage.NoRoomException;
 import io.pinfold.server.storage.SplitDisk;
 import io.pinfold.server.storage.Storage;
 import io.pinfold.server.transport.AuditLog;
@@ -165,7 +165,7 @@ public final class PinfoldServer implements AutoCloseable {
             } catch (IOException e) {
                 // The recovery after a crash writes a new log file. A failed start leaves the data as a crash would.
                 if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
-                        .noneMatch(NoRoomException.class::isInstance)) {
+                        .noneMatch(DiskFullException.class::isInstance)) {
                     throw e;
                 }
             }

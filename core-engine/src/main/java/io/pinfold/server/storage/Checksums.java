@@ -1,17 +1,10 @@
 package io.pinfold.server.storage;
 
-import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /** The checksums of all files. Stateless. */
 final class Checksums {
     private Checksums() {}
-
-    static int crc(ByteBuffer bytes, int from, int to) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.duplicate().limit(to).position(from));
-        return (int) crc.getValue();
-    }
 
     static int crc(byte[] bytes, int off, int len) {
         CRC32C crc = new CRC32C();
@@ -22,7 +15,8 @@ final class Checksums {
     /** {@return the checksum of a transaction, which is the same on every member} */
     static int content(long zxid, byte[] payload) {
         CRC32C crc = new CRC32C();
-        crc.update(ByteBuffer.allocate(12).putLong(zxid).putInt(payload.length).flip());
+        update(crc, zxid, Long.SIZE);
+        update(crc, payload.length, Integer.SIZE);
         crc.update(payload, 0, payload.length);
         return (int) crc.getValue();
     }
@@ -45,10 +39,15 @@ final class Checksums {
     static int salt(Identity identity, long sequence) {
         CRC32C crc = new CRC32C();
         crc.update(identity.sessionKey(), 0, identity.sessionKey().length);
-        crc.update(ByteBuffer.allocate(16)
-                .putLong(identity.incarnation())
-                .putLong(sequence)
-                .flip());
+        update(crc, identity.incarnation(), Long.SIZE);
+        update(crc, sequence, Long.SIZE);
         return (int) crc.getValue();
+    }
+
+    /** Adds a big-endian number without a buffer, which would be garbage for each entry. */
+    private static void update(CRC32C crc, long number, int bits) {
+        for (int shift = bits - 8; shift >= 0; shift -= 8) {
+            crc.update((int) (number >>> shift));
+        }
     }
 }

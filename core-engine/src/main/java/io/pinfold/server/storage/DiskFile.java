@@ -5,8 +5,6 @@ import java.nio.ByteBuffer;
 
 /** An open file of a {@link Disk}, without a position of its own. Reading is thread-safe; one thread writes. */
 public interface DiskFile extends AutoCloseable {
-    /** {@return the name under which it was opened} */
-    String name();
 
     /** {@return the length in bytes} */
     long size() throws IOException;

@@ -114,15 +114,15 @@ public final class FileDisk implements Disk {
         Set<StandardOpenOption> how =
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
-            return new OpenFile(name, FileChannel.open(directory.resolve(name), how, PrivateFiles.rights(directory)));
+            return new OpenFile(FileChannel.open(directory.resolve(name), how, PrivateFiles.rights(directory)));
         } catch (FileSystemException e) {
-            throw saysFull(e) ? new NoRoomException(e.getMessage()) : e;
+            throw saysFull(e) ? new DiskFullException(e.getMessage()) : e;
         }
     }
 
     @Override
     public DiskFile open(String name) throws IOException {
-        return new OpenFile(name, FileChannel.open(directory.resolve(name), access));
+        return new OpenFile(FileChannel.open(directory.resolve(name), access));
     }
 
     @Override
@@ -162,9 +162,9 @@ public final class FileDisk implements Disk {
                 : place.getUsableSpace(); // some file systems do not report it
     }
 
-    /** {@return the exception of a failed write: a {@link NoRoomException} if the disk is full} */
+    /** {@return the exception of a failed write: a {@link DiskFullException} if the disk is full} */
     private IOException explained(IOException e) {
-        return saysFull(e) || usableBytes() < FULL_BYTES ? new NoRoomException(String.valueOf(e.getMessage())) : e;
+        return saysFull(e) || usableBytes() < FULL_BYTES ? new DiskFullException(String.valueOf(e.getMessage())) : e;
     }
 
     private static boolean saysFull(IOException e) {
@@ -183,17 +183,12 @@ public final class FileDisk implements Disk {
 
     /** An open file. */
     private final class OpenFile implements DiskFile {
-        private final String name;
+
         private final FileChannel channel;
 
-        OpenFile(String name, FileChannel channel) {
-            this.name = name;
-            this.channel = channel;
-        }
+        OpenFile(FileChannel channel) {
 
-        @Override
-        public String name() {
-            return name;
+            this.channel = channel;
         }
 
         @Override

@@ -37,11 +37,6 @@ public final class FileNames {
         return ACCEPT_LOSS + zxid(zxid);
     }
 
-    /** {@return the name of an unusable file that is kept for inspection} */
-    static String setAside(String name) {
-        return DAMAGED + name;
-    }
-
     static boolean isSetAside(String name) {
         return name.startsWith(DAMAGED) && isOurs(name.substring(DAMAGED.length()));
     }

@@ -10,120 +10,110 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The two copies of the identity. One is enough: a damaged copy is restored from the other. Confined to the thread that opens the
- * storage.
+ * The two copies of the identity, which also tell a new directory from one that lost files. One copy is enough: a damaged one is
+ * restored from the other. Stateless.
+ *
+ * <p>A new directory gets its first log file and then its identity. So an identity without a log file is damage, and not the
+ * result of a crash. A log file without an identity is the result of a crash only if it is the first and empty.
  */
 final class IdentityFiles {
-    static final String OR_EMPTY =
-            "; or, if this member has peers, empty the directory, and the member learns everything anew" + " from them";
-
     private static final Logger LOG = LoggerFactory.getLogger(IdentityFiles.class);
-    private static final long MAGIC = 0x50494e464c494431L; // "PINFLID1"
-    private static final int VERSION = 1;
-    private static final int CHECKED = 8 + 4 + 16 + 8 + 8 + Identity.SESSION_KEY_BYTES;
+    private static final HeaderFormat FORMAT = new HeaderFormat(0x50494e464c494431L, 64); // "PINFLID1"
+    private static final String BOTH = "(" + FileNames.IDENTITY_A + ", " + FileNames.IDENTITY_B + ")";
+    private static final String OR_EMPTY =
+            "; or, if this member has peers, empty the directory, and the member learns everything anew from them";
 
-    private final Disk disk;
-    private final List<String> names;
-
-    IdentityFiles(Disk disk, List<String> names) {
-        this.disk = disk;
-        this.names = names;
-    }
+    private IdentityFiles() {}
 
     /** {@return whether the directory was ever initialised} */
-    boolean exist() {
-        return names.contains(FileNames.IDENTITY_A) || names.contains(FileNames.IDENTITY_B);
+    static boolean exist(Directory directory) throws IOException {
+        return directory.has(FileNames.IDENTITY_A) || directory.has(FileNames.IDENTITY_B);
     }
 
-    static Identity make(StorageOptions options) {
-        byte[] random = new byte[Identity.SESSION_KEY_BYTES + 24];
-        options.entropy().accept(random);
-        ByteBuffer source = ByteBuffer.wrap(random);
-        byte[] key = new byte[Identity.SESSION_KEY_BYTES];
-        source.get(key);
-        long high = source.getLong() & ~0xf000L | 0x4000L; // a version 4 UUID
-        long low = source.getLong() & Long.MAX_VALUE >>> 1 | Long.MIN_VALUE;
-        UUID clusterId = options.clusterId() == null ? new UUID(high, low) : options.clusterId();
-        return new Identity(clusterId, options.memberId(), source.getLong(), key);
-    }
-
-    void write(Identity identity) throws IOException {
-        write(FileNames.IDENTITY_A, identity);
-        write(FileNames.IDENTITY_B, identity);
-    }
-
-    private void write(String name, Identity identity) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(CHECKED + 4);
-        bytes.putLong(MAGIC).putInt(VERSION);
-        bytes.putLong(identity.clusterId().getMostSignificantBits());
-        bytes.putLong(identity.clusterId().getLeastSignificantBits());
-        bytes.putLong(identity.memberId()).putLong(identity.incarnation()).put(identity.sessionKey());
-        bytes.putInt(Checksums.crc(bytes, 0, CHECKED));
-        String staged = name + FileNames.STAGED;
-        try (DiskFile file = disk.create(staged)) {
-            file.write(0, bytes.flip());
-            file.force();
+    /** Initialises a new directory, or reads the copies and repairs one from the other. */
+    static Identity open(Directory directory, StorageOptions options) throws IOException {
+        if (!exist(directory)) {
+            initialise(directory, options);
         }
-        disk.rename(staged, name);
-        disk.forceDirectory();
+        Identity identity = read(directory);
+        for (String name : List.of(FileNames.IDENTITY_A, FileNames.IDENTITY_B)) {
+            Identity copy = read(directory, name);
+            if (copy == null) {
+                LOG.warn("copy-rewritten dir={} file={}", directory.location(), name);
+                directory.replace(name, bytes(identity));
+            } else if (!bytes(copy).equals(bytes(identity))) {
+                throw new StorageException("the files " + FileNames.IDENTITY_A + " and " + FileNames.IDENTITY_B + " in "
+                        + directory.location() + " belong to different members; remove the wrong one");
+            }
+        }
+        if (identity.memberId() != options.memberId()) {
+            throw new StorageException("data directory " + directory.location() + " belongs to member "
+                    + identity.memberId() + ", not to member " + options.memberId()
+                    + "; correct the number of the member or its directory");
+        }
+        return identity;
     }
 
-    /** Reads the copies and repairs one from the other. */
-    Identity read() throws IOException {
-        Identity a = read(FileNames.IDENTITY_A);
-        Identity b = read(FileNames.IDENTITY_B);
-        if (a == null && b == null) {
-            throw damaged();
-        }
-        if (a == null || b == null) {
-            String bad = a == null ? FileNames.IDENTITY_A : FileNames.IDENTITY_B;
-            LOG.warn("copy-rewritten dir={} file={}", disk.location(), bad);
-            Identity good = a == null ? b : a;
-            write(bad, good);
-            return good;
-        }
-        if (!a.toString().equals(b.toString()) || !Arrays.equals(a.sessionKey(), b.sessionKey())) {
-            throw new StorageException("the files " + FileNames.IDENTITY_A + " and " + FileNames.IDENTITY_B + " in "
-                    + disk.location() + " belong to different members; remove the wrong one");
-        }
-        return a;
-    }
-
-    /** {@return the identity from an intact copy; the other one stays as it is} */
-    Identity readUnrepaired() throws IOException {
-        Identity a = read(FileNames.IDENTITY_A);
-        Identity intact = a == null ? read(FileNames.IDENTITY_B) : a;
+    /** {@return the identity from an intact copy} Changes nothing. */
+    static Identity read(Directory directory) throws IOException {
+        Identity a = read(directory, FileNames.IDENTITY_A);
+        Identity intact = a == null ? read(directory, FileNames.IDENTITY_B) : a;
         if (intact == null) {
-            throw damaged();
+            throw new StorageException("both copies of the identity " + BOTH + " in " + directory.location()
+                    + " are damaged or of a later format; restore one from a backup" + OR_EMPTY);
         }
         return intact;
     }
 
-    private StorageException damaged() {
-        return new StorageException("both copies of the identity (" + FileNames.IDENTITY_A + ", "
-                + FileNames.IDENTITY_B + ") in " + disk.location()
-                + " are damaged or of a later format; restore one from a backup" + OR_EMPTY);
+    private static @Nullable Identity read(Directory directory, String name) throws IOException {
+        ByteBuffer in = directory.read(name, FORMAT);
+        return in == null
+                ? null
+                : new Identity(HeaderFormat.getId(in), in.getLong(), in.getLong(), HeaderFormat.getKey(in));
     }
 
-    private @Nullable Identity read(String name) throws IOException {
-        if (!names.contains(name)) {
-            return null;
+    private static ByteBuffer bytes(Identity identity) {
+        return FORMAT.write(out -> {
+            HeaderFormat.putId(out, identity.clusterId());
+            out.putLong(identity.memberId()).putLong(identity.incarnation()).put(identity.sessionKey());
+        });
+    }
+
+    private static void initialise(Directory directory, StorageOptions options) throws IOException {
+        List<Long> logs = directory.numbers(FileNames.LOG);
+        boolean isNew = logs.isEmpty() || logs.equals(List.of(1L)) && isUnused(directory, FileNames.log(1));
+        if (!isNew || !directory.numbers(FileNames.SNAPSHOT).isEmpty()) {
+            throw new StorageException("data directory " + directory.location() + " has lost its identity " + BOTH
+                    + "; restore one of the two from a backup" + OR_EMPTY);
         }
-        ByteBuffer bytes = ByteBuffer.allocate(CHECKED + 4);
-        try (DiskFile file = new ResilientFile(disk.open(name), new RoomWait())) {
-            file.read(0, bytes);
+        if (!logs.isEmpty()) {
+            directory.delete(FileNames.log(1));
         }
-        if (bytes.hasRemaining()
-                || bytes.getInt(CHECKED) != Checksums.crc(bytes, 0, CHECKED)
-                || bytes.flip().getLong() != MAGIC
-                || bytes.getInt() != VERSION) {
-            return null;
+        Identity identity = make(options);
+        new SegmentFiles(directory, options, identity)
+                .create(1, 0, 0, 0, List.of())
+                .close();
+        MetadataFiles.create(directory, new Metadata(0, 0, false, false, identity.clusterId(), identity.sessionKey()));
+        directory.replace(FileNames.IDENTITY_A, bytes(identity));
+        directory.replace(FileNames.IDENTITY_B, bytes(identity));
+    }
+
+    /** {@return whether a log file has neither a first record nor a first identifier} */
+    private static boolean isUnused(Directory directory, String log) throws IOException {
+        try (DiskFile file = directory.disk.open(log)) {
+            ByteBuffer ends = ByteBuffer.allocate(RecordFormat.HEADER + RecordFormat.SLOT);
+            file.read(SegmentHeader.BYTES, ends.limit(RecordFormat.HEADER));
+            file.read(Math.max(0, file.size() - RecordFormat.SLOT), ends.clear().position(RecordFormat.HEADER));
+            return Arrays.equals(ends.array(), new byte[ends.capacity()]);
         }
-        UUID clusterId = new UUID(bytes.getLong(), bytes.getLong());
-        long memberId = bytes.getLong();
-        long incarnation = bytes.getLong();
-        byte[] key = new byte[Identity.SESSION_KEY_BYTES];
-        bytes.get(key);
-        return new Identity(clusterId, memberId, incarnation, key);
+    }
+
+    private static Identity make(StorageOptions options) {
+        ByteBuffer random = ByteBuffer.allocate(Identity.SESSION_KEY_BYTES + 24);
+        options.entropy().accept(random.array());
+        byte[] key = HeaderFormat.getKey(random);
+        long high = random.getLong() & ~0xf000L | 0x4000L; // a version 4 UUID
+        long low = random.getLong() & Long.MAX_VALUE >>> 1 | Long.MIN_VALUE;
+        return new Identity(new UUID(high, low), options.memberId(), random.getLong(), key);
     }
 }

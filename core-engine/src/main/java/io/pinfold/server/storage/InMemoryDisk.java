@@ -7,23 +7,17 @@ import java.nio.file.FileAlreadyExistsException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A data directory in memory, for members without a disk. It outlives its storage, so such a member can be restarted within the
- * process. Thread-safe: one lock.
+ * process. Thread-safe as {@link Disk} asks.
  */
 public final class InMemoryDisk implements Disk {
     private final String location;
-    private final ReentrantLock guard = new ReentrantLock();
-    private final TreeMap<String, Content> files = new TreeMap<>();
-
-    /** The bytes of one file. */
-    private static final class Content {
-        byte[] bytes = new byte[0];
-        int size;
-    }
+    private final Map<String, MemoryFile> files = new ConcurrentSkipListMap<>();
 
     /** Makes an empty directory. */
     public InMemoryDisk(String location) {
@@ -42,67 +36,37 @@ public final class InMemoryDisk implements Disk {
 
     @Override
     public List<String> list() {
-        guard.lock();
-        try {
-            return new ArrayList<>(files.keySet());
-        } finally {
-            guard.unlock();
-        }
+        return new ArrayList<>(files.keySet());
     }
 
     @Override
     public DiskFile create(String name) throws IOException {
-        guard.lock();
-        try {
-            if (files.containsKey(name)) {
-                throw new FileAlreadyExistsException(name);
-            }
-            Content content = new Content();
-            files.put(name, content);
-            return new Handle(name, content);
-        } finally {
-            guard.unlock();
+        if (files.putIfAbsent(name, new MemoryFile()) != null) {
+            throw new FileAlreadyExistsException(name);
         }
+        return open(name);
     }
 
     @Override
     public DiskFile open(String name) throws IOException {
-        guard.lock();
-        try {
-            Content content = files.get(name);
-            if (content == null) {
-                throw new FileNotFoundException(name);
-            }
-            return new Handle(name, content);
-        } finally {
-            guard.unlock();
-        }
+        return existing(name, files.get(name));
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        guard.lock();
-        try {
-            Content content = files.remove(from);
-            if (content == null) {
-                throw new FileNotFoundException(from);
-            }
-            files.put(to, content);
-        } finally {
-            guard.unlock();
-        }
+        files.put(to, existing(from, files.remove(from)));
     }
 
     @Override
     public void delete(String name) throws IOException {
-        guard.lock();
-        try {
-            if (files.remove(name) == null) {
-                throw new FileNotFoundException(name);
-            }
-        } finally {
-            guard.unlock();
+        existing(name, files.remove(name));
+    }
+
+    private static MemoryFile existing(String name, @Nullable MemoryFile file) throws IOException {
+        if (file == null) {
+            throw new FileNotFoundException(name);
         }
+        return file;
     }
 
     @Override
@@ -115,73 +79,38 @@ public final class InMemoryDisk implements Disk {
         // the files stay
     }
 
-    /** An open file. */
-    private final class Handle implements DiskFile {
-        private final String name;
-        private final Content content;
-
-        Handle(String name, Content content) {
-            this.name = name;
-            this.content = content;
-        }
-
-        @Override
-        public String name() {
-            return name;
-        }
+    /** One thread writes, and sets the size last. Readers take the size first, so they see all that was written before. */
+    private static final class MemoryFile implements DiskFile {
+        private volatile byte[] bytes = new byte[0];
+        private volatile int size;
 
         @Override
         public long size() {
-            guard.lock();
-            try {
-                return content.size;
-            } finally {
-                guard.unlock();
-            }
+            return size;
         }
 
         @Override
         public int read(long position, ByteBuffer into) {
-            guard.lock();
-            try {
-                int count = (int) Math.max(0, Math.min(into.remaining(), content.size - position));
-                if (count > 0) {
-                    into.put(content.bytes, (int) position, count);
-                }
-                return count;
-            } finally {
-                guard.unlock();
+            int count = (int) Math.max(0, Math.min(into.remaining(), size - position));
+            if (count > 0) {
+                into.put(bytes, (int) position, count);
             }
+            return count;
         }
 
         @Override
         public void write(long position, ByteBuffer from) {
-            guard.lock();
-            try {
-                int count = from.remaining();
-                grow(position + count);
-                from.get(content.bytes, (int) position, count);
-            } finally {
-                guard.unlock();
+            long end = position + from.remaining();
+            if (end > bytes.length) {
+                bytes = Arrays.copyOf(bytes, (int) Math.max(end, Math.min(bytes.length * 2L, 1 << 28)));
             }
+            from.get(bytes, (int) position, from.remaining());
+            size = (int) Math.max(size, end);
         }
 
         @Override
-        public void extend(long size) {
-            guard.lock();
-            try {
-                grow(size);
-            } finally {
-                guard.unlock();
-            }
-        }
-
-        private void grow(long size) {
-            if (size > content.bytes.length) {
-                long room = Math.max(size, Math.min(content.bytes.length * 2L, 1 << 28));
-                content.bytes = Arrays.copyOf(content.bytes, (int) room);
-            }
-            content.size = (int) Math.max(content.size, size);
+        public void extend(long newSize) {
+            write(newSize, ByteBuffer.allocate(0));
         }
 
         @Override

@@ -3,34 +3,32 @@ package io.pinfold.server.storage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the log from a position on, across files, while it is being written. Confined to the disk thread.
+ * Reads the log from a position on, across files, while it is being written. Confined to one thread.
  */
 final class LogCursor implements AutoCloseable {
     private final SegmentFiles files;
-    private SegmentHeader header;
-    private DiskFile file;
+
     private RecordReader reader;
 
     private LogCursor(SegmentFiles files, SegmentHeader header) throws IOException {
         this.files = files;
-        this.header = header;
-        this.file = files.open(header.sequence());
-        this.reader = new RecordReader(file, header, files.format(header.sequence()));
+        this.reader = files.reader(header);
     }
 
     /** Goes to the last entry that is not after a zxid, which the log must reach back to. */
     static LogCursor at(SegmentFiles files, List<SegmentHeader> headers, long zxid) throws IOException {
         int index = 0;
         for (int i = 0; i < headers.size(); i++) {
-            if (headers.get(i).previousZxid() <= zxid && WriteAheadLog.limit(headers, i) >= zxid) {
+            if (headers.get(i).previousZxid() <= zxid && SegmentHeader.limit(headers, i) >= zxid) {
                 index = i;
             }
         }
         LogCursor cursor = new LogCursor(files, headers.get(index));
         try {
-            cursor.skipTo(Math.min(zxid, WriteAheadLog.limit(headers, index)));
+            cursor.skipTo(Math.min(zxid, SegmentHeader.limit(headers, index)));
             return cursor;
         } catch (IOException e) {
             cursor.close();
@@ -40,12 +38,15 @@ final class LogCursor implements AutoCloseable {
 
     private void skipTo(long zxid) throws IOException {
         reader.jumpTo(zxid);
-        while (reader.zxid() < zxid) {
-            long nextZxid = reader.peekZxid();
-            if (nextZxid == 0 || nextZxid > zxid || reader.next() == null) {
-                return;
-            }
+        while (nextUpTo(zxid) != null) {
+            // the reader keeps the place
         }
+    }
+
+    /** {@return the next entry of this file, unless it is after a zxid or cannot be read} */
+    private @Nullable LogEntry nextUpTo(long zxid) throws IOException {
+        long nextZxid = reader.zxid() < zxid ? reader.peekZxid() : 0;
+        return nextZxid != 0 && nextZxid <= zxid ? reader.next() : null;
     }
 
     /** {@return the entry behind which the next slice goes on} */
@@ -60,7 +61,7 @@ final class LogCursor implements AutoCloseable {
 
     /** {@return whether the file that is read is still one of these} */
     boolean isIn(List<SegmentHeader> headers) {
-        return headers.contains(header);
+        return headers.contains(reader.header);
     }
 
     LogSlice next(List<SegmentHeader> headers, long lastZxid, int maxBytes) throws IOException {
@@ -68,30 +69,34 @@ final class LogCursor implements AutoCloseable {
         long previousChain = reader.chain();
         List<LogEntry> entries = new ArrayList<>();
         long bytes = 0;
+        long limit = Math.min(lastZxid, limit(headers));
         while (reader.zxid() < lastZxid && (entries.isEmpty() || bytes < maxBytes)) {
-            int index = headers.indexOf(header);
-            long limit = Math.min(lastZxid, WriteAheadLog.limit(headers, index));
-            long nextZxid = reader.zxid() < limit ? reader.peekZxid() : 0;
-            LogEntry entry = nextZxid != 0 && nextZxid <= limit ? reader.next() : null;
+
+            LogEntry entry = nextUpTo(limit);
             if (entry != null) {
                 entries.add(entry);
                 bytes += entry.payload().length;
-            } else if (!moveOn(headers, index)) {
+            } else if (moveOn(headers)) {
+                limit = Math.min(lastZxid, limit(headers));
+            } else {
                 break;
             }
         }
         return new LogSlice(previousZxid, previousChain, entries);
     }
 
+    private long limit(List<SegmentHeader> headers) {
+        return SegmentHeader.limit(headers, headers.indexOf(reader.header));
+    }
+
     /** Goes on in the file that continues after the place where this one ends. */
-    private boolean moveOn(List<SegmentHeader> headers, int index) throws IOException {
+    private boolean moveOn(List<SegmentHeader> headers) throws IOException {
+        int index = headers.indexOf(reader.header);
         for (int i = headers.size() - 1; i > index; i--) {
             SegmentHeader candidate = headers.get(i);
-            if (candidate.previousZxid() == reader.zxid() && WriteAheadLog.limit(headers, i) > reader.zxid()) {
-                file.close();
-                header = candidate;
-                file = files.open(candidate.sequence());
-                reader = new RecordReader(file, candidate, files.format(candidate.sequence()));
+            if (candidate.previousZxid() == reader.zxid() && SegmentHeader.limit(headers, i) > reader.zxid()) {
+                reader.close();
+                reader = files.reader(candidate);
                 return true;
             }
         }
@@ -100,6 +105,6 @@ final class LogCursor implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        file.close();
+        reader.close();
     }
 }

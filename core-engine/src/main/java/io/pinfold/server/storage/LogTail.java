@@ -41,7 +41,7 @@ public final class LogTail implements AutoCloseable {
 
     private void findNewFiles() throws IOException {
         long newest = headers.get(headers.size() - 1).sequence();
-        for (long sequence : FileNames.numbers(files.disk().list(), FileNames.LOG)) {
+        for (long sequence : files.directory.numbers(FileNames.LOG)) {
             if (sequence > newest) {
                 headers.add(files.header(sequence));
             }

@@ -1,6 +1,5 @@
 package io.pinfold.server.storage;
 
-import java.util.Arrays;
 import java.util.UUID;
 
 /**
@@ -11,7 +10,7 @@ import java.util.UUID;
  * @param joined whether the directory belongs to a cluster yet
  * @param admitted whether this member's votes mean something: it was there when that cluster began, or
  *     was admitted later
- * @param clusterId the cluster; before adoption the one that this member would found
+ * @param clusterId the cluster; before it has joined, the one that this member would found
  * @param sessionKey 32 secret bytes, shared by the cluster, from which session passwords are derived
  */
 public record Metadata(long epoch, int votedFor, boolean joined, boolean admitted, UUID clusterId, byte[] sessionKey) {
@@ -26,18 +25,9 @@ public record Metadata(long epoch, int votedFor, boolean joined, boolean admitte
         return new Metadata(epoch, votedFor, true, admitted, cluster, key);
     }
 
-    boolean isSameAs(Metadata other) {
-        return epoch == other.epoch
-                && votedFor == other.votedFor
-                && joined == other.joined
-                && admitted == other.admitted
-                && clusterId.equals(other.clusterId)
-                && Arrays.equals(sessionKey, other.sessionKey);
-    }
-
     @Override
     public String toString() {
-        return "Metadata[epoch=" + epoch + ", votedFor=" + votedFor + ", adopted=" + joined + ", founder=" + admitted
+        return "Metadata[epoch=" + epoch + ", votedFor=" + votedFor + ", joined=" + joined + ", admitted=" + admitted
                 + ", clusterId=" + clusterId + "]";
     }
 }

@@ -1,29 +1,43 @@
 package io.pinfold.server.storage;
 
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Reads the log and snapshots for peers, and for this member when it catches up. Confined to the disk thread. */
+/**
+ * Reads the log and snapshots for peers, and for this member when it catches up. Remembers how far each has come, so that the log
+ * after that is kept. Confined to the disk thread, but for {@link #sendFrom} and {@link #oldestNeeded}.
+ */
 final class PeerReads {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerReads.class);
+    /** A peer that requested nothing while more snapshots than these were written is forgotten. */
+    private static final int SNAPSHOTS_REMEMBERED = 4;
+
+    private record Position(long zxid, int snapshotsWritten) {}
+
+    /** A snapshot that is being read for a peer; the next block is read ahead, to recognise the last one. */
+    private record Outgoing(SnapshotReader reader, int index, byte @Nullable [] block) {}
+
     private final WriteAheadLog log;
     private final SnapshotStore snapshots;
     private final WriteFailureLatch writeFailure;
-    private final String location;
     private final long memberId;
-    private final PeerReadPositions positions = new PeerReadPositions();
+    private final Map<Integer, Outgoing> outgoing = new HashMap<>();
+    private final Map<Integer, Position> positions = new ConcurrentHashMap<>();
+    private volatile int snapshotsWritten;
     /** Peers get neither entries nor snapshots from before this one. */
     private volatile long firstSentZxid;
 
-    PeerReads(
-            WriteAheadLog log,
-            SnapshotStore snapshots,
-            WriteFailureLatch writeFailure,
-            String location,
-            long memberId) {
+    PeerReads(WriteAheadLog log, SnapshotStore snapshots, WriteFailureLatch writeFailure, long memberId) {
         this.log = log;
         this.snapshots = snapshots;
         this.writeFailure = writeFailure;
-        this.location = location;
         this.memberId = memberId;
     }
 
@@ -31,29 +45,37 @@ final class PeerReads {
         firstSentZxid = zxid;
     }
 
-    /** {@return the zxid after which a peer needs the log} Called by the snapshot thread when a snapshot was written. */
+    /** The snapshot thread has written a snapshot. {@return the zxid after which a peer needs the log; the highest number if none does} */
     long oldestNeeded() {
-        return positions.oldestNeeded();
+        int written = snapshotsWritten + 1;
+        snapshotsWritten = written;
+        positions.values().removeIf(position -> written - position.snapshotsWritten > SNAPSHOTS_REMEMBERED);
+        return positions.values().stream().mapToLong(Position::zxid).min().orElse(Long.MAX_VALUE);
     }
 
-    /**
-     * {@return the newest snapshot that the log continues without a gap; null if there is none} It is verified while it
-     * is read.
-     */
-    @Nullable
-    SnapshotReader snapshotForPeer() throws IOException {
-        writeFailure.check();
-        SnapshotReader snapshot = snapshots.newestToSend();
-        if (snapshot != null && snapshot.zxid() < Math.max(log.floorZxid(), firstSentZxid)) {
-            snapshot.close();
-            return null;
+    // ---- the log ----
+
+    /** If the log is unreadable, a peer gets a snapshot instead. This member itself cannot continue without its log. */
+    void readLog(DiskCommand.ReadLog read, Consumer<DiskResult> listener) throws IOException {
+        LogSlice slice = null;
+        try {
+            slice = read(read.peer(), read.afterZxid(), read.maxBytes());
+        } catch (IOException e) {
+            if (read.peer() == memberId) {
+                throw e;
+            }
+            LOG.warn("log-not-sent peer={} reason={}", read.peer(), e.getMessage());
+            log.endRead(read.peer());
         }
-        return snapshot;
-    }
-
-    /** A snapshot turned out to be damaged although it could be read once. */
-    void distrust(long snapshotZxid) {
-        snapshots.distrust(snapshotZxid);
+        if (read.peer() == memberId && (slice == null || slice.previousZxid() != read.afterZxid())) {
+            throw new StorageException("what follows on transaction " + FileNames.zxid(read.afterZxid())
+                    + " in the log in " + snapshots.directory.location()
+                    + " could be read when the server started, and cannot be read now; start it again");
+        }
+        if (slice == null && reachesBackTo(read.afterZxid())) {
+            listener.accept(new DiskResult.Unreadable());
+        }
+        listener.accept(new DiskResult.LogRead(read.peer(), slice));
     }
 
     /**
@@ -63,32 +85,78 @@ final class PeerReads {
     @Nullable
     LogSlice read(int peer, long afterZxid, int maxBytes) throws IOException {
         writeFailure.check();
-        positions.reached(peer, afterZxid);
+        positions.put(peer, new Position(afterZxid, snapshotsWritten));
         return peer != memberId && afterZxid < firstSentZxid ? null : log.read(peer, afterZxid, maxBytes);
-    }
-
-    /** As {@link #read}, for this member; throws if the entries cannot be read. */
-    LogSlice readOwn(long afterZxid, int maxBytes) throws IOException {
-        LogSlice slice = read((int) memberId, afterZxid, maxBytes);
-        if (slice == null || slice.previousZxid() != afterZxid) {
-            throw new StorageException("what follows on transaction " + FileNames.zxid(afterZxid) + " in the log in "
-                    + location + " could be read when the server started, and cannot be read now; start it again");
-        }
-        return slice;
-    }
-
-    /** A peer gets a snapshot: the log behind that stays until it has gone on there. */
-    void sending(int peer, long snapshotZxid) {
-        positions.reached(peer, snapshotZxid);
-    }
-
-    /** A peer needs no more of the log. */
-    void endRead(int peer) throws IOException {
-        log.endRead(peer);
     }
 
     /** {@return whether the log begins early enough to have what follows on a zxid} */
     boolean reachesBackTo(long zxid) {
         return log.floorZxid() <= zxid;
+    }
+
+    // ---- snapshots ----
+
+    /** If there is no snapshot to send, requests a new one; the peer asks again. A snapshot is verified while it is read. */
+    void readSnapshot(int peer, int index, Consumer<DiskResult> listener) throws IOException {
+        try {
+            if (index == 0 && !openSnapshot(peer)) {
+                listener.accept(new DiskResult.Unreadable());
+                return;
+            }
+            Outgoing snapshot = outgoing.get(peer);
+            byte[] block = snapshot == null || snapshot.index != index ? null : snapshot.block;
+            if (snapshot != null && block != null) {
+                SnapshotReader reader = snapshot.reader;
+                positions.put(peer, new Position(reader.zxid(), snapshotsWritten));
+                boolean last = !readAhead(peer, reader, index + 1);
+                listener.accept(new DiskResult.SnapshotRead(peer, reader.zxid(), reader.chain(), index, block, last));
+            }
+        } catch (IOException damaged) {
+            LOG.warn("snapshot-not-sent peer={} reason={}", peer, damaged.getMessage());
+            Outgoing snapshot = outgoing.get(peer);
+            if (snapshot != null) {
+                snapshots.distrust(snapshot.reader.zxid());
+            }
+            closeSnapshot(peer);
+            listener.accept(new DiskResult.Unreadable());
+            listener.accept(new DiskResult.SnapshotGone(peer));
+        }
+    }
+
+    /** Opens the newest snapshot. {@return whether there is one that the log continues without a gap} */
+    private boolean openSnapshot(int peer) throws IOException {
+        closeSnapshot(peer);
+        writeFailure.check();
+        SnapshotReader reader = snapshots.newestToSend();
+        if (reader == null) {
+            return false;
+        }
+        outgoing.put(peer, new Outgoing(reader, 0, null));
+        if (reader.zxid() < Math.max(log.floorZxid(), firstSentZxid)) {
+            closeSnapshot(peer);
+            return false;
+        }
+        readAhead(peer, reader, 0);
+        return true;
+    }
+
+    /** {@return whether there is one more block} */
+    private boolean readAhead(int peer, SnapshotReader reader, int index) throws IOException {
+        byte[] block = reader.nextBlock();
+        outgoing.put(peer, new Outgoing(reader, index, block));
+        return block != null;
+    }
+
+    void closeSnapshot(int peer) throws IOException {
+        Outgoing snapshot = outgoing.remove(peer);
+        if (snapshot != null) {
+            snapshot.reader.close();
+        }
+    }
+
+    void closeSnapshots() throws IOException {
+        for (int peer : List.copyOf(outgoing.keySet())) {
+            closeSnapshot(peer);
+        }
     }
 }

@@ -12,22 +12,23 @@ import java.util.List;
  * {@link java.nio.file.NoSuchFileException} then. Confined to one thread.
  */
 public final class ReadOnlyStorage {
-    private final Disk disk;
+    private final Directory directory;
     private final Identity identity;
     private final SegmentFiles files;
     private final List<SegmentHeader> headers = new ArrayList<>();
     private final List<Long> bases = new ArrayList<>();
     private final long lastZxid;
 
-    private ReadOnlyStorage(Disk disk, List<String> names, IdentityFiles identities) throws IOException {
-        this.disk = disk;
-        this.identity = identities.readUnrepaired();
-        this.files = new SegmentFiles(disk, StorageOptions.defaults(), identity, new RoomWait());
+    private ReadOnlyStorage(Directory directory) throws IOException {
+        List<String> names = directory.disk.list();
+        this.directory = directory;
+        this.identity = IdentityFiles.read(directory);
+        this.files = new SegmentFiles(directory, StorageOptions.defaults(), identity);
         for (long sequence : FileNames.numbers(names, FileNames.LOG)) {
             headers.add(files.header(sequence));
         }
         if (headers.isEmpty()) {
-            throw new StorageException("the log files are missing from " + disk.location());
+            throw new StorageException("the log files are missing from " + directory.location());
         }
         this.lastZxid = lastZxid(headers.get(headers.size() - 1));
         findBases(names);
@@ -43,44 +44,29 @@ public final class ReadOnlyStorage {
             throw new StorageException("there is no directory " + directory);
         }
         SplitDisk.check(directory, null);
-        Disk disk = FileDisk.readOnly(directory);
-        List<String> names = disk.list();
-        IdentityFiles identities = new IdentityFiles(disk, names);
-        if (!identities.exist()) {
+        Directory readOnly = new Directory(FileDisk.readOnly(directory), false);
+        if (!IdentityFiles.exist(readOnly)) {
             throw new StorageException(directory + " is no data directory of a Pinfold server");
         }
-        return new ReadOnlyStorage(disk, names, identities);
+        return new ReadOnlyStorage(readOnly);
     }
 
     /** The server writes on while the file is read, so what seems to be missing may have come a moment later. */
     private long lastZxid(SegmentHeader newest) throws IOException {
-        try (DiskFile file = files.open(newest.sequence())) {
-            RecordFormat format = files.format(newest.sequence());
-            SegmentScan scan = SegmentScan.of(file, newest, format);
-            if (scan.rolled() && !hasLaterFile(newest)) {
-                throw new StorageException("log file " + FileNames.log(newest.sequence() + 1) + " is missing from "
-                        + disk.location() + " although it was in use");
-            }
-            if (!scan.isRotten()) {
-                return scan.lastZxid();
-            }
-            SegmentScan again = SegmentScan.of(file, newest, format);
-            if (again.lastZxid() < scan.forcedZxid()) {
-                throw damaged(newest, again.recordsEnd());
-            }
-            return again.lastZxid();
+        SegmentScan scan = files.scan(newest);
+        // The server may have begun a file since this was opened, and even deleted it again.
+        if (scan.rolled() && directory.numbers(FileNames.LOG).stream().noneMatch(later -> later > newest.sequence())) {
+            throw new StorageException(files.describeMissing(newest.sequence() + 1) + " although it was in use");
         }
-    }
-
-    /** The server may have begun a file since this was opened, and even deleted it again. */
-    private boolean hasLaterFile(SegmentHeader header) throws IOException {
-        List<Long> sequences = FileNames.numbers(disk.list(), FileNames.LOG);
-        return !sequences.isEmpty() && sequences.get(sequences.size() - 1) > header.sequence();
+        SegmentScan again = scan.isRotten() ? files.scan(newest) : scan;
+        if (again.lastZxid() < scan.forcedZxid()) {
+            throw new StorageException(files.describeDamage(again.records));
+        }
+        return again.lastZxid();
     }
 
     private void findBases(List<String> names) throws IOException {
-        long floor =
-                headers.stream().mapToLong(SegmentHeader::previousZxid).min().orElseThrow();
+        long floor = SegmentHeader.floorZxid(headers);
         if (floor == 0) {
             bases.add(0L);
         }
@@ -100,9 +86,10 @@ public final class ReadOnlyStorage {
 
     /** Fails if the server knows that it has to get data from another member first. */
     public void requireComplete() throws IOException {
-        LostRange lost = MetadataFiles.lostRangeOf(disk);
+        MetadataFiles.Copy copy = MetadataFiles.peek(directory);
+        LostRange lost = copy == null ? null : copy.lostRange();
         if (lastZxid == 0 || lost != null && lastZxid < lost.neededZxid()) {
-            throw new StorageException("the server of " + disk.location()
+            throw new StorageException("the server of " + directory.location()
                     + " does not have all data yet; use another member, or wait until its leader has sent them");
         }
     }
@@ -124,12 +111,13 @@ public final class ReadOnlyStorage {
 
     /** {@return whether a server has started with the directory, so that others may have its data} */
     public boolean isJoined() throws IOException {
-        return MetadataFiles.isJoined(disk);
+        MetadataFiles.Copy copy = MetadataFiles.peek(directory);
+        return copy == null || copy.metadata().joined();
     }
 
     /** {@return whether a server uses the directory now} */
     public boolean isInUse() throws IOException {
-        return DirectoryLock.isHeld(Path.of(disk.location()));
+        return DirectoryLock.isHeld(Path.of(directory.location()));
     }
 
     /** {@return the last entry of the log} */
@@ -139,7 +127,7 @@ public final class ReadOnlyStorage {
 
     /** {@return the snapshot of a base, which the caller closes} */
     public SnapshotReader snapshot(long zxid) throws IOException {
-        return SnapshotReader.open(disk, FileNames.snapshot(zxid), zxid, identity);
+        return SnapshotReader.open(directory.disk, zxid, identity);
     }
 
     /** {@return what follows a base, also what the server has yet to write; the caller closes it} */
@@ -154,30 +142,9 @@ public final class ReadOnlyStorage {
      * @param upTo the zxid of the last entry to hand over
      */
     public void replay(long base, long upTo, EntryConsumer consumer) throws IOException {
-        for (int i = 0; i < headers.size(); i++) {
-            long limit = Math.min(Math.min(upTo, lastZxid), WriteAheadLog.limit(headers, i));
-            if (limit > base && limit > headers.get(i).previousZxid()) {
-                replay(headers.get(i), base, limit, consumer);
-            }
+        SegmentFiles.Damage damage = files.replay(headers, base, Math.min(upTo, lastZxid), consumer);
+        if (damage != null) {
+            throw new StorageException(files.describeDamage(damage.reader()));
         }
-    }
-
-    private void replay(SegmentHeader header, long base, long limit, EntryConsumer consumer) throws IOException {
-        try (DiskFile file = files.open(header.sequence())) {
-            RecordReader reader = new RecordReader(file, header, files.format(header.sequence()));
-            while (reader.zxid() < limit) {
-                LogEntry entry = reader.next();
-                if (entry == null) {
-                    throw damaged(header, reader.position());
-                }
-                if (entry.zxid() > base && entry.zxid() <= limit) {
-                    consumer.accept(entry);
-                }
-            }
-        }
-    }
-
-    private StorageException damaged(SegmentHeader header, int offset) {
-        return new StorageException(files.describe(header.sequence()) + " is damaged at offset " + offset);
     }
 }

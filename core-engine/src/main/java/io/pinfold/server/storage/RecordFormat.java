@@ -1,12 +1,11 @@
 package io.pinfold.server.storage;
 
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of a record and of its identifier in one log file. Both carry the zxid up to which everything had been
- * forced when they were written. Stateless but for the salt of the file.
+ * forced when they were written. Confined to one thread, because it reuses a buffer.
  *
  * <pre>
  * record:      length 4 | check 4 | zxid 8 | chain 8 | forced 8 | payload | zeros up to a multiple of 8
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * seal:        an identifier with offset 0 and the kind of seal as length
  * </pre>
  */
-record RecordFormat(int salt) {
+final class RecordFormat {
     static final int HEADER = 32;
     /** Size of an identifier; divides every sector size, so a sector holds whole identifiers. */
     static final int SLOT = 32;
@@ -22,6 +21,14 @@ record RecordFormat(int salt) {
     static final int SEALED = 1;
     /** Moreover the next log file has been used. */
     static final int ROLLED = 2;
+
+    private final int salt;
+    /** What a check covers: the salt, and then fields. */
+    private final ByteBuffer checked = ByteBuffer.allocate(36);
+
+    RecordFormat(int salt) {
+        this.salt = salt;
+    }
 
     static int recordBytes(int payloadLength) {
         return (HEADER + payloadLength + 7) & ~7;
@@ -40,46 +47,35 @@ record RecordFormat(int salt) {
     }
 
     int recordCheck(int length, long zxid, long chain, long forcedZxid, int content) {
-        ByteBuffer fields = ByteBuffer.allocate(36);
-        fields.putInt(salt)
-                .putInt(length)
-                .putLong(zxid)
-                .putLong(chain)
-                .putLong(forcedZxid)
-                .putInt(content);
-        return Checksums.crc(fields.array(), 0, 36);
+        salted().putInt(length).putLong(zxid).putLong(chain).putLong(forcedZxid).putInt(content);
+        return check();
     }
 
-    void writeSlot(ByteBuffer out, Slot slot) {
-        out.putLong(slot.zxid)
-                .putInt(slot.offset)
-                .putInt(slot.length)
-                .putLong(slot.forcedZxid)
-                .putInt(slot.recordCheck);
-        out.putInt(slotCheck(out, out.position() - (SLOT - 4)));
+    void writeSlot(ByteBuffer out, long zxid, int offset, int length, long forcedZxid, int recordCheck) {
+        salted().putLong(zxid).putInt(offset).putInt(length).putLong(forcedZxid).putInt(recordCheck);
+        out.put(checked.array(), 4, SLOT - 4).putInt(check());
     }
 
-    /** {@return the identifier at the buffer's position, or null when there is none} */
+    /** {@return the identifier at an index of a buffer on the heap, or null when there is none} */
     @Nullable
     Slot readSlot(ByteBuffer in, int at) {
-        if (slotCheck(in, at) != in.getInt(at + SLOT - 4)) {
+        salted().put(in.array(), at, SLOT - 4);
+        if (check() != in.getInt(at + SLOT - 4)) {
             return null;
         }
         return new Slot(in.getLong(at), in.getInt(at + 8), in.getInt(at + 12), in.getLong(at + 16), in.getInt(at + 24));
     }
 
-    private int slotCheck(ByteBuffer bytes, int at) {
-        CRC32C crc = new CRC32C();
-        crc.update(ByteBuffer.allocate(4).putInt(salt).flip());
-        crc.update(bytes.duplicate().limit(at + SLOT - 4).position(at));
-        return (int) crc.getValue();
+    private ByteBuffer salted() {
+        return checked.clear().putInt(salt);
+    }
+
+    private int check() {
+        return Checksums.crc(checked.array(), 0, checked.position());
     }
 
     /** What is kept apart from a record to know of it when the record itself cannot be read. Immutable. */
     record Slot(long zxid, int offset, int length, long forcedZxid, int recordCheck) {
-        static Slot seal(long forcedZxid, int kind) {
-            return new Slot(forcedZxid, 0, kind, forcedZxid, 0);
-        }
 
         boolean isSeal() {
             return offset == 0;

@@ -6,13 +6,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Walks the records of one log file from the first on and stops at the first that is not the valid continuation. Confined
- * to one thread.
+ * to one thread. Owns the file.
  */
-final class RecordReader {
+final class RecordReader implements AutoCloseable {
     private static final int BUFFER_BYTES = 256 << 10;
 
-    private final DiskFile file;
-    private final RecordFormat format;
+    final DiskFile file;
+    final SegmentHeader header;
+    final RecordFormat format;
+
     private final int end;
     private ByteBuffer buffer;
     private long bufferStart;
@@ -24,6 +26,7 @@ final class RecordReader {
 
     RecordReader(DiskFile file, SegmentHeader header, RecordFormat format) {
         this.file = file;
+        this.header = header;
         this.format = format;
         this.end = header.size();
         this.buffer = ByteBuffer.allocate(Math.min(BUFFER_BYTES, end));
@@ -36,52 +39,63 @@ final class RecordReader {
     /** {@return the next entry, or null when what follows is not a valid record; then it stays null} */
     @Nullable
     LogEntry next() throws IOException {
-        if (!fill(RecordFormat.HEADER)) {
-            return null;
-        }
-        int at = (int) (position - bufferStart);
-        int length = buffer.getInt(at);
+        return read(null);
+    }
+
+    /**
+     * {@return the entry at the position, if its record is valid} The check value of a record covers everything that has to be known to go
+     * on behind it.
+     *
+     * @param slot the identifier that the record must match, if the reader jumped; otherwise it must continue the chain
+     */
+    private @Nullable LogEntry read(RecordFormat.@Nullable Slot slot) throws IOException {
+        int length = fill(RecordFormat.HEADER) ? buffer.getInt(at()) : -1;
         if (length < 0 || length > LogEntry.MAX_PAYLOAD_BYTES || !fill(RecordFormat.recordBytes(length))) {
             return null;
         }
-        at = (int) (position - bufferStart);
-        LogEntry entry = entryAt(at, length);
-        int content = Checksums.content(entry.zxid(), entry.payload());
-        long nextChain = ChainHash.next(chain, entry, content);
+        int at = at();
+        int check = buffer.getInt(at + 4);
+        long recordChain = buffer.getLong(at + 16);
         long recordForced = buffer.getLong(at + 24);
-        if (entry.zxid() <= zxid
-                || buffer.getLong(at + 16) != nextChain
-                || buffer.getInt(at + 4) != format.recordCheck(length, entry.zxid(), nextChain, recordForced, content)
-                || !isPadded(at, length)) {
+        LogEntry entry = new LogEntry(buffer.getLong(at + 8), new byte[length]);
+        buffer.get(at + RecordFormat.HEADER, entry.payload());
+        int content = Checksums.content(entry.zxid(), entry.payload());
+        boolean belongsHere = slot == null
+                ? entry.zxid() > zxid && recordChain == ChainHash.next(chain, entry, content) && isPadded(at, length)
+                : entry.zxid() == slot.zxid() && check == slot.recordCheck();
+        if (!belongsHere || check != format.recordCheck(length, entry.zxid(), recordChain, recordForced, content)) {
             return null;
         }
         position += RecordFormat.recordBytes(length);
         zxid = entry.zxid();
-        chain = nextChain;
+        chain = recordChain;
         forcedZxid = Math.max(forcedZxid, recordForced);
         count++;
         return entry;
     }
 
-    /** {@return the zxid that the next record claims to have, unverified; 0 when there is none} */
-    long peekZxid() throws IOException {
-        if (!fill(RecordFormat.HEADER)) {
-            return 0;
-        }
-        int at = (int) (position - bufferStart);
-        long next = buffer.getLong(at + 8);
-        return next > zxid ? next : reread();
+    /** {@return the index of the position in the buffer} */
+    private int at() {
+        return (int) (position - bufferStart);
     }
 
-    /** A record may have been written behind what was read ahead. */
-    private long reread() throws IOException {
-        buffer.limit(0);
-        bufferStart = position;
-        if (!fill(RecordFormat.HEADER)) {
-            return 0;
+    /** {@return the zxid that the next record claims to have, unverified; 0 when there is none} */
+    long peekZxid() throws IOException {
+        if (claimedZxid() <= zxid) {
+            buffer.limit(0); // a record may have been written behind what was read ahead
         }
-        long next = buffer.getLong(8);
+        long next = claimedZxid();
         return next > zxid ? next : 0;
+    }
+
+    private long claimedZxid() throws IOException {
+        return fill(RecordFormat.HEADER) ? buffer.getLong(at() + 8) : 0;
+    }
+
+    /** {@return the zxid of the record that could not be read, as far as its identifier tells} */
+    long damagedZxid() throws IOException {
+        RecordFormat.Slot slot = slot(count);
+        return slot != null && slot.offset() == position ? slot.zxid() : zxid + 1;
     }
 
     /**
@@ -102,7 +116,12 @@ final class RecordReader {
         }
         RecordFormat.Slot slot = low == 0 ? null : slot(low - 1);
         if (slot != null) {
-            jumpBehind(slot, low);
+            position = slot.offset();
+            if (read(slot) == null) {
+                position = SegmentHeader.BYTES;
+            } else {
+                count = low;
+            }
         }
     }
 
@@ -110,35 +129,6 @@ final class RecordReader {
         ByteBuffer bytes = ByteBuffer.allocate(RecordFormat.SLOT);
         file.read(end - (index + 1L) * RecordFormat.SLOT, bytes);
         return format.readSlot(bytes, 0);
-    }
-
-    /** The check value of the record covers everything that has to be known to go on behind it. */
-    private void jumpBehind(RecordFormat.Slot slot, int records) throws IOException {
-        int before = position;
-        position = slot.offset();
-        if (fill(RecordFormat.recordBytes(slot.length()))) {
-            int at = (int) (position - bufferStart);
-            LogEntry entry = entryAt(at, slot.length());
-            long recordChain = buffer.getLong(at + 16);
-            long recordForced = buffer.getLong(at + 24);
-            int content = Checksums.content(entry.zxid(), entry.payload());
-            int check = format.recordCheck(slot.length(), entry.zxid(), recordChain, recordForced, content);
-            if (entry.zxid() == slot.zxid() && check == buffer.getInt(at + 4) && check == slot.recordCheck()) {
-                position += RecordFormat.recordBytes(slot.length());
-                zxid = entry.zxid();
-                chain = recordChain;
-                forcedZxid = Math.max(forcedZxid, recordForced);
-                count = records;
-                return;
-            }
-        }
-        position = before;
-    }
-
-    private LogEntry entryAt(int at, int length) {
-        byte[] payload = new byte[length];
-        buffer.get(at + RecordFormat.HEADER, payload);
-        return new LogEntry(buffer.getLong(at + 8), payload);
     }
 
     private boolean isPadded(int at, int length) {
@@ -192,5 +182,10 @@ final class RecordReader {
     /** {@return how many records were read} */
     int count() {
         return count;
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
     }
 }

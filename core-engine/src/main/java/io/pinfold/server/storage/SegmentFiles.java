@@ -1,12 +1,11 @@
 package io.pinfold.server.storage;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates and opens log files. Confined to the disk thread, but for opening and reading headers.
+ * Creates and opens log files. Confined to the disk thread, but for reading.
  *
  * <p>A file gets its name only when its header and its size are durable. So a log file that is empty, too short or without a
  * header is damaged, and not the result of a crash.
@@ -17,34 +16,92 @@ final class SegmentFiles {
 
     private static final long SMALLEST = 1 << 20;
 
-    private final Disk disk;
+    final Directory directory;
+
     private final StorageOptions options;
     private final Identity identity;
-    private final RoomWait room;
+
     private final AppendBuffers buffers = new AppendBuffers();
 
-    SegmentFiles(Disk disk, StorageOptions options, Identity identity, RoomWait room) {
-        this.disk = disk;
+    SegmentFiles(Directory directory, StorageOptions options, Identity identity) {
+        this.directory = directory;
         this.options = options;
         this.identity = identity;
-        this.room = room;
     }
 
-    Disk disk() {
-        return disk;
+    private DiskFile open(long sequence) throws IOException {
+        return directory.open(FileNames.log(sequence));
     }
 
-    DiskFile open(long sequence) throws IOException {
-        return new ResilientFile(disk.open(FileNames.log(sequence)), room);
-    }
-
-    RecordFormat format(long sequence) {
+    private RecordFormat format(long sequence) {
         return new RecordFormat(Checksums.salt(identity, sequence));
+    }
+
+    long size(long sequence) throws IOException {
+        try (DiskFile file = open(sequence)) {
+            return file.size();
+        }
+    }
+
+    /** {@return a reader of a file, which the caller closes} */
+    RecordReader reader(SegmentHeader header) throws IOException {
+        return new RecordReader(open(header.sequence()), header, format(header.sequence()));
+    }
+
+    SegmentScan scan(SegmentHeader header) throws IOException {
+        try (RecordReader reader = reader(header)) {
+            return new SegmentScan(reader);
+        }
+    }
+
+    /**
+     * A place from which a log file cannot be read.
+     *
+     * @param reader stands behind the last readable record
+     * @param zxid the first entry that is missing, as far as is known
+     * @param limit the last entry that was needed from the file
+     */
+    record Damage(RecordReader reader, long zxid, long limit) {}
+
+    /** Hands over the entries between two zxids, verified. {@return where this had to stop; null if it did not} */
+    @Nullable
+    Damage replay(List<SegmentHeader> headers, long afterZxid, long upToZxid, EntryConsumer consumer)
+            throws IOException {
+        for (int i = 0; i < headers.size(); i++) {
+            long lastValid = SegmentHeader.limit(headers, i);
+            long limit = Math.min(upToZxid, lastValid);
+            if (limit <= afterZxid || limit <= headers.get(i).previousZxid()) {
+                continue;
+            }
+            try (RecordReader reader = reader(headers.get(i))) {
+                while (reader.zxid() < limit) {
+                    LogEntry entry = reader.next();
+                    // The caller's end need not be an entry, but the place where another file continues must be one.
+                    if (entry == null || entry.zxid() > limit && limit == lastValid) {
+                        return new Damage(reader, reader.damagedZxid(), limit);
+                    }
+                    if (entry.zxid() > afterZxid && entry.zxid() <= limit) {
+                        consumer.accept(entry);
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    /** {@return for messages: that the file is damaged where a reader stands} */
+    String describeDamage(RecordReader reader) {
+        return describe(reader.header.sequence()) + " is damaged at offset " + reader.position();
+    }
+
+    /** {@return for messages: that a file does not exist} */
+    String describeMissing(long sequence) {
+        return "log file " + FileNames.log(sequence) + " is missing from " + directory.location();
     }
 
     /** {@return the description of a log file for messages} */
     String describe(long sequence) {
-        return "log file " + FileNames.log(sequence) + " in " + disk.location();
+        return "log file " + FileNames.log(sequence) + " in " + directory.location();
     }
 
     /** Reads and checks the header of a log file. */
@@ -61,9 +118,8 @@ final class SegmentFiles {
     @Nullable
     SegmentHeader readHeader(long sequence) throws IOException {
         try (DiskFile file = open(sequence)) {
-            ByteBuffer block = ByteBuffer.allocate(SegmentHeader.BYTES);
-            file.read(0, block);
-            SegmentHeader header = SegmentHeader.read(block.flip());
+
+            SegmentHeader header = SegmentHeader.read(file);
             if (header == null) {
                 return null;
             }
@@ -82,8 +138,8 @@ final class SegmentFiles {
     }
 
     /** {@return a header in place of a damaged one, good for finding what stands in the file and for nothing else} */
-    SegmentHeader standIn(long sequence, long fileBytes) {
-        int size = (int) Math.min(fileBytes, StorageOptions.MAX_SEGMENT_BYTES) & -RecordFormat.SLOT;
+    SegmentHeader standIn(long sequence) throws IOException {
+        int size = (int) Math.min(size(sequence), StorageOptions.MAX_SEGMENT_BYTES) & -RecordFormat.SLOT;
         return new SegmentHeader(size, identity.clusterId(), identity.memberId(), sequence, 0, 0);
     }
 
@@ -91,11 +147,12 @@ final class SegmentFiles {
     SegmentWriter create(long sequence, long previousZxid, long previousChain, long minBytes, List<LogEntry> entries)
             throws IOException {
         int size = (int) Math.max(segmentBytes(sequence), minBytes + 4095 & -4096L);
-        DiskFile file = ResilientFile.create(disk, FileNames.log(sequence) + FileNames.STAGED, room);
+        DiskFile file = directory.stage(FileNames.log(sequence));
         file.extend(size);
         SegmentHeader header = new SegmentHeader(
                 size, identity.clusterId(), identity.memberId(), sequence, previousZxid, previousChain);
-        SegmentWriter writer = SegmentWriter.start(file, header, format(sequence), buffers, options.zeroAheadBytes());
+        file.write(0, header.bytes());
+        SegmentWriter writer = new SegmentWriter(file, header, format(sequence), buffers, options.zeroAheadBytes());
         for (int next = 0; next < entries.size(); ) {
             next = writer.write(entries, next, previousZxid);
         }
@@ -103,8 +160,7 @@ final class SegmentFiles {
             writer.seal(RecordFormat.SEALED); // true as soon as the file has its name
         }
         writer.force();
-        disk.rename(file.name(), FileNames.log(sequence));
-        disk.forceDirectory();
+        directory.publish(FileNames.log(sequence));
         return writer;
     }
 
@@ -113,12 +169,16 @@ final class SegmentFiles {
      * reads all of it when it starts with a new directory.
      */
     private long segmentBytes(long sequence) {
-        long share = sequence == 1 ? 0 : disk.usableBytes() / SHARE & -4096L;
+        long share = sequence == 1 ? 0 : directory.disk.usableBytes() / SHARE & -4096L;
         return Math.min(options.segmentBytes(), Math.max(share, SMALLEST));
     }
 
     /** Goes on writing in an existing log file. */
-    SegmentWriter resume(DiskFile file, SegmentScan scan) {
-        return SegmentWriter.resume(file, scan, format(scan.header().sequence()), buffers, options.zeroAheadBytes());
+    SegmentWriter resume(SegmentScan scan) throws IOException {
+        long sequence = scan.header.sequence();
+        SegmentWriter writer =
+                new SegmentWriter(open(sequence), scan.header, format(sequence), buffers, options.zeroAheadBytes());
+        writer.skip(scan.records);
+        return writer;
     }
 }

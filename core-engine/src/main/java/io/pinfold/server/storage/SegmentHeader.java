@@ -1,6 +1,8 @@
 package io.pinfold.server.storage;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -15,35 +17,35 @@ import org.jspecify.annotations.Nullable;
  * @param previousChain the chain value of that transaction
  */
 record SegmentHeader(int size, UUID clusterId, long memberId, long sequence, long previousZxid, long previousChain) {
-    /** Room for the header; a block of its own, so that later writes never touch it. */
+    /** Space for the header; a block of its own, so that later writes never touch it. */
     static final int BYTES = 4096;
 
-    private static final long MAGIC = 0x50494e464c4f4731L; // "PINFLOG1"
-    private static final int VERSION = 1;
-    private static final int CHECKED = 68;
+    private static final HeaderFormat FORMAT = new HeaderFormat(0x50494e464c4f4731L, 56, BYTES); // "PINFLOG1"
 
-    void write(ByteBuffer out) {
-        int start = out.position();
-        out.putLong(MAGIC).putInt(VERSION).putInt(size);
-        out.putLong(clusterId.getMostSignificantBits()).putLong(clusterId.getLeastSignificantBits());
-        out.putLong(memberId).putLong(sequence).putLong(previousZxid).putLong(previousChain);
-        out.putInt(0); // flags, for later
-        out.putInt(Checksums.crc(out, start, start + CHECKED));
+    ByteBuffer bytes() {
+        return FORMAT.write(out -> {
+            HeaderFormat.putId(out.putInt(size), clusterId);
+            out.putLong(memberId).putLong(sequence).putLong(previousZxid).putLong(previousChain);
+            out.putInt(0); // flags, for later
+        });
     }
 
-    /** {@return the header, or null when the bytes are none or of a later format} */
-    static @Nullable SegmentHeader read(ByteBuffer in) {
-        if (in.remaining() < CHECKED + 4) {
-            return null;
-        }
-        int start = in.position();
-        if (Checksums.crc(in, start, start + CHECKED) != in.getInt(start + CHECKED)
-                || in.getLong() != MAGIC
-                || in.getInt() != VERSION) {
-            return null;
-        }
-        int size = in.getInt();
-        UUID clusterId = new UUID(in.getLong(), in.getLong());
-        return new SegmentHeader(size, clusterId, in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    /** {@return the header of a file, or null when it is damaged or of a later format} */
+    static @Nullable SegmentHeader read(DiskFile file) throws IOException {
+        ByteBuffer in = FORMAT.read(file);
+        return in == null
+                ? null
+                : new SegmentHeader(
+                        in.getInt(), HeaderFormat.getId(in), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    }
+
+    /** {@return the zxid after which these files hold everything} */
+    static long floorZxid(List<SegmentHeader> headers) {
+        return headers.stream().mapToLong(SegmentHeader::previousZxid).min().orElse(Long.MAX_VALUE);
+    }
+
+    /** {@return the last zxid of a file that later files have not made void} */
+    static long limit(List<SegmentHeader> headers, int index) {
+        return floorZxid(headers.subList(index + 1, headers.size()));
     }
 }

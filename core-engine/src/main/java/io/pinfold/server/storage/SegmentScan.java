@@ -16,10 +16,12 @@ final class SegmentScan {
     private static final int CHUNK = 1 << 20;
     private static final byte[] ZEROS = new byte[4096];
 
-    private final DiskFile file;
-    private final SegmentHeader header;
-    private final RecordFormat format;
-    private final RecordReader records;
+    /** Stands behind the last record that can be read with everything before it. */
+    final RecordReader records;
+
+    final SegmentHeader header;
+    private final long fileBytes;
+
     private long forcedZxid;
     private long seenZxid;
     private long damagedZxid = Long.MAX_VALUE;
@@ -28,23 +30,18 @@ final class SegmentScan {
     private int slots;
     private long resyncBudget;
 
-    private SegmentScan(DiskFile file, SegmentHeader header, RecordFormat format) {
-        this.file = file;
-        this.header = header;
-        this.format = format;
-        this.records = new RecordReader(file, header, format);
+    /** Reads the whole file. */
+    SegmentScan(RecordReader records) throws IOException {
+        this.records = records;
+        this.header = records.header;
+        this.fileBytes = records.file.size();
         this.resyncBudget = 2L * header.size();
-    }
-
-    static SegmentScan of(DiskFile file, SegmentHeader header, RecordFormat format) throws IOException {
-        SegmentScan scan = new SegmentScan(file, header, format);
-        while (scan.records.next() != null) {
+        while (records.next() != null) {
             // the reader keeps what is needed
         }
-        scan.forcedZxid = scan.records.forcedZxid();
-        scan.seenZxid = scan.records.zxid();
-        scan.scanBeyondRecords();
-        return scan;
+        forcedZxid = records.forcedZxid();
+        seenZxid = records.zxid();
+        scanBeyondRecords();
     }
 
     private void scanBeyondRecords() throws IOException {
@@ -53,7 +50,7 @@ final class SegmentScan {
         ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK, Math.max(0, header.size() - from)));
         for (int start = from; start < header.size(); start += CHUNK) {
             chunk.clear().limit(Math.min(CHUNK, header.size() - start));
-            file.read(start, chunk);
+            records.file.read(start, chunk);
             chunk.flip();
             for (int at = 0; at < chunk.limit(); at += ZEROS.length) {
                 int end = Math.min(at + ZEROS.length, chunk.limit());
@@ -81,7 +78,7 @@ final class SegmentScan {
             if (position + word < records.position() || chunk.getLong(at + word) == 0) {
                 continue;
             }
-            isSlot = isSlot || takeSlot(format.readSlot(chunk, at));
+            isSlot = isSlot || takeSlot(records.format.readSlot(chunk, at));
             if (!isSlot) {
                 residue = true;
                 takeRecord(position + word);
@@ -114,7 +111,7 @@ final class SegmentScan {
     /** Looks for a record that survived behind a damaged one. */
     private void takeRecord(int position) throws IOException {
         ByteBuffer head = ByteBuffer.allocate(RecordFormat.HEADER);
-        if (position + RecordFormat.HEADER > header.size() || file.read(position, head) < RecordFormat.HEADER) {
+        if (position + RecordFormat.HEADER > header.size() || records.file.read(position, head) < RecordFormat.HEADER) {
             return;
         }
         int length = head.getInt(0);
@@ -127,35 +124,18 @@ final class SegmentScan {
             return;
         }
         ByteBuffer payload = ByteBuffer.allocate(length);
-        file.read(position + RecordFormat.HEADER, payload);
+        records.file.read(position + RecordFormat.HEADER, payload);
         int content = Checksums.content(zxid, payload.array());
         long forced = head.getLong(24);
-        if (format.recordCheck(length, zxid, head.getLong(16), forced, content) == head.getInt(4)) {
+        if (records.format.recordCheck(length, zxid, head.getLong(16), forced, content) == head.getInt(4)) {
             forcedZxid = Math.max(forcedZxid, forced);
             see(zxid);
         }
     }
 
-    SegmentHeader header() {
-        return header;
-    }
-
-    /** {@return where the first byte behind the last valid record is} */
-    int recordsEnd() {
-        return records.position();
-    }
-
-    int count() {
-        return records.count();
-    }
-
     /** {@return the last zxid that can be read with everything before it} */
     long lastZxid() {
         return records.zxid();
-    }
-
-    long chain() {
-        return records.chain();
     }
 
     /** {@return the zxid up to which everything is known to have been forced} */
@@ -186,5 +166,10 @@ final class SegmentScan {
     /** {@return whether every record was forced and nothing else was written, so that writing can continue here} */
     boolean isClean() {
         return forcedZxid == records.zxid() && seenZxid == forcedZxid && !residue && slots == records.count();
+    }
+
+    /** {@return whether the file has lost its end} */
+    boolean isCutShort() {
+        return fileBytes < header.size();
     }
 }

@@ -21,50 +21,34 @@ final class SegmentWriter implements AutoCloseable {
     private final AppendBuffers buffers;
     private final int zeroAhead;
 
-    private int recordsEnd;
+    private int recordsEnd = SegmentHeader.BYTES;
     private int slotsStart;
-    private int recordFrontier;
+    private int recordFrontier = SegmentHeader.BYTES;
     private int slotFrontier;
     private long lastZxid;
     private long chain;
 
-    private SegmentWriter(
-            DiskFile file, SegmentHeader header, RecordFormat format, AppendBuffers buffers, int zeroAhead) {
+    /** Begins behind the header of a file. */
+    SegmentWriter(DiskFile file, SegmentHeader header, RecordFormat format, AppendBuffers buffers, int zeroAhead) {
         this.file = file;
         this.header = header;
         this.format = format;
         this.buffers = buffers;
         this.zeroAhead = zeroAhead;
+        this.slotsStart = header.size();
+        this.slotFrontier = header.size();
+        this.lastZxid = header.previousZxid();
+        this.chain = header.previousChain();
     }
 
-    /** Starts a file that is still under construction. */
-    static SegmentWriter start(
-            DiskFile file, SegmentHeader header, RecordFormat format, AppendBuffers buffers, int zeroAhead)
-            throws IOException {
-        ByteBuffer block = ByteBuffer.allocate(SegmentHeader.BYTES);
-        header.write(block);
-        file.write(0, block.clear());
-        SegmentWriter writer = new SegmentWriter(file, header, format, buffers, zeroAhead);
-        writer.recordsEnd = SegmentHeader.BYTES;
-        writer.slotsStart = header.size();
-        writer.recordFrontier = SegmentHeader.BYTES;
-        writer.slotFrontier = header.size();
-        writer.lastZxid = header.previousZxid();
-        writer.chain = header.previousChain();
-        return writer;
-    }
-
-    /** Goes on in a file whose every record is known to be forced. */
-    static SegmentWriter resume(
-            DiskFile file, SegmentScan scan, RecordFormat format, AppendBuffers buffers, int zeroAhead) {
-        SegmentWriter writer = new SegmentWriter(file, scan.header(), format, buffers, zeroAhead);
-        writer.recordsEnd = scan.recordsEnd();
-        writer.slotsStart = scan.header().size() - scan.count() * RecordFormat.SLOT;
-        writer.recordFrontier = up(writer.recordsEnd);
-        writer.slotFrontier = down(writer.slotsStart - RecordFormat.SLOT); // the seal's block is in use
-        writer.lastZxid = scan.lastZxid();
-        writer.chain = scan.chain();
-        return writer;
+    /** Goes on behind the records that were read, all of which are known to be forced. */
+    void skip(RecordReader records) {
+        recordsEnd = records.position();
+        slotsStart -= records.count() * RecordFormat.SLOT;
+        recordFrontier = up(recordsEnd);
+        slotFrontier = down(slotsStart - RecordFormat.SLOT); // the seal's block is in use
+        lastZxid = records.zxid();
+        chain = records.chain();
     }
 
     /** {@return the size of a log file that can take this entry} */
@@ -111,8 +95,7 @@ final class SegmentWriter implements AutoCloseable {
             chain = ChainHash.next(chain, entry, content);
             int check = format.writeRecord(records, entry, chain, content, forcedZxid);
             slotAt -= RecordFormat.SLOT;
-            format.writeSlot(
-                    slots.position(slotAt), new RecordFormat.Slot(entry.zxid(), offset, length, forcedZxid, check));
+            format.writeSlot(slots.position(slotAt), entry.zxid(), offset, length, forcedZxid, check);
             lastZxid = entry.zxid();
         }
         writeRecords(records.flip(), bytes);
@@ -152,7 +135,7 @@ final class SegmentWriter implements AutoCloseable {
     /** Notes that everything so far is forced. The note itself need not survive, and the next identifier takes its place. */
     void seal(int kind) throws IOException {
         ByteBuffer slot = buffers.slots(RecordFormat.SLOT);
-        format.writeSlot(slot, RecordFormat.Slot.seal(lastZxid, kind));
+        format.writeSlot(slot, lastZxid, 0, kind, lastZxid, 0);
         file.write(slotsStart - RecordFormat.SLOT, slot.flip());
     }
 

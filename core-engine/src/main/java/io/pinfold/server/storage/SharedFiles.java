@@ -26,7 +26,8 @@ public final class SharedFiles {
      * @throws StorageException if the server knows that it has to get data from another member first
      */
     public Map<String, Long> list() throws IOException {
-        if (MetadataFiles.lostRangeOf(disk) != null) {
+        MetadataFiles.Copy copy = MetadataFiles.peek(new Directory(disk, false));
+        if (copy != null && copy.lostRange() != null) {
             throw new StorageException("this member does not have all data yet; use another member, or wait");
         }
         Map<String, Long> sizes = new TreeMap<>();

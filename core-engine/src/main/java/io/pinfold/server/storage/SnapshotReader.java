@@ -11,10 +11,8 @@ public final class SnapshotReader implements AutoCloseable {
     private final DiskFile file;
     private final SnapshotFileFormat.Header header;
     private final String description;
-    private long position = SnapshotFileFormat.HEADER;
-    private long blocks;
-    private long bytes;
-    private int all;
+    private final SnapshotFileFormat format = new SnapshotFileFormat();
+    private long position = SnapshotFileFormat.HEADER.bytes();
     private boolean ended;
 
     private SnapshotReader(DiskFile file, SnapshotFileFormat.Header header, String description) {
@@ -24,12 +22,12 @@ public final class SnapshotReader implements AutoCloseable {
     }
 
     /** Opens a file; fails with a {@link StorageException} when its header is damaged or of something else. */
-    static SnapshotReader open(Disk disk, String name, long zxid, Identity identity) throws IOException {
+    static SnapshotReader open(Disk disk, long zxid, Identity identity) throws IOException {
+        String name = FileNames.snapshot(zxid);
         String description = "snapshot " + name + " in " + disk.location();
         DiskFile file = disk.open(name);
-        ByteBuffer bytes = ByteBuffer.allocate(SnapshotFileFormat.HEADER);
-        file.read(0, bytes);
-        SnapshotFileFormat.Header header = SnapshotFileFormat.Header.read(bytes.flip());
+
+        SnapshotFileFormat.Header header = SnapshotFileFormat.Header.read(file);
         if (header == null
                 || header.zxid() != zxid
                 || !header.clusterId().equals(identity.clusterId())
@@ -74,21 +72,17 @@ public final class SnapshotReader implements AutoCloseable {
         int check = read(4).getInt(0);
         position += 4;
         if (file.read(position, ByteBuffer.wrap(block)) < length
-                || check != SnapshotFileFormat.blockCheck(blocks, header.zxid(), block, 0, length)) {
+                || check != format.add(header.zxid(), block, 0, length)) {
             throw damaged();
         }
         position += length;
-        blocks++;
-        bytes += length;
-        all = SnapshotFileFormat.combine(all, check);
+
         return block;
     }
 
     private void checkTrailer() throws IOException {
-        if (!read(SnapshotFileFormat.TRAILER).equals(SnapshotFileFormat.trailer(blocks, bytes, all))) {
-            throw damaged();
-        }
-        if (file.size() != position + SnapshotFileFormat.TRAILER) {
+        if (!read(SnapshotFileFormat.TRAILER).equals(format.trailer())
+                || file.size() != position + SnapshotFileFormat.TRAILER) {
             throw damaged();
         }
     }

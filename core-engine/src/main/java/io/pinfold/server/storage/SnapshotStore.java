@@ -2,60 +2,53 @@ package io.pinfold.server.storage;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The snapshots of a data directory. Thread-safe: one lock. */
+/** The snapshots of a data directory. Thread-safe. */
 final class SnapshotStore {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
 
-    private final Disk disk;
+    final Directory directory;
+
     private final Identity identity;
     private final WriteFailureLatch writeFailure;
-    private final RoomWait room;
-    private final ReentrantLock guard = new ReentrantLock();
-    private final Set<Long> verified = new HashSet<>();
-    /** Snapshots that turned out to be unreadable when they were sent to a peer. */
-    private final Set<Long> distrusted = new HashSet<>();
+    /** True for snapshots that were verified; false for those that turned out to be unreadable when they were sent to a peer. */
+    private final Map<Long, Boolean> readable = new ConcurrentHashMap<>();
 
-    SnapshotStore(Disk disk, Identity identity, WriteFailureLatch writeFailure, RoomWait room) {
-        this.disk = disk;
+    SnapshotStore(Directory directory, Identity identity, WriteFailureLatch writeFailure) {
+        this.directory = directory;
         this.identity = identity;
         this.writeFailure = writeFailure;
-        this.room = room;
     }
 
     SnapshotWriter begin(long zxid, long chain, boolean received) throws IOException {
+        String name = FileNames.snapshot(zxid);
         try {
-            String name = FileNames.snapshot(zxid) + FileNames.STAGED;
+            // An own snapshot does not wait for disk space, because it can be given up.
+            DiskFile file = received ? directory.stage(name) : directory.disk.create(name + FileNames.STAGED);
             return new SnapshotWriter(
                     this,
                     new SnapshotFileFormat.Header(identity.clusterId(), identity.memberId(), zxid, chain, received),
-                    received
-                            ? ResilientFile.create(disk, name, room)
-                            : disk.create(name)); // an own one can be given up
+                    file);
         } catch (IOException e) {
-            throw WriteFailureLatch.describe(
-                    "begin snapshot " + FileNames.snapshot(zxid) + " in " + disk.location(), e);
+            throw WriteFailureLatch.describe("begin snapshot " + name + " in " + directory.location(), e);
         }
     }
 
     void publish(long zxid) throws IOException {
-        writeFailure.guard("publish a snapshot in " + disk.location(), () -> {
-            disk.rename(FileNames.snapshot(zxid) + FileNames.STAGED, FileNames.snapshot(zxid));
-            disk.forceDirectory();
-        });
-        markVerified(zxid);
+        writeFailure.guard("publish a snapshot", () -> directory.publish(FileNames.snapshot(zxid)));
+        readable.put(zxid, true);
     }
 
     void discard(long zxid) throws IOException {
-        disk.delete(FileNames.snapshot(zxid) + FileNames.STAGED);
+        directory.disk.delete(FileNames.snapshot(zxid) + FileNames.STAGED);
     }
 
     /** {@return the newest snapshot that holds, or null when there is none; damaged ones are passed over with a warning} */
@@ -63,7 +56,7 @@ final class SnapshotStore {
     SnapshotReader newest() throws IOException {
         for (long zxid : newestFirst()) {
             if (verify(zxid)) {
-                return SnapshotReader.open(disk, FileNames.snapshot(zxid), zxid, identity);
+                return SnapshotReader.open(directory.disk, zxid, identity);
             }
         }
         return null;
@@ -73,11 +66,11 @@ final class SnapshotStore {
     @Nullable
     SnapshotReader newestToSend() throws IOException {
         for (long zxid : newestFirst()) {
-            if (isDistrusted(zxid)) {
+            if (!readable.getOrDefault(zxid, true)) {
                 continue;
             }
             try {
-                return SnapshotReader.open(disk, FileNames.snapshot(zxid), zxid, identity);
+                return SnapshotReader.open(directory.disk, zxid, identity);
             } catch (IOException e) { // damaged, or retention has just deleted it
                 LOG.warn("snapshot-passed-over reason={}", e.getMessage());
                 distrust(zxid);
@@ -86,20 +79,11 @@ final class SnapshotStore {
         return null;
     }
 
-    private boolean isDistrusted(long zxid) {
-        guard.lock();
-        try {
-            return distrusted.contains(zxid);
-        } finally {
-            guard.unlock();
-        }
-    }
-
-    /** {@return how much room all snapshots take} */
+    /** {@return how much disk space all snapshots take} */
     long bytes() throws IOException {
         long bytes = 0;
         for (long zxid : newestFirst()) {
-            try (DiskFile file = disk.open(FileNames.snapshot(zxid))) {
+            try (DiskFile file = directory.disk.open(FileNames.snapshot(zxid))) {
                 bytes += file.size();
             }
         }
@@ -107,17 +91,17 @@ final class SnapshotStore {
     }
 
     private List<Long> newestFirst() throws IOException {
-        List<Long> zxids = new ArrayList<>(FileNames.numbers(disk.list(), FileNames.SNAPSHOT));
-        zxids.sort((a, b) -> Long.compare(b, a));
+        List<Long> zxids = directory.numbers(FileNames.SNAPSHOT);
+        Collections.reverse(zxids);
         return zxids;
     }
 
     /** {@return whether a snapshot can be read to its end} Reads it wholly the first time it is asked. */
     private boolean verify(long zxid) throws IOException {
-        if (isVerified(zxid)) {
+        if (readable.getOrDefault(zxid, false)) {
             return true;
         }
-        try (SnapshotReader reader = SnapshotReader.open(disk, FileNames.snapshot(zxid), zxid, identity)) {
+        try (SnapshotReader reader = SnapshotReader.open(directory.disk, zxid, identity)) {
             while (reader.nextBlock() != null) {
                 // reading verifies
             }
@@ -125,37 +109,13 @@ final class SnapshotStore {
             LOG.warn("snapshot-passed-over reason={}", e.getMessage());
             return false;
         }
-        markVerified(zxid);
+        readable.put(zxid, true);
         return true;
     }
 
-    private boolean isVerified(long zxid) {
-        guard.lock();
-        try {
-            return verified.contains(zxid);
-        } finally {
-            guard.unlock();
-        }
-    }
-
+    /** A snapshot turned out to be damaged although it could be read once. */
     void distrust(long zxid) {
-        guard.lock();
-        try {
-            verified.remove(zxid);
-            distrusted.add(zxid);
-        } finally {
-            guard.unlock();
-        }
-    }
-
-    private void markVerified(long zxid) {
-        guard.lock();
-        try {
-            verified.add(zxid);
-            distrusted.remove(zxid);
-        } finally {
-            guard.unlock();
-        }
+        readable.put(zxid, false);
     }
 
     /**
@@ -175,10 +135,10 @@ final class SnapshotStore {
             }
         }
         for (long zxid : superfluous) {
-            disk.delete(FileNames.snapshot(zxid));
+            directory.disk.delete(FileNames.snapshot(zxid));
         }
         if (!superfluous.isEmpty()) {
-            disk.forceDirectory();
+            directory.force();
         }
         return found == count ? OptionalLong.of(oldest) : OptionalLong.empty();
     }

@@ -14,10 +14,8 @@ public final class SnapshotWriter implements AutoCloseable {
     private final SnapshotFileFormat.Header header;
     private final DiskFile file;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    private final SnapshotFileFormat format = new SnapshotFileFormat();
     private long position;
-    private long blocks;
-    private long bytes;
-    private int all;
     private boolean done;
 
     SnapshotWriter(SnapshotStore snapshots, SnapshotFileFormat.Header header, DiskFile file) {
@@ -39,15 +37,12 @@ public final class SnapshotWriter implements AutoCloseable {
             throw new IllegalArgumentException(
                     "a block of " + len + " bytes; " + SnapshotFileFormat.MAX_BLOCK + " are allowed");
         }
-        int check = SnapshotFileFormat.blockCheck(blocks, header.zxid(), buf, off, len);
+        int check = format.add(header.zxid(), buf, off, len);
         ByteBuffer head = ByteBuffer.allocate(SnapshotFileFormat.BLOCK_HEADER);
         WriteFailureLatch.describing(action(), () -> {
             put(head.putInt(len).putInt(check).flip());
             put(ByteBuffer.wrap(buf, off, len));
         });
-        all = SnapshotFileFormat.combine(all, check);
-        blocks++;
-        bytes += len;
     }
 
     private String action() {
@@ -78,9 +73,9 @@ public final class SnapshotWriter implements AutoCloseable {
     public void commit() throws IOException {
         checkOpen();
         WriteFailureLatch.describing(action(), () -> {
-            put(SnapshotFileFormat.trailer(blocks, bytes, all));
+            put(format.trailer());
             flush();
-            file.force();
+            snapshots.directory.force(file);
         });
         done = true;
         file.close();

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The data directory of a member: its identity, the log, and snapshots of the state.
@@ -20,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * {@code retain} and {@code replay} called, on another.
  */
 public final class Storage implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Storage.class);
+
     private final Disk disk;
+    private final Directory directory;
     private final StorageOptions options;
     private final Identity identity;
     private final WriteAheadLog log;
@@ -28,36 +33,51 @@ public final class Storage implements AutoCloseable {
     private final WriteFailureLatch writeFailure;
     private final MetadataFiles metadataFiles;
     private final LostRangeStore lostRanges;
-    private final RoomWait room;
+
     private final PeerReads peerReads;
-    private volatile Metadata metadata;
+
     /** The snapshot that {@link #newestSnapshot} gave. Confined to the thread that opens the storage. */
     private long restoredZxid;
 
     private long restoredChain;
 
-    private Storage(
-            Disk disk,
-            StorageOptions options,
-            Identity identity,
-            WriteAheadLog log,
-            SnapshotStore snapshots,
-            WriteFailureLatch writeFailure,
-            MetadataFiles metadataFiles,
-            LostRangeStore lostRanges,
-            Metadata metadata,
-            RoomWait room) {
+    private Storage(Disk disk, StorageOptions options) throws IOException {
         this.disk = disk;
+        this.directory = new Directory(disk, options.force());
         this.options = options;
-        this.identity = identity;
-        this.log = log;
-        this.snapshots = snapshots;
-        this.writeFailure = writeFailure;
-        this.metadataFiles = metadataFiles;
-        this.lostRanges = lostRanges;
-        this.metadata = metadata;
-        this.room = room;
-        this.peerReads = new PeerReads(log, snapshots, writeFailure, disk.location(), identity.memberId());
+        if (directory.has(FileNames.IDENTITY_A)) {
+            disk.lock(FileNames.IDENTITY_A);
+        }
+        deleteUnfinished();
+        this.identity = IdentityFiles.open(directory, options);
+        disk.lock(FileNames.IDENTITY_A); // reading it has released the lock
+        this.writeFailure = new WriteFailureLatch(disk.location());
+        this.metadataFiles = new MetadataFiles(directory);
+        this.lostRanges = new LostRangeStore(directory, metadataFiles, options.hasPeers());
+        this.snapshots = new SnapshotStore(directory, identity, writeFailure);
+        SegmentFiles files = new SegmentFiles(directory, options, identity);
+        // A server without peers gives up no log file, so it need not know what a snapshot covers.
+        try (SnapshotReader newest = options.hasPeers() ? snapshots.newest() : null) {
+            this.log = new WriteAheadLog(
+                    files, lostRanges, newest == null ? 0 : newest.zxid(), newest == null ? 0 : newest.chain());
+        }
+        lostRanges.checkAtStart(log.lastZxid());
+        this.peerReads = new PeerReads(log, snapshots, writeFailure, identity.memberId());
+    }
+
+    private void deleteUnfinished() throws IOException {
+        for (String name : disk.list()) {
+            if (name.equals("myid") || name.equals("commit-point") || name.equals("console-history")) {
+                continue; // belongs to another part of the server
+            }
+            if (!FileNames.isOurs(name)) {
+                LOG.info("file-left-alone dir={} file={}", disk.location(), name);
+            } else if (FileNames.isStaged(name)) {
+                disk.delete(name);
+            }
+        }
+        // A name can be visible but not durable if a process was killed after a rename.
+        directory.force();
     }
 
     /** {@return what reads the log and snapshots for peers} */
@@ -71,12 +91,11 @@ public final class Storage implements AutoCloseable {
      * the disk if this fails.
      */
     public static Storage open(Disk disk, StorageOptions options) throws IOException {
-        Disk used = options.force() ? disk : new NoSyncDisk(disk);
-        lock(used);
+        WriteFailureLatch.describing("lock data directory " + disk.location(), disk::lock);
         try {
-            return openLocked(used, options);
+            return new Storage(disk, options);
         } catch (IOException e) {
-            used.close();
+            disk.close();
             throw WriteFailureLatch.describe("open data directory " + disk.location(), e);
         }
     }
@@ -84,48 +103,6 @@ public final class Storage implements AutoCloseable {
     /** {@return whether a data directory is initialised} Changes nothing. */
     public static boolean isOn(Disk disk) throws IOException {
         return disk.list().stream().anyMatch(FileNames::isOurs);
-    }
-
-    private static void lock(Disk disk) throws IOException {
-        try {
-            disk.lock();
-        } catch (IOException e) {
-            throw WriteFailureLatch.describe("lock data directory " + disk.location(), e);
-        }
-    }
-
-    private static Storage openLocked(Disk disk, StorageOptions options) throws IOException {
-        if (disk.list().contains(FileNames.IDENTITY_A)) {
-            disk.lock(FileNames.IDENTITY_A);
-        }
-        Identity identity = new StorageInitializer(disk, options).prepare();
-        disk.lock(FileNames.IDENTITY_A);
-        WriteFailureLatch writeFailure = new WriteFailureLatch();
-        RoomWait room = new RoomWait();
-        MetadataFiles metadata = new MetadataFiles(disk, room);
-        Metadata remembered = metadata.read();
-        LostRangeStore lostRanges = new LostRangeStore(disk, metadata, options.hasPeers());
-        SnapshotStore snapshots = new SnapshotStore(disk, identity, writeFailure, room);
-        SegmentFiles files = new SegmentFiles(disk, options, identity, room);
-        WriteAheadLog log = WriteAheadLog.open(
-                files, lostRanges, options.hasPeers(), recovery(files, lostRanges, options.hasPeers(), snapshots));
-        lostRanges.checkAtStart(disk.list(), log.lastZxid());
-        return new Storage(
-                disk, options, identity, log, snapshots, writeFailure, metadata, lostRanges, remembered, room);
-    }
-
-    private static LogRecovery recovery(
-            SegmentFiles files, LostRangeStore lostRanges, boolean hasPeers, SnapshotStore snapshots)
-            throws IOException {
-        List<String> names = files.disk().list();
-        if (!hasPeers) {
-            return new LogRecovery(files, names, lostRanges, hasPeers, 0, 0); // it can do without no file
-        }
-        try (SnapshotReader newest = snapshots.newest()) {
-            return newest == null
-                    ? new LogRecovery(files, names, lostRanges, hasPeers, 0, 0)
-                    : new LogRecovery(files, names, lostRanges, hasPeers, newest.zxid(), newest.chain());
-        }
     }
 
     /** Peers get nothing from before this entry, because their logs may differ there. They get a newer snapshot. */
@@ -144,17 +121,12 @@ public final class Storage implements AutoCloseable {
      * @param disk the directory
      */
     public static Metadata metadataOf(Disk disk) throws IOException {
-        return new MetadataFiles(disk, new RoomWait()).read();
+        return new MetadataFiles(new Directory(disk, true)).metadata();
     }
 
     /** {@return the cluster and the member of the directory} */
     public Identity identity() {
         return identity;
-    }
-
-    /** {@return what opening found at the end of the log} */
-    public LogOpenResult tail() {
-        return log.tail();
     }
 
     /**
@@ -164,62 +136,61 @@ public final class Storage implements AutoCloseable {
     public @Nullable SnapshotReader newestSnapshot() throws IOException {
         writeFailure.check();
         SnapshotReader snapshot = snapshots.newest();
-        long zxid = snapshot == null ? 0 : snapshot.zxid();
-        restoredZxid = zxid;
+        restoredZxid = snapshot == null ? 0 : snapshot.zxid();
         restoredChain = snapshot == null ? 0 : snapshot.chain();
-        if (log.floorZxid() > zxid && options.hasPeers()) {
-            lostRanges.recordLoss(
-                    zxid + 1, log.lastZxid(), "There is no readable snapshot to go with the log in " + disk.location());
-            beginLogBehind(zxid, snapshot == null ? 0 : snapshot.chain());
+        try {
+            if (log.floorZxid() > restoredZxid) {
+                onGapAfterSnapshot(snapshot != null);
+            } else if (snapshot != null && snapshot.isReceived() && !log.holds(restoredZxid, restoredChain)) {
+                goOnBehind(restoredZxid, restoredChain);
+            } else if (log.lastZxid() < restoredZxid) {
+                onLogEndsBeforeSnapshot();
+            }
             return snapshot;
+        } catch (IOException e) {
+            if (snapshot != null) {
+                snapshot.close();
+            }
+            throw e;
         }
-        if (log.floorZxid() > zxid) {
-            close(snapshot);
+    }
+
+    /** The log begins later than the snapshot ends, so a newer snapshot is lost. */
+    private void onGapAfterSnapshot(boolean hasSnapshot) throws IOException {
+        if (!options.hasPeers()) {
             throw new StorageException("the log in " + disk.location() + " begins only after "
                     + FileNames.zxid(log.floorZxid())
-                    + (snapshot == null
-                            ? " and there is no readable snapshot"
-                            : " and the newest readable snapshot is of " + FileNames.zxid(zxid))
+                    + (hasSnapshot
+                            ? " and the newest readable snapshot is of " + FileNames.zxid(restoredZxid)
+                            : " and there is no readable snapshot")
                     + "; restore the directory from a backup");
         }
-        if (snapshot != null && snapshot.isReceived() && !log.holds(zxid, snapshot.chain())) {
-            goOnBehind(zxid, snapshot.chain());
-        } else if (snapshot != null && log.lastZxid() < zxid) {
-            continueAfter(snapshot);
-        }
-        return snapshot;
+        lostRanges.recordLoss(
+                restoredZxid + 1,
+                log.lastZxid(),
+                "There is no readable snapshot to go with the log in " + disk.location());
+        beginLogBehind(restoredZxid, restoredChain);
     }
 
     /** The log ends before the snapshot, so log files are lost, and perhaps later entries with them. */
-    private void continueAfter(SnapshotReader snapshot) throws IOException {
-        long lost = snapshot.zxid() + 1;
-        if (lostRanges.lostRange() != null) {
-            beginLogBehind(snapshot.zxid(), snapshot.chain()); // what is missing is known
-            return;
-        }
-        if (!disk.list().contains(FileNames.acceptLoss(lost))) {
-            snapshot.close();
+    private void onLogEndsBeforeSnapshot() throws IOException {
+        long lost = restoredZxid + 1;
+        boolean isKnown = lostRanges.lostRange() != null;
+        if (!isKnown && !lostRanges.isAccepted(lost)) {
             throw new StorageException("the log in " + disk.location() + " ends at " + FileNames.zxid(log.lastZxid())
-                    + ", before the snapshot of " + FileNames.zxid(snapshot.zxid())
+                    + ", before the snapshot of " + FileNames.zxid(restoredZxid)
                     + "; restore the missing log files, or go on with the snapshot alone by creating an empty file "
                     + FileNames.acceptLoss(lost) + " in that directory and starting again");
         }
-        writeFailure.guard("begin a log in " + disk.location(), () -> {
-            log.continueAfter(snapshot.zxid(), snapshot.chain());
-            disk.delete(FileNames.acceptLoss(lost));
-            disk.forceDirectory();
-        });
+        beginLogBehind(restoredZxid, restoredChain);
+        if (!isKnown) {
+            writeFailure.guard("begin a log", () -> lostRanges.deleteAcceptance(lost));
+        }
     }
 
     /** The old entries stay on the disk without effect until a snapshot covers them. */
     private void beginLogBehind(long zxid, long chain) throws IOException {
-        writeFailure.guard("begin a log in " + disk.location(), () -> log.continueAfter(zxid, chain));
-    }
-
-    private static void close(@Nullable SnapshotReader reader) throws IOException {
-        if (reader != null) {
-            reader.close();
-        }
+        writeFailure.guard("begin a log", () -> log.continueAfter(zxid, chain));
     }
 
     /** Passes every entry after a zxid to the consumer, in order; throws a {@link StorageException} at the first damaged one. */
@@ -249,7 +220,7 @@ public final class Storage implements AutoCloseable {
     public void append(List<LogEntry> entries) throws IOException {
         writeFailure.check();
         log.check(entries);
-        writeFailure.guard("write the log in " + disk.location(), () -> log.append(entries));
+        writeFailure.guard("write the log", () -> log.append(entries));
     }
 
     /** Makes everything appended so far durable. */
@@ -260,7 +231,7 @@ public final class Storage implements AutoCloseable {
 
     /** As {@link #force}, but {@link #seal} is still to come. */
     void forceOnly() throws IOException {
-        writeFailure.guard("force the log in " + disk.location(), log::force);
+        writeFailure.guard("force the log", log::force);
         if (lostRanges.lostRange() != null) {
             checkRepair();
         }
@@ -268,16 +239,16 @@ public final class Storage implements AutoCloseable {
 
     /** Notes that the force was done, which tells torn from rotten when the very last records are damaged. */
     void seal() throws IOException {
-        writeFailure.guard("write the log in " + disk.location(), log::seal);
+        writeFailure.guard("write the log", log::seal);
     }
 
     private void checkRepair() throws IOException {
-        writeFailure.guard("write the metadata in " + disk.location(), () -> lostRanges.durable(log.forcedZxid()));
+        writeFailure.guard("write the metadata", () -> lostRanges.durable(log.forcedZxid()));
     }
 
     /** Truncates the log after a zxid, durably. */
     public void cutAfter(long zxid) throws IOException {
-        writeFailure.guard("cut the log in " + disk.location(), () -> log.cutAfter(zxid));
+        writeFailure.guard("cut the log", () -> log.cutAfter(zxid));
     }
 
     /** Starts a snapshot of the state after exactly this entry, which must be durable in the log. */
@@ -307,7 +278,7 @@ public final class Storage implements AutoCloseable {
     }
 
     private void goOnBehind(long zxid, long chain) throws IOException {
-        writeFailure.guard("begin a log in " + disk.location(), () -> {
+        writeFailure.guard("begin a log", () -> {
             log.continueAfter(zxid, chain);
             log.dropCovered(zxid);
         });
@@ -323,7 +294,7 @@ public final class Storage implements AutoCloseable {
      * again. Without this, a full disk is a failure like any other.
      */
     public void whenFull(BooleanSupplier pause) {
-        room.with(pause);
+        directory.whenFull(pause);
     }
 
     /** {@return the location, for messages} */
@@ -333,19 +304,18 @@ public final class Storage implements AutoCloseable {
 
     /** {@return the metadata of the member} */
     public Metadata metadata() {
-        return metadata;
+        return metadataFiles.metadata();
     }
 
     /** Makes metadata durable. */
     public void saveMetadata(Metadata changed) throws IOException {
-        writeFailure.guard("write the metadata in " + disk.location(), () -> metadataFiles.write(changed));
-        metadata = changed;
+        writeFailure.guard("write the metadata", () -> metadataFiles.write(changed, lostRange()));
     }
 
     /**
      * Deletes what is no longer needed: snapshots older than the newest {@link StorageOptions#snapshotsKept} that verify,
      * and log files covered by the oldest of those, so that every kept snapshot can be fallen back to. With fewer
-     * snapshots nothing is deleted. The log behind what a peer has got from here stays, too. If the directory takes more room
+     * snapshots nothing is deleted. The log behind what a peer has got from here stays, too. If the directory takes more disk space
      * than is left beside it, one snapshot has to do, and peers get a new one.
      */
     public void retain() throws IOException {

@@ -1,11 +1,12 @@
 package io.pinfold.server.storage;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The log: a sequence of files, of which the last is written. Writing is confined to the disk thread. Reading and deleting old
- * files is thread-safe, because a lock protects the list of files.
+ * files is thread-safe, because the list of files is copied on each change.
  *
  * <p>The order of things when a file is full: force it, then make the next one durable, then write into that. So a later file
  * exists only if every earlier one was forced, and only the newest can be torn.
@@ -21,16 +22,22 @@ import org.slf4j.LoggerFactory;
 final class WriteAheadLog {
     private static final Logger LOG = LoggerFactory.getLogger(WriteAheadLog.class);
 
+    private static final int MARKS = 4096;
+
+    /** The chain hash after an entry. */
+    private record Mark(long zxid, long chain) {}
+
     private final SegmentFiles files;
     private final LostRangeStore lostRanges;
-    private final boolean hasPeers;
-    private final ReentrantLock catalog = new ReentrantLock();
+
     /** The disk thread and the snapshot thread both delete old files: each file once, and in order. */
     private final ReentrantLock deletion = new ReentrantLock();
 
-    private final ChainHashCache hashes = new ChainHashCache();
-    private final List<SegmentHeader> closed;
-    private final LogOpenResult tail;
+    /** All files, with the one that is written. */
+    private final List<SegmentHeader> segments;
+    /** The hashes at recent fsyncs, by the remainder of their zxids, so that a snapshot can be taken although the log is damaged. */
+    private volatile AtomicReferenceArray<@Nullable Mark> marks = new AtomicReferenceArray<>(MARKS);
+
     private SegmentWriter current;
     private @Nullable SegmentWriter rolledFrom;
     /** Where the last {@link #read} for each peer ended. Confined to the disk thread. */
@@ -42,30 +49,18 @@ final class WriteAheadLog {
     private volatile long lastZxid;
     private volatile long forcedZxid;
 
-    private WriteAheadLog(SegmentFiles files, LostRangeStore lostRanges, boolean hasPeers, LogRecovery.Outcome start) {
+    /** Opens the log, and repairs its end; the newest readable snapshot covers the files before it. */
+    WriteAheadLog(SegmentFiles files, LostRangeStore lostRanges, long snapshotZxid, long snapshotChain)
+            throws IOException {
+        LogRecovery recovery = new LogRecovery(files, lostRanges);
         this.files = files;
         this.lostRanges = lostRanges;
-        this.hasPeers = hasPeers;
-        this.closed = start.closed();
-        this.current = start.current();
-        this.tail = start.tail();
+        this.current = recovery.recover(snapshotZxid, snapshotChain);
+        this.segments = new CopyOnWriteArrayList<>(recovery.closed);
+        segments.add(current.header());
         this.lastZxid = current.lastZxid();
         this.forcedZxid = lastZxid;
         this.sealedZxid = lastZxid;
-    }
-
-    /** Creates the first file of a new directory. */
-    static void create(SegmentFiles files) throws IOException {
-        files.create(1, 0, 0, 0, List.of()).close();
-    }
-
-    static WriteAheadLog open(SegmentFiles files, LostRangeStore lostRanges, boolean hasPeers, LogRecovery recovery)
-            throws IOException {
-        return new WriteAheadLog(files, lostRanges, hasPeers, recovery.recover());
-    }
-
-    LogOpenResult tail() {
-        return tail;
     }
 
     long lastZxid() {
@@ -107,7 +102,7 @@ final class WriteAheadLog {
         if (forcedZxid != lastZxid) {
             current.force();
             forcedZxid = lastZxid;
-            hashes.add(lastZxid, current.chain());
+            marks.set(Math.floorMod(lastZxid, MARKS), new Mark(lastZxid, current.chain()));
         }
     }
 
@@ -137,13 +132,8 @@ final class WriteAheadLog {
             rolledFrom.close();
         }
         rolledFrom = current;
-        catalog.lock();
-        try {
-            closed.add(current.header());
-            current = next;
-        } finally {
-            catalog.unlock();
-        }
+        current = next;
+        segments.add(next.header());
         lastZxid = afterZxid;
         forcedZxid = afterZxid;
         sealedZxid = afterZxid;
@@ -163,16 +153,13 @@ final class WriteAheadLog {
     /** Truncates the log after a transaction. */
     void cutAfter(long zxid) throws IOException {
         if (zxid < lastZxid) {
-            long chain = chainAt(zxid);
-            hashes.clear();
-            closeCursors();
-            roll(zxid, chain, 0);
+            continueAfter(zxid, chainAt(zxid));
         }
     }
 
-    /** Continues the log after a snapshot that is newer. */
+    /** Continues the log after one of its entries, or after a snapshot. */
     void continueAfter(long zxid, long chain) throws IOException {
-        hashes.clear();
+        marks = new AtomicReferenceArray<>(MARKS);
         closeCursors();
         roll(zxid, chain, 0);
     }
@@ -181,7 +168,7 @@ final class WriteAheadLog {
     @Nullable
     LogSlice read(int peer, long afterZxid, int maxBytes) throws IOException {
         List<SegmentHeader> headers = headers(); // old files may be dropped meanwhile
-        if (floorZxid(headers) > afterZxid) {
+        if (SegmentHeader.floorZxid(headers) > afterZxid) {
             endRead(peer);
             return null;
         }
@@ -200,7 +187,7 @@ final class WriteAheadLog {
         if (unreadable) {
             LOG.warn(
                     "log-unreadable dir={} after={} reason=it is damaged; a new snapshot will cover that",
-                    files.disk().location(),
+                    files.directory.location(),
                     FileNames.zxid(slice.previousZxid()));
         }
         return unreadable ? null : slice;
@@ -222,12 +209,7 @@ final class WriteAheadLog {
 
     /** {@return whether an entry with this chain value is in the log, or the log goes on behind it} */
     boolean holds(long zxid, long chain) throws IOException {
-        if (zxid > lastZxid || zxid < floorZxid()) {
-            return false;
-        }
-        try (LogCursor place = LogCursor.at(files, headers(), zxid)) {
-            return place.zxid() == zxid && place.chain() == chain;
-        }
+        return zxid <= lastZxid && zxid >= floorZxid() && readChain(zxid).equals(OptionalLong.of(chain));
     }
 
     /** {@return the disk space that the log files take when they are full} */
@@ -237,22 +219,11 @@ final class WriteAheadLog {
 
     /** {@return the zxid after which the log holds everything} */
     long floorZxid() {
-        return floorZxid(headers());
-    }
-
-    private static long floorZxid(List<SegmentHeader> headers) {
-        return headers.stream().mapToLong(SegmentHeader::previousZxid).min().orElseThrow();
+        return SegmentHeader.floorZxid(headers());
     }
 
     private List<SegmentHeader> headers() {
-        catalog.lock();
-        try {
-            List<SegmentHeader> all = new ArrayList<>(closed);
-            all.add(current.header());
-            return all;
-        } finally {
-            catalog.unlock();
-        }
+        return List.copyOf(segments);
     }
 
     /**
@@ -261,21 +232,26 @@ final class WriteAheadLog {
      */
     void replay(long afterZxid, OptionalLong afterChain, EntryConsumer consumer) throws IOException {
         if (floorZxid() > afterZxid) {
-            throw new StorageException("the log in " + files.disk().location() + " begins only after "
+            throw new StorageException("the log in " + files.directory.location() + " begins only after "
                     + FileNames.zxid(floorZxid()) + " but is needed after " + FileNames.zxid(afterZxid)
                     + "; restore the missing log files or snapshots from a backup");
         }
-        Stop stop = walk(afterZxid, lastZxid, true, (entry, chain) -> consumer.accept(entry));
-        if (stop == null) {
+        SegmentFiles.Damage damage = files.replay(headers(), afterZxid, lastZxid, consumer);
+        if (damage == null) {
             return;
         }
-        if (stop.zxid < afterZxid && afterChain.isPresent()) {
+        RecordReader stop = damage.reader();
+        boolean accepted = lostRanges.isAccepted(damage.zxid());
+        if (!accepted) {
+            lostRanges.onDamage(files.describeDamage(stop), damage.zxid(), damage.limit(), lastZxid);
+        }
+        if (stop.zxid() < afterZxid && afterChain.isPresent()) {
             roll(afterZxid, afterChain.getAsLong(), 0);
         } else {
-            roll(stop.zxid, stop.chain, 0);
+            roll(stop.zxid(), stop.chain(), 0);
         }
-        if (stop.acceptedZxid != 0) {
-            LogRecovery.lossDone(files, stop.acceptedZxid);
+        if (accepted) {
+            lostRanges.deleteAcceptance(damage.zxid());
         }
     }
 
@@ -284,112 +260,33 @@ final class WriteAheadLog {
         if (zxid == 0) {
             return 0;
         }
-        OptionalLong marked = hashes.chainAt(zxid);
-        if (marked.isPresent()) {
-            return marked.getAsLong();
+        Mark mark = marks.get(Math.floorMod(zxid, MARKS));
+        if (mark != null && mark.zxid == zxid) {
+            return mark.chain;
         }
-        for (SegmentHeader header : headers()) {
-            if (header.previousZxid() == zxid) {
-                return header.previousChain();
-            }
-        }
-        long[] found = new long[2];
-        walk(zxid - 1, zxid, false, (entry, chain) -> {
-            found[0] = entry.zxid();
-            found[1] = chain;
-        });
-        if (found[0] != zxid) {
-            throw new StorageException("transaction " + FileNames.zxid(zxid) + " is not in the log in "
-                    + files.disk().location());
-        }
-        return found[1];
+        return readChain(zxid)
+                .orElseThrow(() -> new StorageException("transaction " + FileNames.zxid(zxid) + " is not in the log in "
+                        + files.directory.location() + ", or cannot be read"));
     }
 
-    /** Where there was damage that need not stop a start; {@code acceptedZxid} is 0 unless the operator gives up the rest. */
-    private record Stop(long zxid, long chain, long acceptedZxid) {}
-
-    private interface Visitor {
-        void visit(LogEntry entry, long chain) throws IOException;
-    }
-
-    private @Nullable Stop walk(long afterZxid, long upTo, boolean starting, Visitor visitor) throws IOException {
-        List<SegmentHeader> headers = headers();
-        for (int i = 0; i < headers.size(); i++) {
-            SegmentHeader header = headers.get(i);
-            long limit = Math.min(upTo, limit(headers, i));
-            boolean inside = limit > afterZxid && limit > header.previousZxid();
-            Stop stop = inside ? walk(header, afterZxid, limit, starting, visitor) : null;
-            if (stop != null) {
-                return stop;
-            }
+    private OptionalLong readChain(long zxid) throws IOException {
+        try (LogCursor place = LogCursor.at(files, headers(), zxid)) {
+            return place.zxid() == zxid ? OptionalLong.of(place.chain()) : OptionalLong.empty();
         }
-        return null;
-    }
-
-    /** {@return the last zxid of a file that later files have not made void} */
-    static long limit(List<SegmentHeader> headers, int index) {
-        return headers.stream()
-                .skip(index + 1L)
-                .mapToLong(SegmentHeader::previousZxid)
-                .min()
-                .orElse(Long.MAX_VALUE);
-    }
-
-    private @Nullable Stop walk(SegmentHeader header, long afterZxid, long limit, boolean starting, Visitor visitor)
-            throws IOException {
-        try (DiskFile file = files.open(header.sequence())) {
-            RecordFormat format = files.format(header.sequence());
-            RecordReader reader = new RecordReader(file, header, format);
-            while (reader.zxid() < limit) {
-                LogEntry entry = reader.next();
-                if (entry == null || entry.zxid() > limit) {
-                    long damaged = LogRecovery.damagedZxid(file, header, format, reader);
-                    return stop(header, reader, damaged, limit, starting);
-                }
-                if (entry.zxid() > afterZxid) {
-                    visitor.visit(entry, reader.chain());
-                }
-            }
-        }
-        return null;
-    }
-
-    /** Only at the start may the log be given another end here: later, others are writing. */
-    private Stop stop(SegmentHeader header, RecordReader reader, long damaged, long limit, boolean starting)
-            throws IOException {
-        boolean accepted =
-                starting && LogRecovery.isLossAccepted(files, files.disk().list(), damaged);
-        if (!accepted && !(starting && hasPeers)) {
-            throw LogRecovery.rot(files, header.sequence(), reader.position(), damaged, limit);
-        }
-        if (accepted) {
-            return new Stop(reader.zxid(), reader.chain(), damaged);
-        }
-        lostRanges.recordLoss(
-                damaged, lastZxid, files.describe(header.sequence()) + " is damaged at offset " + reader.position());
-        return new Stop(reader.zxid(), reader.chain(), 0);
     }
 
     /** Deletes files of which nothing is needed after this zxid. */
     void dropCovered(long zxid) throws IOException {
         deletion.lock();
         try {
-            dropInOrder(headers(), zxid);
+            List<SegmentHeader> headers = headers();
+            for (int i = 0; i + 1 < headers.size() && SegmentHeader.limit(headers, i) <= zxid; i++) {
+                segments.remove(headers.get(i)); // first, so that nobody begins to read it
+                // One by one, so that a crash never leaves a gap in the sequence.
+                files.directory.delete(FileNames.log(headers.get(i).sequence()));
+            }
         } finally {
             deletion.unlock();
-        }
-    }
-
-    private void dropInOrder(List<SegmentHeader> headers, long zxid) throws IOException {
-        for (int i = 0; i + 1 < headers.size() && limit(headers, i) <= zxid; i++) {
-            catalog.lock();
-            try {
-                closed.remove(headers.get(i)); // first, so that nobody begins to read it
-            } finally {
-                catalog.unlock();
-            }
-            files.disk().delete(FileNames.log(headers.get(i).sequence()));
-            files.disk().forceDirectory(); // one by one, so that a crash never leaves a gap in the row
         }
     }
 

@@ -13,6 +13,11 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 final class WriteFailureLatch {
     private final AtomicReference<StorageException> first = new AtomicReference<>();
+    private final String location;
+
+    WriteFailureLatch(String location) {
+        this.location = location;
+    }
 
     /** Fails once anything has failed. */
     void check() throws StorageException {
@@ -30,12 +35,13 @@ final class WriteFailureLatch {
             body.run();
             done = true;
         } catch (IOException e) {
-            StorageException failure = describe(action, e);
+            StorageException failure = describe(action + " in " + location, e);
             first.compareAndSet(null, failure);
             throw failure;
         } finally {
             if (!done) { // an unexpected exception: the state of the file is unknown
-                first.compareAndSet(null, new StorageException("could not " + action + ": an internal error"));
+                first.compareAndSet(
+                        null, new StorageException("could not " + action + " in " + location + ": an internal error"));
             }
         }
     }

@@ -97,7 +97,9 @@ class DiskQueueTest {
             assertEquals(List.of("joined " + cluster, "voted 7", "joined " + cluster), told.order);
         }
         try (Storage storage = Storage.open(disk.afterKill(), OPTIONS)) {
-            assertTrue(storage.metadata().isSameAs(new Metadata(7, 2, true, true, cluster, key)));
+            Metadata saved = storage.metadata();
+            assertEquals(new Metadata(7, 2, true, true, cluster, saved.sessionKey()), saved);
+            assertArrayEquals(key, saved.sessionKey());
         }
     }
 

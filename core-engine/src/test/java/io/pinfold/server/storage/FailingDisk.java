@@ -28,12 +28,12 @@ public final class FailingDisk implements Disk {
         failing = calls;
     }
 
-    /** Lets writing fail from now on, as on a disk without room; what was written before can be forced. */
+    /** Lets writing fail from now on, as on a full disk; what was written before can be forced. */
     public void fill() {
         fill("write log-");
     }
 
-    /** Lets such calls fail from now on, as on a disk without room. */
+    /** Lets such calls fail from now on, as on a full disk. */
     public void fill(String calls) {
         broken = false;
         reason = "No space left on device";
@@ -73,7 +73,7 @@ public final class FailingDisk implements Disk {
             if (broken) {
                 throw new IllegalStateException("a mistake in the program");
             }
-            throw reason.startsWith("No space") ? new NoRoomException(reason) : new IOException(reason);
+            throw reason.startsWith("No space") ? new DiskFullException(reason) : new IOException(reason);
         }
     }
 
@@ -95,15 +95,15 @@ public final class FailingDisk implements Disk {
     @Override
     public DiskFile create(String name) throws IOException {
         call("create", name);
-        return new FailingFile(disk.create(name));
+        return new FailingFile(name, disk.create(name));
     }
 
     @Override
     public DiskFile open(String name) throws IOException {
-        return new FailingFile(disk.open(name));
+        return new FailingFile(name, disk.open(name));
     }
 
-    /** Lets there be hardly any room, or room again. */
+    /** Lets the disk be nearly full, or have space again. */
     public void roomy(boolean is) {
         roomy = is;
     }
@@ -137,15 +137,12 @@ public final class FailingDisk implements Disk {
     }
 
     private final class FailingFile implements DiskFile {
+        private final String name;
         private final DiskFile file;
 
-        FailingFile(DiskFile file) {
+        FailingFile(String name, DiskFile file) {
+            this.name = name;
             this.file = file;
-        }
-
-        @Override
-        public String name() {
-            return file.name();
         }
 
         @Override
@@ -160,7 +157,7 @@ public final class FailingDisk implements Disk {
 
         @Override
         public void write(long position, ByteBuffer from) throws IOException {
-            call("write", name());
+            call("write", name);
             file.write(position, from);
         }
 
@@ -171,7 +168,7 @@ public final class FailingDisk implements Disk {
 
         @Override
         public void force() throws IOException {
-            call("force", name());
+            call("force", name);
             held.join();
             file.force();
         }

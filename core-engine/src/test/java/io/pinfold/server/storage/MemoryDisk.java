@@ -58,7 +58,7 @@ public final class MemoryDisk implements Disk {
             }
         }
 
-        /** {@return how many sectors a write would take that have no room yet} */
+        /** {@return how many sectors a write would take that are not allocated yet} */
         long fresh(int from, int to) {
             long fresh = 0;
             for (int sector = from / SECTOR; sector * SECTOR < to; sector++) {
@@ -114,12 +114,12 @@ public final class MemoryDisk implements Disk {
         failing = call;
     }
 
-    /** Lets the disk be full when its files take so much room; what was only extended takes none. */
+    /** Lets the disk be full when its files take so much space; what was only extended takes none. */
     public void capacity(long bytes) {
         capacity = bytes;
     }
 
-    /** {@return how much room the files take: whole sectors that were ever written} */
+    /** {@return how much space the files take: whole sectors that were ever written} */
     public long used() {
         return names.values().stream()
                         .mapToLong(inode -> inode.allocated.size())
@@ -230,7 +230,7 @@ public final class MemoryDisk implements Disk {
         if (!names.containsKey(name)) {
             throw new NoSuchFileException(name);
         }
-        return new OpenFile(name, names.get(name));
+        return new OpenFile(names.get(name));
     }
 
     @Override
@@ -264,17 +264,12 @@ public final class MemoryDisk implements Disk {
     }
 
     private final class OpenFile implements DiskFile {
-        private final String name;
+
         private final Inode inode;
 
-        OpenFile(String name, Inode inode) {
-            this.name = name;
-            this.inode = inode;
-        }
+        OpenFile(Inode inode) {
 
-        @Override
-        public String name() {
-            return name;
+            this.inode = inode;
         }
 
         @Override
@@ -303,7 +298,7 @@ public final class MemoryDisk implements Disk {
             int start = (int) position;
             int end = start + from.remaining();
             if (capacity != Long.MAX_VALUE && used() + inode.fresh(start, end) * SECTOR > capacity) {
-                throw new NoRoomException("No space left on device");
+                throw new DiskFullException("No space left on device");
             }
             inode.grow(end);
             from.get(inode.bytes, start, end - start);

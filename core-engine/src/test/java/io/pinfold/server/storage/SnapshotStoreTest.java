@@ -214,7 +214,7 @@ class SnapshotStoreTest {
     /** The peer goes on from the leader's memory, so it reads no more here. */
     @Test
     @EnabledOnOs(OS.LINUX) // which shows the open files
-    void deletedLogFileTakesNoRoomAfterAPeerReadIt(@TempDir Path directory) throws IOException {
+    void deletedLogFileTakesNoSpaceAfterAPeerReadIt(@TempDir Path directory) throws IOException {
         try (Storage storage =
                 Storage.open(new FileDisk(directory), SMALL.hasPeers(true).force(false))) {
             storage.append(range(1, 300));

@@ -17,7 +17,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -244,19 +243,13 @@ class StorageTest {
     }
 
     @Test
-    void directoryOfAnotherMemberOrClusterIsRefused() throws IOException {
-        UUID cluster = new UUID(1, 2);
-        Storage.open(disk, SMALL.memberId(3).clusterId(cluster)).close();
+    void directoryOfAnotherMemberIsRefused() throws IOException {
+        Storage.open(disk, SMALL.memberId(3)).close();
         assertTrue(assertThrows(StorageException.class, () -> Storage.open(disk, SMALL.memberId(2)))
                 .getMessage()
                 .contains("belongs to member 3, not to member 2"));
-        assertTrue(assertThrows(
-                        StorageException.class,
-                        () -> Storage.open(disk, SMALL.memberId(3).clusterId(new UUID(1, 3))))
-                .getMessage()
-                .contains("belongs to cluster " + cluster));
         try (Storage storage = Storage.open(disk, SMALL.memberId(3))) {
-            assertEquals(cluster, storage.identity().clusterId());
+            assertEquals(3, storage.identity().memberId());
         }
     }
 

@@ -258,10 +258,6 @@ public final class SimDisk implements Disk {
             this.file = file;
         }
 
-        @Override
-        public String name() {
-            return name;
-        }
 
         @Override
         public long size() {
