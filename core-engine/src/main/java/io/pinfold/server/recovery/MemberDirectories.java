@@ -2,7 +2,6 @@ package io.pinfold.server.recovery;
 
 import io.pinfold.evidence.Checklist;
 import io.pinfold.evidence.Verdict;
-import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.storage.ReadOnlyStorage;
 import java.io.IOException;
@@ -18,7 +17,7 @@ public final class MemberDirectories {
     private MemberDirectories() {}
 
     /**
-     * {@return whether no other member can have later changes} Each change that the ensemble decided is in the directories of a majority, as
+     * {@return whether no other member can have later changes} Each change that the ensemble decided is in the directories of a quorum, as
      * long as they are those that voted, and none of the members runs.
      *
      * @param directory of a member that has stopped, or of a server of its own
@@ -30,14 +29,17 @@ public final class MemberDirectories {
         storage.requireComplete();
         ClusterMembership members = RecordedMembers.of(storage);
         Checklist checks = new Checklist(LATEST);
-        Set<Long> known = new TreeSet<>(Set.of(storage.memberId()));
+        Set<Long> known = new TreeSet<>();
+        if (isRecorded(storage, members)) {
+            known.add(storage.memberId());
+        }
         for (Path path : others) {
             ReadOnlyStorage other = ReadOnlyStorage.open(path);
             other.requireComplete();
-            ClusterMember member = members.find((int) other.memberId());
+
             if (other.isInUse()) {
                 checks.unknown(LATEST, "the server of " + path + " runs, and may change more; stop all members");
-            } else if (member == null || member.incarnation() != other.incarnation()) {
+            } else if (!isRecorded(other, members)) {
                 checks.unknown(LATEST, path + " is not known to the ensemble of " + directory);
             } else {
                 known.add(other.memberId());
@@ -46,9 +48,7 @@ public final class MemberDirectories {
                 checks.bad(LATEST, "member " + other.memberId() + " has later changes; export " + path);
             }
         }
-        long voters =
-                known.stream().filter(id -> members.isVoter(id.intValue())).count();
-        if (voters > members.voters().size() / 2 || RecordedMembers.isAlone(storage)) {
+        if (members.isQuorum(id -> known.contains((long) id)) || RecordedMembers.isAlone(storage)) {
             checks.good(LATEST);
         } else {
             checks.unknown(
@@ -56,5 +56,9 @@ public final class MemberDirectories {
                     "another member may have later changes; compare the directories of a majority with --others");
         }
         return checks.verdict();
+    }
+
+    private static boolean isRecorded(ReadOnlyStorage storage, ClusterMembership members) {
+        return members.incarnationOf((int) storage.memberId()) == storage.incarnation();
     }
 }
