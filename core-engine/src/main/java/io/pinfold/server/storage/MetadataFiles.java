@@ -73,6 +73,24 @@ final class MetadataFiles {
         directory.replace(FileNames.METADATA_B, first.bytes());
     }
 
+    /**
+     * {@return what a server, which may be running, remembers to be missing from its log} Changes nothing. Shared files come without
+     * metadata, from a server that misses nothing.
+     *
+     * @throws StorageException if the metadata is there but unreadable, so that this is unknown
+     */
+    static @Nullable LostRange lostRangeOf(Directory directory) throws IOException {
+        boolean exists = directory.has(FileNames.METADATA_A) || directory.has(FileNames.METADATA_B);
+        Copy copy = peek(directory);
+        if (copy == null && exists) {
+            throw new StorageException("the metadata in " + directory.location()
+                    + " is damaged, so it is unknown whether this member has all data;"
+                    + " use another member, or a copy of the directory without " + FileNames.METADATA_A + " and "
+                    + FileNames.METADATA_B);
+        }
+        return copy == null ? null : copy.lostRange;
+    }
+
     /** {@return the newer copy in a directory that may be in use; null if there is none} Changes nothing. */
     static @Nullable Copy peek(Directory directory) throws IOException {
         return newest(read(directory, FileNames.METADATA_A), read(directory, FileNames.METADATA_B));

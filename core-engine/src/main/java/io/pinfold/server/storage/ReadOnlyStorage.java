@@ -84,10 +84,9 @@ public final class ReadOnlyStorage {
         }
     }
 
-    /** Fails if the server knows that it has to get data from another member first. */
+    /** Fails if the server knows that it has to get data from another member first, or if that cannot be found out. */
     public void requireComplete() throws IOException {
-        MetadataFiles.Copy copy = MetadataFiles.peek(directory);
-        LostRange lost = copy == null ? null : copy.lostRange();
+        LostRange lost = MetadataFiles.lostRangeOf(directory);
         if (lastZxid == 0 || lost != null && lastZxid < lost.neededZxid()) {
             throw new StorageException("the server of " + directory.location()
                     + " does not have all data yet; use another member, or wait until its leader has sent them");

@@ -26,8 +26,7 @@ public final class SharedFiles {
      * @throws StorageException if the server knows that it has to get data from another member first
      */
     public Map<String, Long> list() throws IOException {
-        MetadataFiles.Copy copy = MetadataFiles.peek(new Directory(disk, false));
-        if (copy != null && copy.lostRange() != null) {
+        if (MetadataFiles.lostRangeOf(new Directory(disk, false)) != null) {
             throw new StorageException("this member does not have all data yet; use another member, or wait");
         }
         Map<String, Long> sizes = new TreeMap<>();

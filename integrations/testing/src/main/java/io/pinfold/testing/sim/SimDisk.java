@@ -258,7 +258,6 @@ public final class SimDisk implements Disk {
             this.file = file;
         }
 
-
         @Override
         public long size() {
             return file.size();
