@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.slf4j.helpers.NOPLogger;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Runs a server with short commands on it, and an ensemble whose leader fails. Java then knows the classes that these need, and the
@@ -42,7 +43,15 @@ final class RehearsalCommand implements Callable<Integer> {
             List.of("why", "/a/b"),
             List.of("delete", "-r", "/a"));
 
+    private static final List<String> LOAD =
+            List.of("bench", "--clients=8", "--depth=16", "--warmup=0s", "--duration=1s", "write", "ephemeral", "read");
+
     private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    @Option(
+            names = "--load",
+            description = "Also keep the server busy, for a Java that archives what it learns about hot code.")
+    private boolean load;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -60,14 +69,10 @@ final class RehearsalCommand implements Callable<Integer> {
             System.setErr(nowhere);
             int worst = Main.run(unread, unread, "server", "--help");
             for (List<String> command : COMMANDS) {
-                String[] words = new String[command.size() + 2];
-                words[0] = command.get(0);
-                words[1] = "--connect";
-                words[2] = server.connectString();
-                for (int i = 1; i < command.size(); i++) {
-                    words[i + 2] = command.get(i);
-                }
-                worst = Math.max(worst, Main.run(unread, unread, words));
+                worst = Math.max(worst, run(command, server, unread));
+            }
+            if (load) {
+                worst = Math.max(worst, run(LOAD, server, unread));
             }
             loseLeader();
             return worst;
@@ -80,6 +85,12 @@ final class RehearsalCommand implements Callable<Integer> {
                 }
             }
         }
+    }
+
+    private static int run(List<String> command, PinfoldServer server, PrintWriter output) {
+        List<String> words = new ArrayList<>(command);
+        words.addAll(1, List.of("--connect", server.connectString()));
+        return Main.run(output, output, words.toArray(String[]::new));
     }
 
     /** Clients of all members write before and after it. */

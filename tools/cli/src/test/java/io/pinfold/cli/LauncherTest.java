@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The script at the root, with programs in place of Java and Maven that tell how they were called. */
 @DisabledOnOs(OS.WINDOWS)
@@ -112,7 +114,7 @@ class LauncherTest {
         Result server = run(Map.of(), "server");
 
         assertFalse(server.out().contains("SerialGC"), server.out());
-        assertTrue(server.out().contains("-XX:MaxNewSize=48m"), server.out());
+        assertTrue(server.out().contains("-XX:MaxNewSize=24m"), server.out());
     }
 
     @Test
@@ -173,6 +175,40 @@ class LauncherTest {
 
         assertFalse(upgraded.out().contains("SharedArchiveFile"), upgraded.out());
         assertTrue(Files.exists(classes()));
+    }
+
+    @Test
+    void java25AlsoArchivesWhatItLearnsUnderLoad() throws IOException, InterruptedException {
+        Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
+        script(
+                "jdk/bin/java",
+                "for option; do case $option in -XX:AOTCacheOutput=*) echo \"$*\" >\"${option#*=}\" ;; esac; done; echo \"java $*\"");
+        run(Map.of(), "demo");
+
+        Result server = run(Map.of(), "server");
+        Result unshared = run(Map.of("JAVA_TOOL_OPTIONS", "-Xshare:off"), "server");
+
+        assertTrue(Files.readString(classes()).endsWith(" rehearse --load\n"), Files.readString(classes()));
+        assertTrue(server.out().contains("-XX:AOTCache=" + classes() + " -jar "), server.out());
+        assertFalse(unshared.out().contains("AOTCache"), unshared.out());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "536870912, '', true",
+        "536870912, -XX:MaxRAMPercentage=70, false",
+        "max, '', false",
+        "9223372036854771712, '', false",
+        "'', '', false"
+    })
+    void serverTakesHalfOfAContainerUnlessTheUserChose(String limit, String chosen, boolean half)
+            throws IOException, InterruptedException {
+        script("bin/cat", "case $1 in /sys/fs/cgroup/*) echo " + limit + " ;; esac; exit 1");
+
+        Result server = run(Map.of("JAVA_TOOL_OPTIONS", chosen), "server");
+
+        assertTrue(server.out().contains("pinfold.jar server"), server.toString());
+        assertEquals(half, server.out().contains("-XX:MaxRAMPercentage=50"), server.out());
     }
 
     @Test
