@@ -285,7 +285,7 @@ public final class AdminHttpServer implements AutoCloseable {
     /** The node loop collects what is asked for; a long text is made of it beside the loop. */
     private CompletableFuture<FullHttpResponse> command(String name, Map<String, List<String>> arguments) {
         HttpResponseStatus status = Commands.isRefused(name) ? SERVICE_UNAVAILABLE : OK;
-        return ask(request -> Commands.answer(name, arguments, request, new LongLists(member)))
+        return ask(request -> new Commands(request, arguments, new LongLists(member)).answer(name))
                 .thenApplyAsync(json -> response(status, "application/json", json.get()), answers);
     }
 

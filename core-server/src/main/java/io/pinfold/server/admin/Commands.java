@@ -1,122 +1,107 @@
 package io.pinfold.server.admin;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import static io.pinfold.server.admin.AdminRequest.hex;
+
+import io.pinfold.server.consensus.ClusterMember;
+import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.SizeStats;
 import io.pinfold.server.engine.TrafficStats;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the commands of Apache ZooKeeper's HTTP interface for operators, with its names and fields, as JSON. Confined to
- * the node loop, except for {@link LongBody}.
+ * Answers the commands of Apache ZooKeeper's HTTP interface for operators, with its names and fields, as JSON. Confined to the node loop,
+ * except for {@link Kind#LONG} answers.
  */
 final class Commands {
-    /** How one command writes its fields. */
-    private interface Body {
-        void write(AdminRequest request, JsonGenerator json) throws IOException;
-    }
-
-    /** How a command writes what may be long, beside the node loop. */
-    private interface LongBody {
-        void write(AdminRequest request, LongLists lists, JsonGenerator json) throws IOException;
-    }
-
-    /** Why a command has nothing to tell, or null. */
-    private interface Obstacle {
-        @Nullable
-        String to(AdminRequest request, Map<String, List<String>> arguments);
+    /** When and where a command is answered. */
+    private enum Kind {
+        /** Also while no clients are served. */
+        ALWAYS,
+        /** Only while clients are served. */
+        SERVING,
+        /** The same, beside the node loop, which it asks through {@link LongLists}. */
+        LONG,
+        /** Never: it is left to a {@link SnapshotProvider}. */
+        REFUSED
     }
 
     /** A command under its first name. */
-    private record Command(
-            String name,
-            boolean always,
-            Body body,
-            @Nullable LongBody longBody,
-            Obstacle obstacle,
-            boolean refused) {}
+    private record Command(String name, Kind kind, Consumer<Commands> fields) {}
 
-    private static final String NO_TRANSFERS =
-            "only pinfold server has this command; for a server inside an application, use pinfold backup and restore";
-    private static final Body NOTHING = (request, json) -> {};
-    private static final JsonFactory JSON = new JsonFactory();
-    private static final Set<String> READ_DIRECTORY = Set.of("dirs", "last_snapshot", "server_stats", "stats");
-    private static final Map<String, Command> BY_NAME = new LinkedHashMap<>();
+    private static final Map<String, Command> BY_NAME = new HashMap<>();
 
     static {
-        add(false, Commands::configuration, "configuration", "conf", "config");
-        addLong((request, lists, json) -> SessionCommands.connections(lists, true, json), "connections", "cons");
-        add(
-                false,
-                (request, json) -> request.view()
-                        .connections()
-                        .forEach(connection -> connection.traffic().reset()),
-                "connection_stat_reset",
-                "crst");
-        add(false, ProcessCommands::directories, "dirs");
-        addLong((request, lists, json) -> SessionCommands.sessions(lists, json), "dump");
-        add(true, Commands::traceMask, "get_trace_mask", "gtmk");
-        add(false, Commands::digests, "hash");
-        add(true, EnsembleCommands::observers, "observers", "obsr");
-        add(true, Commands::traceMask, Commands::noMask, "set_trace_mask", "stmk");
-        add(true, ProcessCommands::environment, "environment", "env", "envi");
-        add(true, ProcessCommands::initialConfiguration, "initial_configuration", "icfg");
-        add(true, ProcessCommands::systemProperties, "system_properties", "sysp");
-        add(false, ProcessCommands::lastSnapshot, "last_snapshot", "lsnp");
-        add(true, (request, json) -> {}, "observer_connection_stat_reset", "orst");
-        refuse(NO_TRANSFERS, "snapshot", "snap");
-        refuse(NO_TRANSFERS, "restore", "rest");
-        add(true, Commands::readOnly, "is_read_only", "isro");
-        add(true, EnsembleCommands::leader, EnsembleCommands::alone, "leader", "lead");
-        add(false, Commands::measures, "monitor", "mntr");
-        add(true, (request, json) -> {}, "ruok");
-        add(false, Commands::statistics, "server_stats", "srvr");
-        add(false, (request, json) -> request.view().traffic().reset(), "stat_reset", "srst");
-        addLong(Commands::statisticsAndConnections, "stats", "stat");
-        add(true, EnsembleCommands::votingView, "voting_view");
-        addLong((request, lists, json) -> SessionCommands.watchesBySession(lists, json), "watches", "wchc");
-        addLong((request, lists, json) -> SessionCommands.watchesByPath(lists, json), "watches_by_path", "wchp");
-        add(false, Commands::watchSummary, "watch_summary", "wchs");
-        add(true, EnsembleCommands::state, "zabstate");
+        add(Kind.SERVING, Commands::configuration, "configuration", "conf", "config");
+        add(Kind.LONG, answer -> answer.connections(true), "connections", "cons");
+        add(Kind.SERVING, answer -> answer.request.resetConnectionStats(), "connection_stat_reset", "crst");
+        add(Kind.SERVING, Commands::directories, "dirs");
+        add(Kind.LONG, Commands::sessions, "dump");
+        add(Kind.ALWAYS, answer -> answer.json.putAll(answer.request.environment()), "environment", "env", "envi");
+        add(Kind.ALWAYS, answer -> answer.json.put("tracemask", FourLetterWords.TRACE_MASK), "get_trace_mask", "gtmk");
+        // Checksums and chains protect what the members agree on, not digests at some points.
+        add(Kind.SERVING, answer -> answer.json.put("digests", List.of()), "hash");
+        add(Kind.ALWAYS, Commands::initialConfiguration, "initial_configuration", "icfg");
+        add(Kind.ALWAYS, answer -> answer.json.put("read_only", answer.view.readOnly()), "is_read_only", "isro");
+        add(Kind.SERVING, Commands::lastSnapshot, "last_snapshot", "lsnp");
+        add(Kind.ALWAYS, Commands::leader, "leader", "lead");
+        add(Kind.SERVING, answer -> answer.json.putAll(FlatMetrics.of(answer.request)), "monitor", "mntr");
+        add(Kind.ALWAYS, answer -> {}, "observer_connection_stat_reset", "orst");
+        add(Kind.ALWAYS, Commands::observers, "observers", "obsr");
+        add(Kind.REFUSED, Commands::refuse, "restore", "rest");
+        add(Kind.ALWAYS, answer -> {}, "ruok");
+        add(Kind.SERVING, Commands::statistics, "server_stats", "srvr");
+        add(Kind.ALWAYS, Commands::setTraceMask, "set_trace_mask", "stmk");
+        add(Kind.REFUSED, Commands::refuse, "snapshot", "snap");
+        add(Kind.SERVING, answer -> answer.view.traffic().reset(), "stat_reset", "srst");
+        add(Kind.LONG, Commands::statisticsAndConnections, "stats", "stat");
+        add(Kind.ALWAYS, Commands::systemProperties, "system_properties", "sysp");
+        add(Kind.ALWAYS, Commands::votingView, "voting_view");
+        add(Kind.SERVING, Commands::watchSummary, "watch_summary", "wchs");
+        add(Kind.LONG, Commands::watchesBySession, "watches", "wchc");
+        add(Kind.LONG, Commands::watchesByPath, "watches_by_path", "wchp");
+        add(Kind.ALWAYS, Commands::state, "zabstate");
     }
 
-    private Commands() {}
+    private final AdminRequest request;
+    private final MemberInfo info;
+    private final EngineView view;
+    private final Map<String, List<String>> arguments;
+    private final LongLists lists;
+    private final Json json = new Json();
+    /** Why the command has nothing to tell. */
+    private @Nullable String error;
 
-    private static void add(boolean always, Body body, String... names) {
-        add(always, body, (request, arguments) -> null, names);
+    /**
+     * Prepares one answer.
+     *
+     * @param arguments what the query says, by name
+     */
+    Commands(AdminRequest request, Map<String, List<String>> arguments, LongLists lists) {
+        this.request = request;
+        this.info = request.info();
+        this.view = request.view();
+        this.arguments = arguments;
+        this.lists = lists;
     }
 
-    private static void add(boolean always, Body body, Obstacle obstacle, String... names) {
+    private static void add(Kind kind, Consumer<Commands> fields, String... names) {
         for (String name : names) {
-            BY_NAME.put(name, new Command(names[0], always, body, null, obstacle, false));
-        }
-    }
-
-    private static void addLong(LongBody body, String... names) {
-        for (String name : names) {
-            BY_NAME.put(name, new Command(names[0], false, NOTHING, body, (request, arguments) -> null, false));
-        }
-    }
-
-    private static void refuse(String why, String... names) {
-        for (String name : names) {
-            BY_NAME.put(name, new Command(names[0], true, NOTHING, null, (request, arguments) -> why, true));
+            BY_NAME.put(name, new Command(names[0], kind, fields));
         }
     }
 
     /** {@return whether a command is known, but left to a {@link SnapshotProvider}} */
     static boolean isRefused(String name) {
         Command command = BY_NAME.get(name);
-        return command != null && command.refused;
+        return command != null && command.kind == Kind.REFUSED;
     }
 
     /** {@return the first names of all commands} */
@@ -124,168 +109,257 @@ final class Commands {
         return BY_NAME.values().stream().map(Command::name).distinct().sorted().toList();
     }
 
-    /** {@return whether the answer tells of log and snapshots on the disk} */
-    static boolean readsDirectory(String name) {
+    /** {@return the answer to a command, also when there is no such command; to be taken beside the node loop} */
+    Supplier<String> answer(String name) {
         Command command = BY_NAME.get(name);
-        return command != null && READ_DIRECTORY.contains(command.name);
-    }
-
-    /**
-     * {@return the answer to a command, as JSON, also when there is no such command; to be taken beside the node loop}
-     *
-     * @param arguments what the query says, by name
-     */
-    static Supplier<String> answer(
-            String name, Map<String, List<String>> arguments, AdminRequest request, LongLists lists) {
-        Command command = BY_NAME.get(name);
-        String error = null;
         if (command == null) {
             error = "Unknown command: " + name;
-        } else if (!command.always && !request.isServing()) {
-            error = "This ZooKeeper instance is not currently serving requests";
+            return () -> end(name);
+        }
+        if ((command.kind == Kind.SERVING || command.kind == Kind.LONG) && !request.isServing()) {
+            error = FourLetterWords.NOT_SERVING;
+        } else if (command.kind == Kind.LONG) {
+            return () -> {
+                command.fields.accept(this);
+                return end(command.name);
+            };
         } else {
-            error = command.obstacle.to(request, arguments);
+            command.fields.accept(this);
         }
-        String title = command == null ? name : command.name;
-        if (command == null || error != null) {
-            String refusal = text(title, error, json -> {});
-            return () -> refusal;
+        return () -> end(command.name);
+    }
+
+    private String end(String name) {
+        json.put("command", name);
+        json.put("error", error);
+        return json.end();
+    }
+
+    private void refuse() {
+        error =
+                "only pinfold server has this command; for a server inside an application, use pinfold backup and restore";
+    }
+
+    // ---- the process, its settings and its files ----
+
+    private void configuration() {
+        json.put("client_port", info.port());
+        json.put("data_dir", Objects.toString(info.dataDir(), ""));
+        json.put("data_log_dir", Objects.toString(info.logDir(), ""));
+        json.put("tick_time", info.tickMillis());
+        json.put("max_client_cnxns", info.maxClientCnxns());
+        json.put("min_session_timeout", info.minSessionMillis());
+        json.put("max_session_timeout", info.maxSessionMillis());
+        json.put("server_id", info.memberId());
+        json.put("client_port_listen_backlog", -1);
+    }
+
+    /** The configuration file as it was read at the start; nothing for a server without one. */
+    private void initialConfiguration() {
+        json.put("initial_configuration", info.configuration().isEmpty() ? null : info.configuration());
+    }
+
+    /** The properties of the JVM, as far as their names do not say that they are secrets. */
+    private void systemProperties() {
+        for (String name : new TreeSet<>(System.getProperties().stringPropertyNames())) {
+            json.put(name, SecretMasker.shown(name, System.getProperties().getProperty(name, "")));
         }
-        LongBody longBody = command.longBody;
-        if (longBody != null) {
-            return () -> text(title, null, json -> longBody.write(request, lists, json));
-        }
-        String text = text(title, null, json -> command.body.write(request, json));
-        return () -> text;
     }
 
-    private interface Fields {
-        void write(JsonGenerator json) throws IOException;
-    }
-
-    private static String text(String title, @Nullable String error, Fields fields) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = JSON.createGenerator(text)) {
-            json.useDefaultPrettyPrinter();
-            json.writeStartObject();
-            fields.write(json);
-            end(json, title, error);
-        } catch (IOException e) {
-            throw new UncheckedIOException("a text in memory cannot fail", e);
-        }
-        return text + "\n";
-    }
-
-    private static void end(JsonGenerator json, String command, @Nullable String error) throws IOException {
-        json.writeStringField("command", command);
-        json.writeStringField("error", error);
-        json.writeEndObject();
-    }
-
-    private static void configuration(AdminRequest request, JsonGenerator json) throws IOException {
-        MemberInfo info = request.info();
-        String dataDir = info.dataDir() == null ? "" : info.dataDir().toString();
-        json.writeNumberField("client_port", info.port());
-        json.writeStringField("data_dir", dataDir);
-        json.writeStringField(
-                "data_log_dir", info.logDir() == null ? "" : info.logDir().toString());
-        json.writeNumberField("tick_time", info.tickMillis());
-        json.writeNumberField("max_client_cnxns", info.maxClientCnxns());
-        json.writeNumberField("min_session_timeout", info.minSessionMillis());
-        json.writeNumberField("max_session_timeout", info.maxSessionMillis());
-        json.writeNumberField("server_id", info.memberId());
-        json.writeNumberField("client_port_listen_backlog", -1);
-    }
-
-    /** The mask is shown, not changed, but whoever forgets to name it hears of that. */
-    private static @Nullable String noMask(AdminRequest request, Map<String, List<String>> arguments) {
+    /** The mask is shown, not changed, but a request that does not name one gets ZooKeeper's error. */
+    private void setTraceMask() {
         String wanted = String.join(",", arguments.getOrDefault("traceMask", List.of()));
-        String complaint = "setTraceMask requires long traceMask argument";
-        if (wanted.isEmpty()) {
-            return complaint;
-        }
-        return wanted.matches("-?\\d{1,18}") ? null : complaint + ", got " + wanted;
-    }
-
-    private static void traceMask(AdminRequest request, JsonGenerator json) throws IOException {
-        json.writeNumberField("tracemask", FourLetterWords.TRACE_MASK);
-    }
-
-    /** There are none: what the members agree on is protected by checksums and chains, not by digests at some points. */
-    private static void digests(AdminRequest request, JsonGenerator json) throws IOException {
-        json.writeArrayFieldStart("digests");
-        json.writeEndArray();
-    }
-
-    private static void readOnly(AdminRequest request, JsonGenerator json) throws IOException {
-        json.writeBooleanField("read_only", request.view().readOnly());
-    }
-
-    private static void measures(AdminRequest request, JsonGenerator json) throws IOException {
-        for (Map.Entry<String, String> measure :
-                Metrics.flat(request.info(), request.view(), request.nowNanos()).entrySet()) {
-            String value = measure.getValue();
-            json.writeFieldName(measure.getKey());
-            if (value.matches("-?\\d+(\\.\\d+)?")) {
-                json.writeNumber(value);
-            } else {
-                json.writeString(value);
-            }
+        if (wanted.matches("-?\\d{1,18}")) {
+            json.put("tracemask", FourLetterWords.TRACE_MASK);
+        } else {
+            error = "setTraceMask requires long traceMask argument" + (wanted.isEmpty() ? "" : ", got " + wanted);
         }
     }
 
-    private static void statisticsAndConnections(AdminRequest request, LongLists lists, JsonGenerator json)
-            throws IOException {
-        lists.one(json, (view, out) -> statistics(request, out));
-        SessionCommands.connections(lists, false, json);
+    private void directories() {
+        json.put("datadir_size", request.directory().bytes());
+        json.put("logdir_size", request.directory().bytes());
     }
 
-    private static void statistics(AdminRequest request, JsonGenerator json) throws IOException {
-        EngineView view = request.view();
+    /** Which snapshot a start would begin with, and since when it is there; -1 twice without one. */
+    private void lastSnapshot() {
+        json.put("zxid", Long.toHexString(request.directory().snapshotZxid()));
+        json.put("timestamp", request.directory().snapshotSeconds());
+    }
+
+    // ---- requests, connections, sessions and watches ----
+
+    private void statistics() {
         TrafficStats traffic = view.traffic();
-        json.writeStringField("version", request.info().version());
-        json.writeBooleanField("read_only", request.view().readOnly());
-        json.writeObjectFieldStart("server_stats");
-        json.writeNumberField("packets_sent", traffic.sent());
-        json.writeNumberField("packets_received", traffic.received());
-        json.writeNumberField("fsync_threshold_exceed_count", 0);
-        sizes("client_response_stats", traffic.sizes(), json);
-        json.writeBooleanField("provider_null", false);
-        json.writeNumberField("uptime", (request.nowNanos() - request.info().startNanos()) / 1_000_000);
-        json.writeNumberField("data_dir_size", request.directory().bytes());
-        json.writeNumberField("log_dir_size", request.directory().bytes());
         long zxid = view.status().appliedZxid();
-        json.writeNumberField("last_processed_zxid", zxid);
-        json.writeNumberField("last_processed_epoch", zxid >>> 32);
-        json.writeNumberField("last_processed_counter", zxid & 0xffff_ffffL);
-        json.writeNumberField("outstanding_requests", view.outstanding());
-        json.writeStringField("server_state", FourLetterWords.mode(request.info(), view.status(), view));
-        json.writeNumberField("avg_latency", traffic.averageMillis());
-        json.writeNumberField("max_latency", traffic.maxMillis());
-        json.writeNumberField("min_latency", traffic.minMillis());
-        json.writeNumberField("num_alive_client_connections", view.connections().size());
-        json.writeNumberField("auth_failed_count", view.refusedCredentials());
-        json.writeNumberField("non_mtlsremote_conn_count", 0);
-        json.writeNumberField("non_mtlslocal_conn_count", 0);
-        json.writeEndObject();
-        sizes("client_response", traffic.sizes(), json);
-        if (FourLetterWords.isLeader(request)) {
-            sizes("proposal_stats", view.latencies().proposals(), json);
+        json.put("version", info.version());
+        json.put("read_only", view.readOnly());
+        json.object("server_stats", () -> {
+            json.put("packets_sent", traffic.sent());
+            json.put("packets_received", traffic.received());
+            json.put("fsync_threshold_exceed_count", 0);
+            sizes("client_response_stats", traffic.sizes());
+            json.put("provider_null", false);
+            json.put("uptime", request.uptimeMillis());
+            json.put("data_dir_size", request.directory().bytes());
+            json.put("log_dir_size", request.directory().bytes());
+            json.put("last_processed_zxid", zxid);
+            json.put("last_processed_epoch", zxid >>> 32);
+            json.put("last_processed_counter", zxid & 0xffff_ffffL);
+            json.put("outstanding_requests", view.outstanding());
+            json.put("server_state", request.mode());
+            json.put("avg_latency", traffic.averageMillis());
+            json.put("max_latency", traffic.maxMillis());
+            json.put("min_latency", traffic.minMillis());
+            json.put("num_alive_client_connections", view.connections().size());
+            json.put("auth_failed_count", view.refusedCredentials());
+            json.put("non_mtlsremote_conn_count", 0);
+            json.put("non_mtlslocal_conn_count", 0);
+        });
+        sizes("client_response", traffic.sizes());
+        if (request.isLeader()) {
+            sizes("proposal_stats", view.latencies().proposals());
         }
-        json.writeNumberField("node_count", view.znodes());
+        json.put("node_count", view.znodes());
     }
 
-    private static void sizes(String field, SizeStats sizes, JsonGenerator json) throws IOException {
-        json.writeObjectFieldStart(field);
-        json.writeNumberField("last_buffer_size", sizes.last());
-        json.writeNumberField("min_buffer_size", sizes.least());
-        json.writeNumberField("max_buffer_size", sizes.most());
-        json.writeEndObject();
+    private void sizes(String field, SizeStats sizes) {
+        json.object(field, () -> {
+            json.put("last_buffer_size", sizes.last());
+            json.put("min_buffer_size", sizes.least());
+            json.put("max_buffer_size", sizes.most());
+        });
     }
 
-    private static void watchSummary(AdminRequest request, JsonGenerator json) throws IOException {
-        json.writeNumberField("num_connections", request.view().watchers());
-        json.writeNumberField("num_paths", request.view().watchedPaths());
-        json.writeNumberField("num_total_watches", request.view().listedWatches());
+    private void statisticsAndConnections() {
+        lists.ask(now -> {
+            statistics();
+            return true;
+        });
+        connections(false);
+    }
+
+    /** @param whole whether with what each of them did, which the statistics leave out */
+    private void connections(boolean whole) {
+        for (boolean secure : new boolean[] {false, true}) {
+            json.array(
+                    secure ? "secure_connections" : "connections",
+                    () -> lists.connections(connection -> {
+                        if (connection.isSecure() == secure) {
+                            json.object(() -> connection(connection, whole));
+                        }
+                    }));
+        }
+    }
+
+    private void connection(Connection connection, boolean whole) {
+        TrafficStats traffic = connection.traffic();
+        json.put("remote_socket_address", connection.remoteSocket());
+        json.put("interest_ops", 1);
+        json.put("outstanding_requests", connection.queued());
+        json.put("packets_received", traffic.received());
+        json.put("packets_sent", traffic.sent());
+        if (whole && connection.sessionId() != 0) {
+            json.put("session_id", connection.sessionId());
+            json.put("last_operation", FourLetterWords.shortName(traffic.lastOp()));
+            json.put("established", connection.sinceWallMillis());
+            json.put("session_timeout", connection.timeoutMillis());
+            json.put("last_cxid", traffic.lastXid());
+            json.put("last_zxid", traffic.lastZxid());
+            json.put("last_response_time", traffic.lastAnswerNanos() / 1_000_000);
+            json.put("last_latency", traffic.lastMillis());
+            json.put("min_latency", traffic.minMillis());
+            json.put("avg_latency", Math.round(traffic.averageMillis()));
+            json.put("max_latency", traffic.maxMillis());
+        }
+    }
+
+    private void sessions() {
+        LongLists.Sessions sessions = lists.sessions();
+        json.put("expiry_time_to_session_ids", sessions.byEnd());
+        json.put("session_id_to_ephemeral_paths", sessions.ephemerals());
+    }
+
+    private void watchSummary() {
+        json.put("num_connections", view.watchers());
+        json.put("num_paths", view.watchedPaths());
+        json.put("num_total_watches", view.listedWatches());
+    }
+
+    private void watchesBySession() {
+        json.put("session_id_to_watched_paths", lists.watchesBySession());
+    }
+
+    private void watchesByPath() {
+        json.put("path_to_session_ids", lists.watchesByPath());
+    }
+
+    // ---- the ensemble; a server of its own is none ----
+
+    private void leader() {
+        if (!info.ensemble()) {
+            error = "server is not initialized";
+            return;
+        }
+        ClusterMember leader = view.membership().find(view.status().leader());
+        json.put("is_leader", request.isLeader());
+        json.put("leader_id", view.status().leader());
+        json.put("leader_ip", leader == null ? "" : leader.host());
+    }
+
+    private void observers() {
+        json.put("synced_observers", view.synced(false));
+        json.put("observers", List.of());
+    }
+
+    private void votingView() {
+        List<ClusterMember> members = info.ensemble() ? view.membership().members() : List.of();
+        json.object("current_config", () -> members.forEach(this::member));
+    }
+
+    private void member(ClusterMember member) {
+        json.object(Integer.toString(member.id()), () -> {
+            json.put("server_addresses", List.of(member.host() + ":" + member.peerPort()));
+            json.put("election_addresses", List.of(member.host() + ":" + member.electionPort()));
+            json.put("client_address", member.clients());
+            json.put("learner_type", member.observer() ? "observer" : "participant");
+        });
+    }
+
+    private void state() {
+        if (!info.ensemble()) {
+            json.put("voting", false);
+            json.put("zabstate", "");
+            return;
+        }
+        long zxid = view.status().appliedZxid();
+        ClusterMember self = request.self();
+        json.put("myid", info.memberId());
+        json.put("is_leader", request.isLeader());
+        if (self != null) {
+            json.object("quorum_address", () -> address(self.host(), self.peerPort()));
+            json.object("election_address", () -> address(self.host(), self.electionPort()));
+            json.put("client_address", self.clients());
+        }
+        json.put("voting", view.status().voting());
+        json.put("last_zxid", hex(zxid));
+        json.put("zab_epoch", zxid >>> 32);
+        json.put("zab_counter", zxid & 0xffff_ffffL);
+        json.put("zabstate", view.status().serving() ? "broadcast" : "election");
+    }
+
+    /** A member has one address, which is all that is asked for here under many names. */
+    private void address(String host, int port) {
+        String address = host + ":" + port;
+        json.put("empty", false);
+        json.put("all_addresses", List.of(address));
+        json.put("wildcard_addresses", List.of("0.0.0.0:" + port));
+        json.put("all_ports", List.of(port));
+        json.put("all_host_strings", List.of(host));
+        json.put("all_reachable_addresses", List.of(address));
+        json.put("all_reachable_addresses_or_all", List.of(address));
+        json.put("reachable_address", address);
+        json.put("reachable_or_one", address);
+        json.put("one", address);
     }
 }

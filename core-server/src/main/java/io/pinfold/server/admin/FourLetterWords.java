@@ -1,21 +1,26 @@
 package io.pinfold.server.admin;
 
+import static io.pinfold.server.admin.AdminRequest.hex;
+
 import io.netty.util.NetUtil;
 import io.pinfold.server.consensus.ClientAddresses;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.MemberText;
-import io.pinfold.server.consensus.Role;
 import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.EngineView;
-import io.pinfold.server.engine.MemberStatus;
 import io.pinfold.server.engine.SizeStats;
 import io.pinfold.server.engine.TrafficStats;
+import io.pinfold.wire.OpCode;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
+import java.util.Date;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -31,13 +36,48 @@ import org.jspecify.annotations.Nullable;
  * for {@link #LONG}.
  */
 public final class FourLetterWords {
-    private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
+    static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
 
     /** ZooKeeper's mask of what it traces, as it begins; there is nothing here that it could turn on or off. */
     static final long TRACE_MASK = 0x132;
 
     /** The words that are answered also while no clients are served. */
     private static final Set<String> ALWAYS = Set.of("ruok", "isro", "envi", "conf", "load", "move");
+
+    private static final Map<String, Function<AdminRequest, String>> SHORT = Map.ofEntries(
+            Map.entry("ruok", request -> "imok"),
+            Map.entry(
+                    "isro", request -> request.view().status().serving() ? "rw" : request.isServing() ? "ro" : "null"),
+            Map.entry("srvr", request -> version(request) + statistics(request)),
+            Map.entry("conf", FourLetterWords::configuration),
+            Map.entry("envi", request -> "Environment:\n" + lines(request.environment(), "%s=%s\n")),
+            Map.entry("mntr", request -> lines(FlatMetrics.of(request), "zk_%s\t%s\n")),
+            Map.entry("load", FourLetterWords::load),
+            Map.entry("move", FourLetterWords::followed),
+            Map.entry(
+                    "dirs",
+                    request -> "datadir_size: %1$s\nlogdir_size: %1$s\n"
+                            .formatted(request.directory().bytes())),
+            Map.entry("hash", request -> ""), // as a server that keeps no digests of its history
+            Map.entry("gtmk", request -> Long.toString(TRACE_MASK)),
+            Map.entry("stmk", request -> Long.toString(TRACE_MASK)),
+            Map.entry("wchs", FourLetterWords::watchSummary),
+            Map.entry("srst", request -> {
+                request.view().traffic().reset();
+                return "Server stats reset.\n";
+            }),
+            Map.entry("crst", request -> {
+                request.resetConnectionStats();
+                return "Connection stats reset.\n";
+            }));
+
+    /** What may be long is written beside the node loop. */
+    private static final Map<String, BiFunction<AdminRequest, LongLists, String>> LONG = Map.of(
+            "stat", FourLetterWords::statisticsAndConnections,
+            "cons", (request, lists) -> connections(lists, true),
+            "dump", FourLetterWords::dump,
+            "wchc", (request, lists) -> listing(lists.watchesBySession(), AdminRequest::hex, path -> path) + "\n",
+            "wchp", (request, lists) -> listing(lists.watchesByPath(), path -> path, AdminRequest::hex) + "\n");
 
     private final MemberInfo info;
     private final AdminHttpServer.Member member;
@@ -49,19 +89,6 @@ public final class FourLetterWords {
         this.member = member;
     }
 
-    /** {@return the word that a number spells; null if it spells none} */
-    static @Nullable String spell(int number) {
-        StringBuilder word = new StringBuilder();
-        for (int shift = 24; shift >= 0; shift -= 8) {
-            char letter = (char) (number >>> shift & 0xff);
-            if (letter < 'a' || letter > 'z') {
-                return null;
-            }
-            word.append(letter);
-        }
-        return word.toString();
-    }
-
     /**
      * {@return the answer in UTF-8, behind which the connection closes; null if it is no word}
      *
@@ -70,18 +97,16 @@ public final class FourLetterWords {
      * @param nowNanos the time on the engine's clock
      */
     public @Nullable CompletableFuture<byte[]> answer(int number, EngineView view, long nowNanos) {
-        String word = spell(number);
-        if (word == null || !SHORT.containsKey(word) && !LONG.containsKey(word)) {
+        String word = new String(ByteBuffer.allocate(4).putInt(number).array(), StandardCharsets.ISO_8859_1);
+        if (!SHORT.containsKey(word) && !LONG.containsKey(word)) {
             return null;
         }
         if (!info.words().contains(word)) {
             return now(word + " is not executed because it is not in the whitelist.\n");
         }
-        boolean always = ALWAYS.contains(word);
-        DataDirectoryInfo directory = tellsBytes(word) ? info.directory().get() : DataDirectoryInfo.NONE;
-        AdminRequest request = new AdminRequest(info, view, nowNanos, directory);
-        if (!always && !request.isServing()) {
-            return now(NOT_SERVING);
+        AdminRequest request = new AdminRequest(info, view, nowNanos);
+        if (!ALWAYS.contains(word) && !request.isServing()) {
+            return now(NOT_SERVING + "\n");
         }
         BiFunction<AdminRequest, LongLists, String> list = LONG.get(word);
         return list == null
@@ -97,60 +122,10 @@ public final class FourLetterWords {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static boolean tellsBytes(String word) {
-        return word.equals("conf") || word.equals("dirs") || word.equals("load");
-    }
-
     /** {@return the words that can be answered} */
     public static Iterable<String> known() {
         return Stream.of(SHORT, LONG).flatMap(words -> words.keySet().stream()).toList();
     }
-
-    private static final Map<String, Function<AdminRequest, String>> SHORT = Map.ofEntries(
-            Map.entry("ruok", request -> "imok"),
-            Map.entry(
-                    "isro",
-                    request -> request.view().status().serving()
-                            ? "rw"
-                            : request.view().readOnly() ? "ro" : "null"),
-            Map.entry("srvr", request -> version(request) + statistics(request)),
-            Map.entry("conf", FourLetterWords::configuration),
-            Map.entry("envi", FourLetterWords::environment),
-            Map.entry("mntr", FourLetterWords::measures),
-            Map.entry("load", FourLetterWords::load),
-            Map.entry("move", FourLetterWords::followed),
-            Map.entry(
-                    "dirs",
-                    request -> "datadir_size: " + request.directory().bytes() + "\nlogdir_size: "
-                            + request.directory().bytes() + "\n"),
-            Map.entry("hash", request -> ""), // as a server that keeps no digests of its history
-            Map.entry("gtmk", request -> Long.toString(TRACE_MASK)),
-            Map.entry("stmk", request -> Long.toString(TRACE_MASK)),
-            Map.entry("wchs", FourLetterWords::watchSummary),
-            Map.entry("srst", request -> {
-                request.view().traffic().reset();
-                return "Server stats reset.\n";
-            }),
-            Map.entry("crst", request -> {
-                request.view()
-                        .connections()
-                        .forEach(connection -> connection.traffic().reset());
-                return "Connection stats reset.\n";
-            }));
-
-    /** What may be long is written beside the node loop. */
-    private static final Map<String, BiFunction<AdminRequest, LongLists, String>> LONG = Map.of(
-            "stat",
-            (request, lists) ->
-                    lists.ask(view -> version(request)) + clients(lists) + lists.ask(view -> statistics(request)),
-            "cons",
-            FourLetterWords::connections,
-            "dump",
-            SessionDump::of,
-            "wchc",
-            (request, lists) -> watchesByConnection(lists),
-            "wchp",
-            (request, lists) -> watchesByPath(lists));
 
     /** For the console of another member, and for {@code pinfold status}. ZooKeeper does not have this word. */
     private static String load(AdminRequest request) {
@@ -200,94 +175,156 @@ public final class FourLetterWords {
                 + (request.view().readOnly() ? "READ-ONLY mode; serving only read-only clients\n" : "");
     }
 
-    /** {@return how ZooKeeper calls what the member is} */
-    static String mode(MemberInfo info, MemberStatus status, EngineView view) {
-        if (!info.ensemble()) {
-            return "standalone";
-        }
-        if (status.role() == Role.LEADER) {
-            return "leader";
-        }
-        if (view.readOnly()) {
-            return "read-only";
-        }
-        return view.membership().isVoter(info.memberId()) ? "follower" : "observer";
-    }
-
     private static String statistics(AdminRequest request) {
         EngineView view = request.view();
         TrafficStats traffic = view.traffic();
+        SizeStats proposals = view.latencies().proposals();
         return "Latency min/avg/max: " + traffic.minMillis() + "/"
                 + String.format(Locale.ROOT, "%.4f", traffic.averageMillis()) + "/" + traffic.maxMillis()
                 + "\nReceived: " + traffic.received()
                 + "\nSent: " + traffic.sent()
                 + "\nConnections: " + view.connections().size()
                 + "\nOutstanding: " + view.outstanding()
-                + "\nZxid: 0x" + Long.toHexString(view.status().appliedZxid())
-                + "\nMode: " + mode(request.info(), view.status(), view)
+                + "\nZxid: " + hex(view.status().appliedZxid())
+                + "\nMode: " + request.mode()
                 + "\nNode count: " + view.znodes() + "\n"
-                + (isLeader(request)
-                        ? "Proposal sizes last/min/max: "
-                                + text(view.latencies().proposals()) + "\n"
+                + (request.isLeader()
+                        ? "Proposal sizes last/min/max: " + proposals.last() + "/" + proposals.least() + "/"
+                                + proposals.most() + "\n"
                         : "");
     }
 
-    /** {@return whether it leads others} */
-    static boolean isLeader(AdminRequest request) {
-        return request.info().ensemble() && request.view().status().role() == Role.LEADER;
+    private static String watchSummary(AdminRequest request) {
+        return request.view().watchers() + " connections watching "
+                + request.view().watchedPaths() + " paths\nTotal watches:"
+                + request.view().listedWatches() + "\n";
     }
 
-    private static String text(SizeStats sizes) {
-        return sizes.last() + "/" + sizes.least() + "/" + sizes.most();
+    private static String statisticsAndConnections(AdminRequest request, LongLists lists) {
+        return lists.ask(view -> version(request)) + "Clients:\n" + connections(lists, false)
+                + lists.ask(view -> statistics(request));
     }
 
-    private static String clients(LongLists lists) {
-        StringBuilder text = new StringBuilder("Clients:\n");
-        lists.connections((view, connection) -> text.append(brief(connection)).append(")\n"));
-        return text.append('\n').toString();
-    }
-
-    private static String brief(Connection connection) {
-        TrafficStats traffic = connection.traffic();
-        return " /" + connection.remoteSocket() + "[1](queued=" + connection.queued() + ",recved=" + traffic.received()
-                + ",sent=" + traffic.sent();
-    }
-
-    private static String connections(AdminRequest request, LongLists lists) {
+    /** @param whole whether with what each of them did, which the statistics leave out */
+    private static String connections(LongLists lists, boolean whole) {
         StringBuilder text = new StringBuilder();
-        lists.connections((view, connection) -> connection(connection, text));
+        lists.connections(
+                connection -> text.append(connection(connection, whole)).append(")\n"));
         return text.append('\n').toString();
     }
 
-    private static void connection(Connection connection, StringBuilder text) {
-        text.append(brief(connection));
-        if (connection.sessionId() != 0) {
-            TrafficStats traffic = connection.traffic();
-            text.append(",sid=0x").append(Long.toHexString(connection.sessionId()));
-            text.append(",lop=").append(OpNames.of(traffic.lastOp()));
-            text.append(",est=").append(connection.sinceWallMillis());
-            text.append(",to=").append(connection.timeoutMillis());
-            if (traffic.lastXid() >= 0) {
-                text.append(",lcxid=0x").append(Integer.toHexString(traffic.lastXid()));
-            }
-            text.append(",lzxid=0x").append(Long.toHexString(traffic.lastZxid()));
-            text.append(",lresp=").append(traffic.lastAnswerNanos() / 1_000_000);
-            text.append(",llat=").append(traffic.lastMillis());
-            text.append(",minlat=").append(traffic.minMillis());
-            text.append(",avglat=").append(Math.round(traffic.averageMillis()));
-            text.append(",maxlat=").append(traffic.maxMillis());
+    private static String connection(Connection connection, boolean whole) {
+        TrafficStats traffic = connection.traffic();
+        String brief = " /" + connection.remoteSocket() + "[1](queued=" + connection.queued() + ",recved="
+                + traffic.received() + ",sent=" + traffic.sent();
+        if (!whole || connection.sessionId() == 0) {
+            return brief;
         }
-        text.append(")\n");
+        return brief + ",sid=" + hex(connection.sessionId())
+                + ",lop=" + shortName(traffic.lastOp())
+                + ",est=" + connection.sinceWallMillis()
+                + ",to=" + connection.timeoutMillis()
+                + (traffic.lastXid() >= 0 ? ",lcxid=" + hex(traffic.lastXid()) : "")
+                + ",lzxid=" + hex(traffic.lastZxid())
+                + ",lresp=" + traffic.lastAnswerNanos() / 1_000_000
+                + ",llat=" + traffic.lastMillis()
+                + ",minlat=" + traffic.minMillis()
+                + ",avglat=" + Math.round(traffic.averageMillis())
+                + ",maxlat=" + traffic.maxMillis();
+    }
+
+    /** {@return the name of an operation in lists of connections} */
+    static String shortName(@Nullable OpCode op) {
+        if (op == null) {
+            return "NA";
+        }
+        return switch (op) {
+            case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> "CREA";
+            case DELETE -> "DELE";
+            case EXISTS -> "EXIS";
+            case GET_DATA -> "GETD";
+            case SET_DATA -> "SETD";
+            case GET_ACL -> "GETA";
+            case SET_ACL -> "SETA";
+            case GET_CHILDREN, GET_CHILDREN2 -> "GETC";
+            case GET_ALL_CHILDREN_NUMBER -> "GETACN";
+            case GET_EPHEMERALS -> "GETE";
+            case SYNC -> "SYNC";
+            case PING -> "PING";
+            case MULTI -> "MULT";
+            case MULTI_READ -> "MLTR";
+            case RECONFIG -> "RECO";
+            case SET_WATCHES -> "SETW";
+            case SET_WATCHES2 -> "STW2";
+            case ADD_WATCH -> "ADDW";
+            case CHECK_WATCHES -> "CHKW";
+            case REMOVE_WATCHES -> "REMW";
+            case CHECK -> "CHEC";
+            case WHO_AM_I -> "HOMI";
+            case CLOSE_SESSION -> "CLOS";
+            default -> "NA";
+        };
+    }
+
+    /** Which sessions there are and when they end, which ephemeral znodes they own, and which connections there are. */
+    private static String dump(AdminRequest request, LongLists lists) {
+        LongLists.Sessions sessions = lists.sessions();
+        int tick = request.info().tickMillis();
+        SortedMap<Long, List<String>> connections = new TreeMap<>();
+        lists.connections(connection -> LongLists.group(
+                connections,
+                (connection.endNanos() / 1_000_000 / tick + 1) * tick,
+                "ip: /" + connection.remoteSocket() + " sessionId: " + hex(connection.sessionId())));
+        StringBuilder text = new StringBuilder("SessionTracker dump:\n");
+        if (sessions.byEnd().isEmpty() && !sessions.timeouts().isEmpty()) {
+            text.append("Global Sessions(" + sessions.timeouts().size() + "):\n");
+            sessions.timeouts().forEach((id, millis) -> text.append(hex(id) + "\t" + millis + "ms\n"));
+        } else {
+            text.append("Session Sets "
+                    + byEnd(request, sessions.byEnd(), sessions.timeouts().size(), AdminRequest::hex));
+        }
+        return text + "ephemeral nodes dump:\nSessions with Ephemerals ("
+                + sessions.ephemerals().size() + "):\n"
+                + listing(sessions.ephemerals(), id -> hex(id) + ":", path -> path)
+                + "Connections dump:\nConnections Sets " + byEnd(request, connections, 0, line -> line);
+    }
+
+    /**
+     * {@return how many end when, and which} On the wall clock, as operators have no other.
+     *
+     * @param others how many more there are, whose end is not known
+     */
+    private static <V> String byEnd(
+            AdminRequest request, Map<Long, List<V>> ends, int others, Function<V, String> line) {
+        long offset = System.currentTimeMillis() - request.nowNanos() / 1_000_000;
+        int count = others + ends.values().stream().mapToInt(List::size).sum();
+        return "(" + ends.size() + ")/(" + count + "):\n"
+                + listing(ends, end -> ends.get(end).size() + " expire at " + new Date(offset + end) + ":", line);
+    }
+
+    /** {@return each title, with its lines indented below it} */
+    private static <K, V> String listing(Map<K, List<V>> lists, Function<K, String> title, Function<V, String> line) {
+        StringBuilder text = new StringBuilder();
+        lists.forEach((key, values) -> {
+            text.append(title.apply(key)).append('\n');
+            values.forEach(value -> text.append('\t').append(line.apply(value)).append('\n'));
+        });
+        return text.toString();
+    }
+
+    private static String lines(Map<String, ?> values, String format) {
+        StringBuilder text = new StringBuilder();
+        values.forEach((name, value) -> text.append(format.formatted(name, value)));
+        return text.toString();
     }
 
     private static String configuration(AdminRequest request) {
         MemberInfo info = request.info();
-        String dataDir = info.dataDir() == null ? "" : info.dataDir().toString();
         String text = "clientPort=" + info.port()
                 + "\nsecureClientPort=" + info.securePort()
-                + "\ndataDir=" + dataDir
+                + "\ndataDir=" + Objects.toString(info.dataDir(), "")
                 + "\ndataDirSize=" + request.directory().bytes()
-                + "\ndataLogDir=" + (info.logDir() == null ? "" : info.logDir())
+                + "\ndataLogDir=" + Objects.toString(info.logDir(), "")
                 + "\ndataLogSize=" + request.directory().bytes()
                 + "\ntickTime=" + info.tickMillis()
                 + "\nmaxClientCnxns=" + info.maxClientCnxns()
@@ -297,97 +334,14 @@ public final class FourLetterWords {
         if (!info.ensemble()) {
             return text;
         }
-        ClusterMember self = request.view().membership().find(info.memberId());
-        StringBuilder members =
-                new StringBuilder(text).append("initLimit=0\nsyncLimit=0\nelectionAlg=3\nelectionPort=");
-        members.append(self == null ? -1 : self.electionPort()).append("\nquorumPort=");
-        members.append(self == null ? -1 : self.peerPort()).append("\npeerType=");
-        members.append(self != null && self.observer() ? 1 : 0).append("\nmembership: \n");
-        request.view()
-                .membership()
-                .members()
-                .forEach(member -> members.append(MemberText.line(member)).append('\n'));
-        members.append("version=").append(Long.toHexString(request.view().membershipVersion()));
-        return members.toString();
-    }
-
-    private static String environment(AdminRequest request) {
-        StringBuilder text = new StringBuilder("Environment:\n");
-        environment(request.info())
-                .forEach((key, value) ->
-                        text.append(key).append('=').append(value).append('\n'));
-        return text.toString();
-    }
-
-    /** {@return what an operator may want to know of the JVM; its properties at large may hold secrets} */
-    static Map<String, String> environment(MemberInfo info) {
-        Map<String, String> environment = new LinkedHashMap<>();
-        environment.put("zookeeper.version", info.version());
-        environment.put("host.name", System.getenv().getOrDefault("HOSTNAME", "<NA>"));
-        for (String key : List.of(
-                "java.version",
-                "java.vendor",
-                "java.home",
-                "java.class.path",
-                "java.library.path",
-                "java.io.tmpdir",
-                "java.compiler",
-                "os.name",
-                "os.arch",
-                "os.version",
-                "user.name",
-                "user.home",
-                "user.dir")) {
-            environment.put(key, System.getProperty(key, "<NA>"));
-        }
-        Runtime jvm = Runtime.getRuntime();
-        environment.put("os.memory.free", (jvm.freeMemory() >> 20) + "MB");
-        environment.put("os.memory.max", (jvm.maxMemory() >> 20) + "MB");
-        environment.put("os.memory.total", (jvm.totalMemory() >> 20) + "MB");
-        return environment;
-    }
-
-    private static String measures(AdminRequest request) {
-        StringBuilder text = new StringBuilder();
-        Metrics.flat(request.info(), request.view(), request.nowNanos())
-                .forEach((name, value) -> text.append("zk_")
-                        .append(name)
-                        .append('\t')
-                        .append(value)
-                        .append('\n'));
-        return text.toString();
-    }
-
-    private static String watchSummary(AdminRequest request) {
-        return request.view().watchers() + " connections watching "
-                + request.view().watchedPaths() + " paths\nTotal watches:"
-                + request.view().listedWatches() + "\n";
-    }
-
-    private static String watchesByConnection(LongLists lists) {
-        Map<String, List<String>> bySession = new LinkedHashMap<>();
-        SessionCommands.bySession(lists).forEach((session, paths) -> bySession.put(hex(session), paths));
-        return listing(bySession);
-    }
-
-    private static String watchesByPath(LongLists lists) {
-        Map<String, List<String>> byPath = new LinkedHashMap<>();
-        SessionCommands.byPath(lists)
-                .forEach((path, sessions) -> byPath.put(
-                        path, sessions.stream().map(FourLetterWords::hex).toList()));
-        return listing(byPath);
-    }
-
-    private static String hex(long number) {
-        return "0x" + Long.toHexString(number);
-    }
-
-    private static String listing(Map<String, List<String>> lists) {
-        StringBuilder text = new StringBuilder();
-        lists.forEach((title, lines) -> {
-            text.append(title).append('\n');
-            lines.forEach(line -> text.append('\t').append(line).append('\n'));
-        });
-        return text.append('\n').toString();
+        ClusterMember self = request.self();
+        List<ClusterMember> members = request.view().membership().members();
+        return text + "initLimit=0\nsyncLimit=0\nelectionAlg=3\nelectionPort="
+                + (self == null ? -1 : self.electionPort())
+                + "\nquorumPort=" + (self == null ? -1 : self.peerPort())
+                + "\npeerType=" + (self != null && self.observer() ? 1 : 0)
+                + "\nmembership: \n"
+                + members.stream().map(member -> MemberText.line(member) + "\n").collect(Collectors.joining())
+                + "version=" + Long.toHexString(request.view().membershipVersion());
     }
 }

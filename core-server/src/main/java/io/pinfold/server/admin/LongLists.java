@@ -2,114 +2,124 @@ package io.pinfold.server.admin;
 
 import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.EngineView;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.NoSuchElementException;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Goes through all connections, sessions or watches of a member in short pieces on the node loop, and lets it serve its clients in between.
- * So a list shows what is true while it is made, not at one moment. For threads that may wait for the node loop.
+ * So a list shows what is true while it is made, not at one moment. Makes one answer, on a thread that may wait for the node loop.
  */
 final class LongLists {
-    /** Sees one element on the node loop. */
-    interface Visitor<T> {
-        void visit(EngineView view, T element) throws IOException;
-    }
+
+    /**
+     * The sessions of the whole ensemble, by id. A leader knows when a session ends; the others know its timeout only.
+     *
+     * @param byEnd by their end, in milliseconds on the engine's clock
+     * @param timeouts in milliseconds, of the sessions whose end is not known
+     * @param ephemerals the paths of the sessions that own any
+     */
+    record Sessions(
+            SortedMap<Long, List<Long>> byEnd, Map<Long, Integer> timeouts, Map<Long, List<String>> ephemerals) {}
 
     private static final long PIECE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int PATIENCE_SECONDS = 30;
 
     private final AdminHttpServer.Member member;
+    /** The session whose watches are being listed. */
+    private long watcher;
+    /** Its paths that are left; one connection may have very many. */
+    private Iterator<String> watched = Collections.emptyIterator();
 
     LongLists(AdminHttpServer.Member member) {
         this.member = member;
     }
 
-    /** Visits one thing. */
-    <T> void one(T element, Visitor<T> visitor) {
-        ask(view -> visit(visitor, view, element));
+    /** Visits the connections that there are now on the node loop, the oldest first. */
+    void connections(Consumer<Connection> visitor) {
+        Iterator<Connection> connections =
+                ask(view -> List.copyOf(view.connections()).iterator());
+        inPieces(connections::hasNext, view -> visitor.accept(connections.next()));
     }
 
-    /** Visits the connections that there are now, the oldest first. */
-    void connections(Visitor<Connection> visitor) {
-        all(ask(view -> List.copyOf(view.connections()).iterator()), visitor);
+    Sessions sessions() {
+        Sessions all = new Sessions(new TreeMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
+        Iterator<Long> ids = ask(view -> view.sessions().ids());
+        inPieces(ids::hasNext, view -> {
+            long id = ids.next();
+            long end = view.sessionEndNanos(id);
+            if (end >= 0) {
+                group(all.byEnd, end / 1_000_000, id);
+            } else {
+                all.timeouts.put(id, view.sessions().timeoutMillis(id));
+            }
+            List<String> paths = view.sessions().ephemerals(id);
+            if (!paths.isEmpty()) {
+                all.ephemerals.put(id, paths);
+            }
+        });
+        return all;
     }
 
-    /** Visits the sessions of the whole cluster by id. */
-    void sessions(Visitor<Long> visitor) {
-        all(ask(view -> view.sessions().ids()), visitor);
+    /** {@return the paths that each session watches, if there are any} */
+    Map<Long, List<String>> watchesBySession() {
+        Map<Long, List<String>> bySession = new LinkedHashMap<>();
+        watches(path -> group(bySession, watcher, path));
+        return bySession;
     }
 
-    /** Visits the watches that are listed; one connection may have very many. */
-    void watches(Visitor<ListedWatch> visitor) {
-        all(ask(view -> new Watches(view, List.copyOf(view.connections()).iterator())), visitor);
+    /** {@return the sessions that watch each path} */
+    Map<String, List<Long>> watchesByPath() {
+        Map<String, List<Long>> byPath = new TreeMap<>();
+        watches(path -> group(byPath, path, watcher));
+        return byPath;
     }
 
-    private <T> void all(Iterator<T> elements, Visitor<T> visitor) {
+    private void watches(Consumer<String> visitor) {
+        Iterator<Connection> connections =
+                ask(view -> List.copyOf(view.connections()).iterator());
+        inPieces(() -> watched.hasNext() || connections.hasNext(), view -> {
+            if (watched.hasNext()) {
+                visitor.accept(watched.next());
+            } else {
+                Connection next = connections.next();
+                watcher = next.sessionId();
+                watched = view.watchedBy(next);
+            }
+        });
+    }
+
+    static <K, V> void group(Map<K, List<V>> groups, K key, V value) {
+        groups.computeIfAbsent(key, none -> new ArrayList<>()).add(value);
+    }
+
+    /** Repeats a step on the node loop for as long as there is more to do. */
+    private void inPieces(BooleanSupplier hasNext, Consumer<EngineView> step) {
         boolean hasMore = true;
         while (hasMore) {
             hasMore = ask(view -> {
                 long begun = System.nanoTime();
-                while (elements.hasNext()) {
-                    visit(visitor, view, elements.next());
+                while (hasNext.getAsBoolean()) {
+                    step.accept(view);
                     if (System.nanoTime() - begun >= PIECE_NANOS) {
                         return true;
                     }
                 }
                 return false;
             });
-        }
-    }
-
-    /** A watch of a session. Immutable. */
-    record ListedWatch(long sessionId, String path) {}
-
-    /** The watches of one connection after the other. Confined to the node loop. */
-    private static final class Watches implements Iterator<ListedWatch> {
-        private final EngineView view;
-        private final Iterator<Connection> connections;
-        private Iterator<String> paths = Collections.emptyIterator();
-        private long sessionId;
-
-        Watches(EngineView view, Iterator<Connection> connections) {
-            this.view = view;
-            this.connections = connections;
-        }
-
-        @Override
-        public boolean hasNext() {
-            while (!paths.hasNext() && connections.hasNext()) {
-                Connection next = connections.next();
-                sessionId = next.sessionId();
-                paths = view.watchedBy(next);
-            }
-            return paths.hasNext();
-        }
-
-        @Override
-        public ListedWatch next() {
-            if (!hasNext()) {
-                throw new NoSuchElementException();
-            }
-            return new ListedWatch(sessionId, paths.next());
-        }
-    }
-
-    private static <T> boolean visit(Visitor<T> visitor, EngineView view, T element) {
-        try {
-            visitor.visit(view, element);
-            return true;
-        } catch (IOException e) {
-            throw new UncheckedIOException("a text in memory cannot fail", e);
         }
     }
 

@@ -1,156 +1,140 @@
 package io.pinfold.server.admin;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.pinfold.server.admin.Metric.Kind;
-import io.pinfold.server.consensus.Role;
+import io.pinfold.Acl;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.Latencies;
-import io.pinfold.server.engine.MemberStatus;
 import io.pinfold.server.engine.SizeStats;
 import io.pinfold.server.engine.TrafficStats;
+import io.pinfold.server.tree.QuotaUse;
+import io.pinfold.server.tree.Znode;
 import java.lang.management.ManagementFactory;
-import java.lang.management.OperatingSystemMXBean;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
-import org.jspecify.annotations.Nullable;
 
-/** What a member measures, under the names that dashboards for Apache ZooKeeper know. Stateless. */
-final class Metrics {
+/**
+ * What a member measures, under the names that dashboards for Apache ZooKeeper know. Each metric is listed here once, and a subclass is
+ * one format. Confined to the node loop.
+ */
+abstract sealed class Metrics permits FlatMetrics, PrometheusText {
     static final double MICROS_PER_MILLI = 1000;
 
-    private Metrics() {}
+    /** Shows a value of this moment. */
+    abstract void gauge(String name, Number value);
 
-    /** {@return names without a prefix, and values, of which summaries have several} */
-    static Map<String, String> flat(MemberInfo info, EngineView view, long nowNanos) {
-        Map<String, String> flat = new LinkedHashMap<>();
-        MemberStatus status = view.status();
-        flat.put("version", info.version());
-        flat.put("server_state", FourLetterWords.mode(info, status, view));
-        if (info.ensemble()) {
-            String activity = view.membership().isVoter(info.memberId()) ? "following" : "observing";
-            flat.put("peer_state", (status.role() == Role.LEADER ? "leading" : activity) + " - broadcast");
+    /** Shows how often something happened since the start. */
+    abstract void counter(String name, Number value);
+
+    /** Shows times, which were recorded in microseconds, in milliseconds. */
+    abstract void summary(String name, Histogram times, boolean withPercentiles);
+
+    /** Shows one value for each child of the root, which ZooKeeper calls a namespace. */
+    abstract void perNamespace(String name, Map<String, QuotaUse> quotas, ToLongFunction<QuotaUse> value);
+
+    /** Shows all metrics. */
+    final void collect(AdminRequest request) {
+        requests(request);
+        events(request.view(), request.view().latencies());
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
+            gauge("open_file_descriptor_count", unix.getOpenFileDescriptorCount());
+            gauge("max_file_descriptor_count", unix.getMaxFileDescriptorCount());
         }
-        for (Metric metric : all(info, view, nowNanos)) {
-            if (metric.isSummary()) {
-                summarize(metric, flat);
-            } else {
-                flat.put(metric.name(), metric.value());
-            }
+        if (request.info().ensemble()) {
+            ensemble(request);
         }
-        QuotaMetrics.addTo(flat, view);
-        return flat;
+        quotas(request.view());
     }
 
-    /** Times are shown in milliseconds. */
-    private static void summarize(Metric metric, Map<String, String> flat) {
-        Histogram times = metric.times();
-        long count = times == null ? 0 : times.getTotalCount();
-        double mean = times == null || count == 0 ? 0 : times.getMean() / MICROS_PER_MILLI;
-        flat.put("avg_" + metric.name(), decimal(mean));
-        flat.put("min_" + metric.name(), millis(times == null || count == 0 ? 0 : times.getMinValue()));
-        flat.put("max_" + metric.name(), millis(times == null ? 0 : times.getMaxValue()));
-        flat.put("cnt_" + metric.name(), Long.toString(count));
-        flat.put("sum_" + metric.name(), Long.toString(Math.round(mean * count)));
-        if (metric.kind() == Kind.PERCENTILES) {
-            flat.put("p50_" + metric.name(), millis(percentile(times, 50)));
-            flat.put("p95_" + metric.name(), millis(percentile(times, 95)));
-            flat.put("p99_" + metric.name(), millis(percentile(times, 99)));
-            flat.put("p999_" + metric.name(), millis(percentile(times, 99.9)));
-        }
-    }
-
-    private static long percentile(@Nullable Histogram times, double percentile) {
-        return times == null || times.getTotalCount() == 0 ? 0 : times.getValueAtPercentile(percentile);
-    }
-
-    private static String millis(long micros) {
-        return Long.toString(Math.round(micros / MICROS_PER_MILLI));
-    }
-
-    static String decimal(double value) {
-        return value == 0 ? "0.0" : String.format(Locale.ROOT, "%.4f", value);
-    }
-
-    /** {@return everything that is measured} */
-    static List<Metric> all(MemberInfo info, EngineView view, long nowNanos) {
-        List<Metric> all = new ArrayList<>();
+    private void requests(AdminRequest request) {
+        EngineView view = request.view();
         TrafficStats traffic = view.traffic();
-        all.add(new Metric("avg_latency", Kind.GAUGE, decimal(traffic.averageMillis()), null));
-        all.add(Metric.gauge("min_latency", traffic.minMillis()));
-        all.add(Metric.gauge("max_latency", traffic.maxMillis()));
-        all.add(Metric.gauge("packets_received", traffic.received()));
-        all.add(Metric.gauge("packets_sent", traffic.sent()));
-        all.add(Metric.gauge("num_alive_connections", view.connections().size()));
-        all.add(Metric.gauge("outstanding_requests", view.outstanding()));
-        all.add(Metric.gauge("uptime", (nowNanos - info.startNanos()) / 1_000_000));
-        all.add(Metric.gauge("znode_count", view.znodes()));
-        all.add(Metric.gauge("watch_count", view.watches()));
-        all.add(Metric.gauge("ephemerals_count", view.sessions().ephemeralCount()));
-        all.add(Metric.gauge("approximate_data_size", view.approximateDataSize()));
-        all.add(Metric.gauge("global_sessions", view.sessions().size()));
-        all.add(Metric.gauge("auth_failed_count", view.refusedCredentials()));
-        all.add(Metric.counter("bytes_received_count", traffic.receivedBytes()));
-        all.add(Metric.counter("response_bytes", traffic.sentBytes()));
-        sizes("client_response_size", traffic.sizes(), all);
-        all.add(Metric.counter("connection_request_count", view.connectionsEver()));
-        all.add(Metric.counter(
+        gauge("avg_latency", decimal(traffic.averageMillis()));
+        gauge("min_latency", traffic.minMillis());
+        gauge("max_latency", traffic.maxMillis());
+        gauge("packets_received", traffic.received());
+        gauge("packets_sent", traffic.sent());
+        gauge("num_alive_connections", view.connections().size());
+        gauge("outstanding_requests", view.outstanding());
+        gauge("uptime", request.uptimeMillis());
+        gauge("znode_count", view.znodes());
+        gauge("watch_count", view.watches());
+        gauge("ephemerals_count", view.sessions().ephemeralCount());
+        gauge("approximate_data_size", view.approximateDataSize());
+        gauge("global_sessions", view.sessions().size());
+        gauge("auth_failed_count", view.refusedCredentials());
+        counter("bytes_received_count", traffic.receivedBytes());
+        counter("response_bytes", traffic.sentBytes());
+        sizes("client_response_size", traffic.sizes());
+        counter("connection_request_count", view.connectionsEver());
+        counter(
                 "connection_drop_count",
-                view.connectionsEver() - view.connections().size()));
-        Latencies latencies = view.latencies();
-        all.add(Metric.counter("commit_count", latencies.committed()));
-        all.add(Metric.counter("proposal_count", latencies.proposed()));
-        all.add(new Metric("readlatency", Kind.PERCENTILES, "", latencies.reads()));
-        all.add(new Metric("updatelatency", Kind.PERCENTILES, "", latencies.updates()));
-        all.add(new Metric("quorum_ack_latency", Kind.PERCENTILES, "", latencies.quorums()));
-        all.add(new Metric("fsynctime", Kind.SUMMARY, "", latencies.forces()));
-        all.add(new Metric("sync_process_time", Kind.SUMMARY, "", latencies.forces()));
-        all.add(new Metric("sync_processor_queue_time_ms", Kind.PERCENTILES, "", latencies.queues()));
-        all.add(new Metric("write_final_proc_time_ms", Kind.PERCENTILES, "", latencies.applies()));
-        all.add(new Metric("election_time", Kind.SUMMARY, "", latencies.elections()));
-        all.add(Metric.counter("looking_count", latencies.searches()));
-        all.add(new Metric("snapshottime", Kind.SUMMARY, "", latencies.snapshots()));
-        all.add(Metric.counter("snap_count", view.followed(true)));
-        all.add(Metric.counter("diff_count", view.followed(false)));
-        all.add(Metric.counter("connection_revalidate_count", latencies.continued()));
-        all.add(Metric.counter("revalidate_count", latencies.continuedElsewhere()));
-        all.add(Metric.gauge("local_sessions", 0)); // every session belongs to the whole ensemble
-        all.add(Metric.counter("stale_sessions_expired", latencies.expired()));
-        all.add(Metric.counter("connection_rejected", latencies.rejected()));
-        files(all);
-        if (info.ensemble()) {
-            ensemble(view, nowNanos, all);
-        }
-        return all;
+                view.connectionsEver() - view.connections().size());
     }
 
-    private static void sizes(String name, SizeStats sizes, List<Metric> all) {
-        all.add(Metric.gauge("last_" + name, sizes.last()));
-        all.add(Metric.gauge("min_" + name, sizes.least()));
-        all.add(Metric.gauge("max_" + name, sizes.most()));
+    private void events(EngineView view, Latencies latencies) {
+        counter("commit_count", latencies.committed());
+        counter("proposal_count", latencies.proposed());
+        summary("readlatency", latencies.reads(), true);
+        summary("updatelatency", latencies.updates(), true);
+        summary("quorum_ack_latency", latencies.quorums(), true);
+        summary("fsynctime", latencies.forces(), false);
+        summary("sync_process_time", latencies.forces(), false);
+        summary("sync_processor_queue_time_ms", latencies.queues(), true);
+        summary("write_final_proc_time_ms", latencies.applies(), true);
+        summary("election_time", latencies.elections(), false);
+        counter("looking_count", latencies.searches());
+        summary("snapshottime", latencies.snapshots(), false);
+        counter("snap_count", view.followed(true));
+        counter("diff_count", view.followed(false));
+        counter("connection_revalidate_count", latencies.continued());
+        counter("revalidate_count", latencies.continuedElsewhere());
+        gauge("local_sessions", 0); // every session belongs to the whole ensemble
+        counter("stale_sessions_expired", latencies.expired());
+        counter("connection_rejected", latencies.rejected());
     }
 
-    private static void ensemble(EngineView view, long nowNanos, List<Metric> all) {
-        all.add(Metric.gauge("quorum_size", view.membership().voters().size()));
-        if (view.status().role() == Role.LEADER) {
-            all.add(Metric.gauge("learners", view.linkedPeers()));
-            all.add(Metric.gauge("synced_followers", view.synced(true)));
-            all.add(Metric.gauge("synced_non_voting_followers", view.syncedWithoutVote()));
-            all.add(Metric.gauge("synced_observers", view.synced(false)));
-            all.add(Metric.gauge("pending_syncs", view.pendingSyncs()));
-            all.add(Metric.gauge("leader_uptime", view.latencies().leadingNanos(nowNanos) / 1_000_000));
-            sizes("proposal_size", view.latencies().proposals(), all);
+    private void ensemble(AdminRequest request) {
+        EngineView view = request.view();
+        gauge("quorum_size", view.membership().voters().size());
+        if (request.isLeader()) {
+            gauge("learners", view.linkedPeers());
+            gauge("synced_followers", view.synced(true));
+            gauge("synced_non_voting_followers", view.syncedWithoutVote());
+            gauge("synced_observers", view.synced(false));
+            gauge("pending_syncs", view.pendingSyncs());
+            gauge("leader_uptime", view.latencies().leadingNanos(request.nowNanos()) / 1_000_000);
+            sizes("proposal_size", view.latencies().proposals());
         }
     }
 
-    private static void files(List<Metric> all) {
-        OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
-        if (system instanceof UnixOperatingSystemMXBean unix) {
-            all.add(Metric.gauge("open_file_descriptor_count", unix.getOpenFileDescriptorCount()));
-            all.add(Metric.gauge("max_file_descriptor_count", unix.getMaxFileDescriptorCount()));
+    /** Only those of namespaces that everybody may read. */
+    private void quotas(EngineView view) {
+        SortedMap<String, QuotaUse> quotas = view.quotas();
+        quotas.keySet().removeIf(namespace -> {
+            Znode top = view.znode("/" + namespace);
+            return top == null || !view.authorizer().permits(top.acl(), Acl.READ, List.of());
+        });
+        if (!quotas.isEmpty()) {
+            perNamespace("quota_bytes_limit_per_namespace", quotas, QuotaUse::bytesLimit);
+            perNamespace("quota_bytes_usage_per_namespace", quotas, QuotaUse::bytes);
+            perNamespace("quota_count_limit_per_namespace", quotas, QuotaUse::countLimit);
+            perNamespace("quota_count_usage_per_namespace", quotas, QuotaUse::count);
         }
+    }
+
+    private void sizes(String name, SizeStats sizes) {
+        gauge("last_" + name, sizes.last());
+        gauge("min_" + name, sizes.least());
+        gauge("max_" + name, sizes.most());
+    }
+
+    /** {@return a number with ZooKeeper's digits} */
+    static BigDecimal decimal(double value) {
+        return new BigDecimal(value == 0 ? "0.0" : String.format(Locale.ROOT, "%.4f", value));
     }
 }

@@ -1,17 +1,25 @@
 package io.pinfold.server.admin;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.pinfold.server.engine.Latencies;
 import io.pinfold.server.engine.MemberStatus;
+import io.pinfold.server.tree.QuotaUse;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
+import java.lang.management.MemoryUsage;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
 
 /**
  * What a member measures in the text format 0.0.4 of Prometheus: everything under Apache ZooKeeper's names, as its own
- * exporter has them, and under names of Pinfold's what ZooKeeper does not know. Stateless.
+ * exporter has them, and under names of Pinfold's what ZooKeeper does not know.
  */
-final class PrometheusText {
+final class PrometheusText extends Metrics {
     /** Upper bounds of the buckets, in microseconds. */
     private static final long[] BUCKETS = {
         50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 5_000_000
@@ -19,118 +27,132 @@ final class PrometheusText {
 
     private static final double MICROS_PER_SECOND = 1_000_000;
     /** Those of ZooKeeper's exporter, 0.5, 0.9 and 0.99, and those of its words. */
-    private static final List<String> QUANTILES = List.of("0.5", "0.9", "0.95", "0.99", "0.999");
+    private static final List<Double> QUANTILES = List.of(0.5, 0.9, 0.95, 0.99, 0.999);
+
+    private static final String PHASES = "pinfold_phase_seconds";
+
+    private final StringBuilder text = new StringBuilder(32 * 1024);
 
     private PrometheusText() {}
 
     static String of(AdminRequest request) {
-        StringBuilder text = new StringBuilder(32 * 1024);
-        for (Metric metric : Metrics.all(request.info(), request.view(), request.nowNanos())) {
-            switch (metric.kind()) {
-                case GAUGE -> value(text, metric.name(), "gauge", metric.value());
-                case COUNTER -> value(text, metric.name(), "counter", metric.value());
-                default -> summary(text, metric);
-            }
-        }
-        QuotaMetrics.write(text, request.view());
+        PrometheusText all = new PrometheusText();
+        all.collect(request);
+        all.member(request);
+        all.phases(request.view().latencies());
+        all.jvm();
+        return all.text + request.info().monitor().get().metrics();
+    }
+
+    private void member(AdminRequest request) {
         MemberStatus status = request.view().status();
-        value(text, "pinfold_serving", "gauge", status.serving() ? "1" : "0");
-        value(text, "pinfold_ready", "gauge", request.view().readiness().isReady() ? "1" : "0");
-        value(text, "pinfold_voting", "gauge", status.voting() ? "1" : "0");
-        value(text, "pinfold_epoch", "gauge", Long.toString(status.epoch()));
-        value(text, "pinfold_applied_zxid", "gauge", Long.toString(status.appliedZxid()));
+        gauge("pinfold_serving", status.serving() ? 1 : 0);
+        gauge("pinfold_ready", request.view().readiness().isReady() ? 1 : 0);
+        gauge("pinfold_voting", status.voting() ? 1 : 0);
+        gauge("pinfold_epoch", status.epoch());
+        gauge("pinfold_applied_zxid", status.appliedZxid());
         // Prometheus rounds the whole zxid.
-        value(text, "pinfold_applied_epoch", "gauge", Long.toString(status.appliedZxid() >>> 32));
-        value(text, "pinfold_applied_counter", "gauge", Long.toString(status.appliedZxid() & 0xffff_ffffL));
-        value(
-                text,
-                "pinfold_data_bytes",
-                "gauge",
-                Long.toString(request.directory().bytes()));
+        gauge("pinfold_applied_epoch", status.appliedZxid() >>> 32);
+        gauge("pinfold_applied_counter", status.appliedZxid() & 0xffff_ffffL);
+        gauge("pinfold_data_bytes", request.directory().bytes());
         if (request.info().dataDir() != null) {
             long free = request.directory().freeBytes();
-            value(text, "pinfold_disk_free_bytes", "gauge", free < 0 ? "NaN" : Long.toString(free));
+            gauge("pinfold_disk_free_bytes", free < 0 ? Double.NaN : (Number) free);
         }
-        certificates(text, request.info().certificates().get());
-        phases(text, request.view().latencies());
-        JvmMetrics.write(text);
-        text.append(request.info().monitor().get().metrics());
-        return text.toString();
+        gauges(
+                "pinfold_certificate_end_timestamp_seconds",
+                "use",
+                request.info().certificates().get(),
+                Instant::getEpochSecond);
     }
 
-    private static void certificates(StringBuilder text, Map<String, Instant> ends) {
-        String name = "pinfold_certificate_end_timestamp_seconds";
-        type(text, name, "gauge");
-        ends.forEach((use, end) -> text.append(name)
-                .append("{use=\"")
-                .append(use)
-                .append("\"} ")
-                .append(end.getEpochSecond())
-                .append('\n'));
+    private void phases(Latencies latencies) {
+        text.append("# HELP " + PHASES + " how long the phases of requests take\n");
+        type(PHASES, "histogram");
+        phase("apply", latencies.applies());
+        phase("force", latencies.forces());
+        phase("queue", latencies.queues());
+        phase("quorum", latencies.quorums());
+        phase("read", latencies.reads());
+        phase("turn", latencies.turns());
+        phase("update", latencies.updates());
     }
 
-    static void value(StringBuilder text, String name, String type, String value) {
-        type(text, name, type);
-        text.append(name).append(' ').append(value).append('\n');
-    }
-
-    static void type(StringBuilder text, String name, String type) {
-        text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
-    }
-
-    private static void summary(StringBuilder text, Metric metric) {
-        Histogram times = metric.times();
-        long count = times == null ? 0 : times.getTotalCount();
-        type(text, metric.name(), "summary");
-        boolean all = metric.kind() == Metric.Kind.PERCENTILES;
-        for (String quantile : all ? QUANTILES : QUANTILES.subList(0, 1)) {
-            double at = times == null || count == 0
-                    ? 0
-                    : times.getValueAtPercentile(Double.parseDouble(quantile) * 100) / Metrics.MICROS_PER_MILLI;
-            text.append(metric.name())
-                    .append("{quantile=\"")
-                    .append(quantile)
-                    .append("\"} ")
-                    .append(at)
-                    .append('\n');
-        }
-        double sum = times == null || count == 0 ? 0 : times.getMean() * count / Metrics.MICROS_PER_MILLI;
-        text.append(metric.name()).append("_count ").append(count).append('\n');
-        text.append(metric.name()).append("_sum ").append(sum).append('\n');
-    }
-
-    private static void phases(StringBuilder text, Latencies latencies) {
-        String name = "pinfold_phase_seconds";
-        text.append("# HELP ").append(name).append(" how long the phases of requests take\n");
-        type(text, name, "histogram");
-        Map<String, Histogram> phases = Map.of(
-                "apply", latencies.applies(),
-                "force", latencies.forces(),
-                "queue", latencies.queues(),
-                "quorum", latencies.quorums(),
-                "read", latencies.reads(),
-                "turn", latencies.turns(),
-                "update", latencies.updates());
-        phases.keySet().stream().sorted().forEach(phase -> histogram(text, name, phase, phases.get(phase)));
-    }
-
-    private static void histogram(StringBuilder text, String name, String phase, Histogram times) {
-        String labels = "{phase=\"" + phase + "\"";
+    private void phase(String phase, Histogram times) {
+        String label = label("phase", phase);
         for (long bound : BUCKETS) {
-            long below = times.getCountBetweenValues(0, bound);
-            text.append(name).append("_bucket").append(labels).append(",le=\"");
-            text.append(bound / MICROS_PER_SECOND).append("\"} ").append(below).append('\n');
+            sample(
+                    PHASES + "_bucket",
+                    label + "," + label("le", bound / MICROS_PER_SECOND),
+                    times.getCountBetweenValues(0, bound));
         }
-        long count = times.getTotalCount();
-        text.append(name).append("_bucket").append(labels).append(",le=\"+Inf\"} ");
-        text.append(count).append('\n');
-        double sum = count == 0 ? 0 : times.getMean() * count / MICROS_PER_SECOND;
-        text.append(name).append("_sum").append(labels).append("} ").append(sum).append('\n');
-        text.append(name)
-                .append("_count")
-                .append(labels)
-                .append("} ")
-                .append(count)
-                .append('\n');
+        sample(PHASES + "_bucket", label + "," + label("le", "+Inf"), times.getTotalCount());
+        sample(PHASES + "_sum", label, times.getMean() * times.getTotalCount() / MICROS_PER_SECOND);
+        sample(PHASES + "_count", label, times.getTotalCount());
+    }
+
+    /** Memory, garbage collection, threads and processor time, under the names that Prometheus' own client gives them. */
+    private void jvm() {
+        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+        Map<String, MemoryUsage> areas =
+                new TreeMap<>(Map.of("heap", memory.getHeapMemoryUsage(), "nonheap", memory.getNonHeapMemoryUsage()));
+        gauges("jvm_memory_bytes_used", "area", areas, MemoryUsage::getUsed);
+        gauges("jvm_memory_bytes_committed", "area", areas, MemoryUsage::getCommitted);
+        gauges("jvm_memory_bytes_max", "area", areas, MemoryUsage::getMax);
+        type("jvm_gc_collection_seconds", "summary");
+        for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+            String label = label("gc", collector.getName());
+            sample("jvm_gc_collection_seconds_count", label, collector.getCollectionCount());
+            sample("jvm_gc_collection_seconds_sum", label, collector.getCollectionTime() / 1e3);
+        }
+        gauge("jvm_threads_current", ManagementFactory.getThreadMXBean().getThreadCount());
+        gauge("process_start_time_seconds", ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3);
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
+            counter("process_cpu_seconds_total", system.getProcessCpuTime() / 1e9);
+        }
+    }
+
+    @Override
+    void gauge(String name, Number value) {
+        type(name, "gauge");
+        sample(name, "", value);
+    }
+
+    @Override
+    void counter(String name, Number value) {
+        type(name, "counter");
+        sample(name, "", value);
+    }
+
+    @Override
+    void summary(String name, Histogram times, boolean withPercentiles) {
+        type(name, "summary");
+        for (double quantile : withPercentiles ? QUANTILES : QUANTILES.subList(0, 1)) {
+            sample(name, label("quantile", quantile), times.getValueAtPercentile(quantile * 100) / MICROS_PER_MILLI);
+        }
+        sample(name + "_count", "", times.getTotalCount());
+        sample(name + "_sum", "", times.getMean() * times.getTotalCount() / MICROS_PER_MILLI);
+    }
+
+    @Override
+    void perNamespace(String name, Map<String, QuotaUse> quotas, ToLongFunction<QuotaUse> value) {
+        gauges(name, "key", quotas, value);
+    }
+
+    private <T> void gauges(String name, String label, Map<String, T> sources, ToLongFunction<T> value) {
+        type(name, "gauge");
+        sources.forEach((key, source) -> sample(name, label(label, key), value.applyAsLong(source)));
+    }
+
+    private void type(String name, String type) {
+        text.append("# TYPE " + name + " " + type + "\n");
+    }
+
+    private void sample(String name, String labels, Number value) {
+        text.append(name + (labels.isEmpty() ? "" : "{" + labels + "}") + " " + value + "\n");
+    }
+
+    private static String label(String name, Object value) {
+        return name + "=\"" + value.toString().replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
     }
 }

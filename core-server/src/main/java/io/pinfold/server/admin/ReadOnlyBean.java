@@ -1,10 +1,14 @@
 package io.pinfold.server.admin;
 
 import io.pinfold.server.engine.EngineView;
+import java.lang.invoke.MethodType;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import javax.management.Attribute;
 import javax.management.AttributeList;
 import javax.management.AttributeNotFoundException;
@@ -13,7 +17,6 @@ import javax.management.MBeanAttributeInfo;
 import javax.management.MBeanException;
 import javax.management.MBeanInfo;
 import javax.management.MBeanOperationInfo;
-import javax.management.MBeanParameterInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,35 +27,25 @@ final class ReadOnlyBean implements DynamicMBean {
     private static final int TIMEOUT_SECONDS = 10;
 
     private final AdminHttpServer.Member member;
-    private final Values values;
+    private final Function<EngineView, Map<String, Object>> values;
     /** Read once: after a change of the leader, the node loop has other things to do than to read values for a registration. */
     private volatile @Nullable MBeanInfo info;
 
-    /** Reads the values of one bean. */
-    @FunctionalInterface
-    interface Values {
-        Map<String, Object> read(EngineView view, long nowNanos);
-    }
-
     /** @param values reads all of them on the node loop */
-    ReadOnlyBean(AdminHttpServer.Member member, Values values) {
+    ReadOnlyBean(AdminHttpServer.Member member, Function<EngineView, Map<String, Object>> values) {
         this.member = member;
         this.values = values;
     }
 
     private Map<String, Object> read() throws MBeanException {
         try {
-            return member.ask(values::read).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return member.ask((view, nowNanos) -> values.apply(view)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MBeanException(e, "The call was interrupted");
         } catch (ExecutionException | TimeoutException e) {
             throw new MBeanException(e, "The server does not answer");
         }
-    }
-
-    private static boolean isOperation(String name) {
-        return Character.isLowerCase(name.charAt(0));
     }
 
     @Override
@@ -112,32 +105,26 @@ final class ReadOnlyBean implements DynamicMBean {
     }
 
     private static MBeanInfo describe(Map<String, Object> known) {
-        MBeanAttributeInfo[] attributes = known.entrySet().stream()
-                .filter(each -> !isOperation(each.getKey()))
-                .map(each ->
-                        new MBeanAttributeInfo(each.getKey(), type(each.getValue()), each.getKey(), true, false, false))
-                .toArray(MBeanAttributeInfo[]::new);
-        MBeanOperationInfo[] operations = known.entrySet().stream()
-                .filter(each -> isOperation(each.getKey()))
-                .map(each -> new MBeanOperationInfo(
-                        each.getKey(),
-                        each.getKey(),
-                        new MBeanParameterInfo[0],
-                        type(each.getValue()),
-                        MBeanOperationInfo.INFO))
-                .toArray(MBeanOperationInfo[]::new);
-        return new MBeanInfo(ReadOnlyBean.class.getName(), "A Pinfold server", attributes, null, operations, null);
-    }
-
-    /** {@return the type as ZooKeeper's interfaces name it} */
-    private static String type(Object value) {
-        if (value instanceof Long) {
-            return "long";
-        } else if (value instanceof Integer) {
-            return "int";
-        } else if (value instanceof Double) {
-            return "double";
-        }
-        return value instanceof Boolean ? "boolean" : value.getClass().getName();
+        List<MBeanAttributeInfo> attributes = new ArrayList<>();
+        List<MBeanOperationInfo> operations = new ArrayList<>();
+        known.forEach((name, value) -> {
+            // ZooKeeper's interfaces have primitive types.
+            String type = MethodType.methodType(value.getClass())
+                    .unwrap()
+                    .returnType()
+                    .getName();
+            if (Character.isLowerCase(name.charAt(0))) {
+                operations.add(new MBeanOperationInfo(name, name, null, type, MBeanOperationInfo.INFO));
+            } else {
+                attributes.add(new MBeanAttributeInfo(name, type, name, true, false, false));
+            }
+        });
+        return new MBeanInfo(
+                ReadOnlyBean.class.getName(),
+                "A Pinfold server",
+                attributes.toArray(MBeanAttributeInfo[]::new),
+                null,
+                operations.toArray(MBeanOperationInfo[]::new),
+                null);
     }
 }

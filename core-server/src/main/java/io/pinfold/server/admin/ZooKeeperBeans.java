@@ -4,6 +4,7 @@ import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.Role;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.MemberStatus;
+import io.pinfold.server.engine.TrafficStats;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.function.Consumer;
 import javax.management.InstanceAlreadyExistsException;
 import javax.management.InstanceNotFoundException;
 import javax.management.JMException;
-import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +41,7 @@ public final class ZooKeeperBeans implements Consumer<MemberStatus>, AutoCloseab
     /** Written by the node loop alone, which must not wait for a registration. */
     private volatile String role = "";
 
-    private boolean closed;
+    private volatile boolean closed;
 
     /** @param executor registers the beans, which may take some time the first time */
     public ZooKeeperBeans(MemberInfo info, AdminHttpServer.Member member, Executor executor) {
@@ -66,6 +66,7 @@ public final class ZooKeeperBeans implements Consumer<MemberStatus>, AutoCloseab
         return role == Role.LEADER ? "Leader" : role == Role.LEARNER ? "Observer" : "Follower";
     }
 
+    /** Replaces the registered beans by those of the present role, or by none. */
     private void register() {
         lock.lock();
         try {
@@ -105,10 +106,10 @@ public final class ZooKeeperBeans implements Consumer<MemberStatus>, AutoCloseab
     }
 
     private void unregister() throws JMException {
-        MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+
         for (ObjectName bean : registered) {
             try {
-                beans.unregisterMBean(bean);
+                ManagementFactory.getPlatformMBeanServer().unregisterMBean(bean);
             } catch (InstanceNotFoundException gone) {
                 LOG.debug("bean-not-registered name={} reason=somebody removed it", bean);
             }
@@ -116,8 +117,8 @@ public final class ZooKeeperBeans implements Consumer<MemberStatus>, AutoCloseab
         registered.clear();
     }
 
-    private Map<String, Object> server(EngineView view, long nowNanos) {
-        Map<String, String> metrics = Metrics.flat(info, view, nowNanos);
+    private Map<String, Object> server(EngineView view) {
+        TrafficStats traffic = view.traffic();
         Map<String, Object> values = new TreeMap<>();
         values.put("Version", info.version());
         values.put("StartTime", started);
@@ -127,68 +128,49 @@ public final class ZooKeeperBeans implements Consumer<MemberStatus>, AutoCloseab
         values.put("MinSessionTimeout", info.minSessionMillis());
         values.put("MaxSessionTimeout", info.maxSessionMillis());
         values.put("MaxClientCnxnsPerHost", info.maxClientCnxns());
-        values.put("AvgRequestLatency", Double.parseDouble(metrics.get("avg_latency")));
-        values.put("MinRequestLatency", Long.parseLong(metrics.get("min_latency")));
-        values.put("MaxRequestLatency", Long.parseLong(metrics.get("max_latency")));
-        values.put("PacketsReceived", Long.parseLong(metrics.get("packets_received")));
-        values.put("PacketsSent", Long.parseLong(metrics.get("packets_sent")));
-        values.put("OutstandingRequests", Long.parseLong(metrics.get("outstanding_requests")));
-        values.put("NumAliveConnections", Long.parseLong(metrics.get("num_alive_connections")));
-        values.put("AuthFailedCount", Long.parseLong(metrics.get("auth_failed_count")));
+        values.put("AvgRequestLatency", Metrics.decimal(traffic.averageMillis()).doubleValue());
+        values.put("MinRequestLatency", traffic.minMillis());
+        values.put("MaxRequestLatency", traffic.maxMillis());
+        values.put("PacketsReceived", traffic.received());
+        values.put("PacketsSent", traffic.sent());
+        values.put("OutstandingRequests", (long) view.outstanding());
+        values.put("NumAliveConnections", (long) view.connections().size());
+        values.put("AuthFailedCount", view.refusedCredentials());
         return values;
     }
 
-    private Map<String, Object> tree(EngineView view, long nowNanos) {
+    private Map<String, Object> tree(EngineView view) {
         return Map.of(
                 "NodeCount", view.znodes(),
                 "WatchCount", view.watches(),
-                "LastZxid", "0x" + Long.toHexString(view.status().appliedZxid()),
+                "LastZxid", AdminRequest.hex(view.status().appliedZxid()),
                 "approximateDataSize", view.approximateDataSize(),
                 "countEphemerals", view.sessions().ephemeralCount());
     }
 
-    private Map<String, Object> quorum(EngineView view, long nowNanos) {
-        return Map.of(
-                "Name",
-                "ReplicatedServer_id" + info.memberId(),
-                "QuorumSize",
-                view.membership().voters().size());
+    private Map<String, Object> quorum(EngineView view) {
+        int voters = view.membership().voters().size();
+        return Map.of("Name", "ReplicatedServer_id" + info.memberId(), "QuorumSize", voters);
     }
 
-    private Map<String, Object> replica(EngineView view, long nowNanos) {
+    private Map<String, Object> replica(EngineView view) {
         boolean isLeader = view.status().role() == Role.LEADER;
         ClusterMember self = view.membership().find(info.memberId());
-        return Map.of(
-                "Name",
-                "replica." + info.memberId(),
-                "StartTime",
-                started,
-                "State",
-                isLeader ? "leading" : "following",
-                "Leader",
-                isLeader,
-                "LearnerType",
-                self == null || self.observer() ? "OBSERVER" : "PARTICIPANT",
-                "QuorumAddress",
-                self == null ? "" : self.host() + ":" + self.peerPort(),
-                "PartOfEnsemble",
-                self != null,
-                "ConfigVersion",
-                view.membershipVersion());
+        Map<String, Object> values = new TreeMap<>();
+        values.put("Name", "replica." + info.memberId());
+        values.put("StartTime", started);
+        values.put("State", isLeader ? "leading" : "following");
+        values.put("Leader", isLeader);
+        values.put("LearnerType", self == null || self.observer() ? "OBSERVER" : "PARTICIPANT");
+        values.put("QuorumAddress", self == null ? "" : self.host() + ":" + self.peerPort());
+        values.put("PartOfEnsemble", self != null);
+        values.put("ConfigVersion", view.membershipVersion());
+        return values;
     }
 
     @Override
     public void close() {
-        lock.lock();
-        try {
-            closed = true;
-            if (!registered.isEmpty()) {
-                unregister();
-            }
-        } catch (JMException e) {
-            LOG.warn("close-incomplete reason={}", e.toString());
-        } finally {
-            lock.unlock();
-        }
+        closed = true;
+        register();
     }
 }
