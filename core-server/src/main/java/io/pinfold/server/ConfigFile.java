@@ -1,6 +1,7 @@
 package io.pinfold.server;
 
 import io.pinfold.server.config.OperatorFile;
+import io.pinfold.server.config.ZooKeeperKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -26,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * a value and a comment after it are dropped, and that a single backslash in a path counts. Confined to the thread that loads.
  */
 final class ConfigFile {
+    /** What a key begins with as a system property. */
+    static final String PROPERTY_PREFIX = "zookeeper.";
+
     private static final String DYNAMIC = "dynamicConfigFile";
     private static final String QUOTES = "\"'`\u2018\u2019\u201a\u201c\u201d\u201e";
     private static final Logger LOG = LoggerFactory.getLogger(ConfigFile.class);
@@ -87,11 +91,12 @@ final class ConfigFile {
     Map<String, String> add(Properties system) {
         Map<String, String> unused = new TreeMap<>();
         for (String name : new TreeSet<>(system.stringPropertyNames())) {
-            String key = SystemKeys.key(name);
-            if (key == null) {
+            Setting<?> bare = Setting.of(name);
+            if (!name.startsWith(PROPERTY_PREFIX) && (bare == null || bare.source != Setting.Source.BARE)) {
                 continue;
             }
-            String problem = entries.containsKey(key) ? "the file has " + key : SystemKeys.problem(key);
+            String key = bare == null ? name.substring(PROPERTY_PREFIX.length()) : name;
+            String problem = problemAsProperty(key);
             if (problem.isEmpty()) {
                 entries.put(key, meant(key, system.getProperty(name)));
                 places.put(key, "-D" + name);
@@ -100,6 +105,19 @@ final class ConfigFile {
             }
         }
         return unused;
+    }
+
+    /** {@return why a key has no effect as a system property; empty if it has one} */
+    private String problemAsProperty(String key) {
+        Setting<?> setting = Setting.of(key);
+        if (entries.containsKey(key)) {
+            return "the file has " + key;
+        }
+        if (key.startsWith("server.") || setting != null && setting.source == Setting.Source.FILE) {
+            return "write " + key + " into the file";
+        }
+        boolean isKnown = setting != null || key.startsWith("superUser.") || ZooKeeperKeys.of(key) != null;
+        return isKnown ? "" : "this server has no such setting";
     }
 
     private static ConfigFile dynamic(String name) {

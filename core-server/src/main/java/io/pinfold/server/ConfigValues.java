@@ -3,18 +3,24 @@ package io.pinfold.server;
 import io.pinfold.server.admin.FourLetterWords;
 import java.io.File;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads values of a {@code zoo.cfg}; each message begins with the key. Stateless. */
 final class ConfigValues {
+    /** Not {@link InetAddress#getLoopbackAddress}, which may be ::1, where clients of 127.0.0.1 find nobody. */
+    static final InetAddress LOOPBACK = new InetSocketAddress("127.0.0.1", 0).getAddress();
+
     private static final Pattern VARIABLE = Pattern.compile("^~|\\$\\{?(\\w+)}?");
     /** What a shell, a template, an editor or another system leaves in a path. */
     private static final Pattern ODD = Pattern.compile(
@@ -25,7 +31,7 @@ final class ConfigValues {
     private ConfigValues() {}
 
     static int number(String key, String value, int min, int max) {
-        String allowed = "; allowed is " + ServerConfig.range(min, max);
+        String allowed = "; allowed is " + min + (max == Integer.MAX_VALUE ? " or more" : " to " + max);
         try {
             long number = Long.decode(value.replaceFirst("^0+(?=[0-9])", "")); // 0x… is hexadecimal, 010 is ten
             if (number >= min && number <= max) {
@@ -47,7 +53,37 @@ final class ConfigValues {
         };
     }
 
-    static Set<String> fourLetterWords(String value) {
+    static AuditLevel audit(String key, String value) {
+        return flag(key, value) ? AuditLevel.ALL : AuditLevel.NONE;
+    }
+
+    static ConsoleMode console(String key, String value) {
+        if (!Set.of("off", "read", "write").contains(value)) {
+            throw new ConfigException(key + "=" + value + " is not known; known are off, read and write");
+        }
+        return ConsoleMode.valueOf(value.toUpperCase(Locale.ROOT));
+    }
+
+    /** {@return what stands between commas} */
+    static List<String> list(String key, String value) {
+        return Stream.of(value.split(","))
+                .map(String::strip)
+                .filter(word -> !word.isEmpty())
+                .toList();
+    }
+
+    static List<String> subtrees(String key, String value) {
+        List<String> paths = list(key, value);
+        for (String path : paths) {
+            if (!path.matches("/|(/[^/*]+)+")) {
+                throw new ConfigException(key + " has " + path + ", which is no path; list the tops of subtrees,"
+                        + " such as /jobs, with commas between them");
+            }
+        }
+        return paths;
+    }
+
+    static Set<String> fourLetterWords(String key, String value) {
         Set<String> words = new TreeSet<>();
         for (String word : value.toLowerCase(Locale.ROOT).split("[\\s,;\"']+")) {
             if (word.equals("*")) {
@@ -56,7 +92,7 @@ final class ConfigValues {
                 words.add(word);
             }
         }
-        return words;
+        return Set.copyOf(words);
     }
 
     static InetAddress address(String key, String value) {

@@ -1,99 +1,137 @@
 package io.pinfold.server;
 
 import io.pinfold.kerberos.JaasSection;
+import io.pinfold.server.kerberos.KerberosMembers;
 import io.pinfold.server.kerberos.KerberosService;
 import io.pinfold.server.kerberos.PrincipalNames;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The keys of a {@code zoo.cfg}, and the system properties, that say where ZooKeeper's {@code jaas.conf} is and what clients with
- * Kerberos are called. Confined to the thread that loads.
- */
+/** Reads ZooKeeper's {@code jaas.conf}, with which clients and members log in, and the keys that belong to it. Confined to the thread that loads. */
 final class JaasKeys {
-    /** In ZooKeeper a system property only. */
-    static final String FILE = JaasSection.FILE;
+    private static final String ENABLED = "quorum.auth.enableSasl";
+    private static final String CALLED = "quorum.auth.server.saslLoginContext";
+    private static final String CALLING = "quorum.auth.learner.saslLoginContext";
+    private static final String PRINCIPAL = "quorum.auth.kerberos.servicePrincipal";
+    private static final List<String> REQUIRED =
+            List.of("quorum.auth.learnerRequireSasl", "quorum.auth.serverRequireSasl");
 
-    private static final String SECTION = "sasl.serverconfig";
-    private static final String WITHOUT_HOST = "kerberos.removeHostFromPrincipal";
-    private static final String WITHOUT_REALM = "kerberos.removeRealmFromPrincipal";
-    private static final String RULES = "security.auth_to_local";
-    static final Set<String> NAMES = Set.of(FILE, SECTION, WITHOUT_HOST, WITHOUT_REALM, RULES);
+    private final Setting.Values values;
+    private final Map<String, String> rest;
+    private final @Nullable String file;
+    /** What messages begin with. */
+    private final String place;
 
-    private JaasKeys() {}
+    /** @param rest the entries that are no {@link Setting}s; those that have an effect here are removed */
+    JaasKeys(Setting.Values values, Map<String, String> rest) {
+        this.values = values;
+        this.rest = rest;
+        this.file = values.has(Setting.JAAS_FILE) ? values.get(Setting.JAAS_FILE) : null;
+        this.place = file == null ? JaasSection.FILE : JaasSection.FILE + "=" + file;
+    }
 
-    /** Takes what belongs here out of the entries of a file. */
-    static TransportSecurity take(Map<String, String> entries, TransportSecurity security) {
-        String file = entries.remove(FILE);
-        String named = entries.remove(SECTION);
-        boolean withHost = !flag(entries, WITHOUT_HOST);
-        boolean withRealm = !flag(entries, WITHOUT_REALM);
-        String rules = entries.remove(RULES);
-        if (file == null && named == null) {
+    /** Lets members prove with Kerberos who they are, unless they have a secret or TLS for that. */
+    TransportSecurity forMembers(TransportSecurity security) {
+        boolean hasMembers = rest.keySet().stream().anyMatch(key -> key.startsWith("server."));
+        if (file == null
+                || !hasMembers
+                || security.provesPeers()
+                || !ConfigValues.flag(ENABLED, rest.getOrDefault(ENABLED, "false"))) {
             return security;
         }
-        JaasSection section = section(file, named == null ? "Server" : named);
-        if (section == null && named != null) {
-            throw new ConfigException(SECTION + "=" + named
-                    + ": the JAAS configuration has no such section; it is the file that " + FILE + " names");
+        JaasSection called = memberSection(rest.getOrDefault(CALLED, "QuorumServer"));
+        JaasSection calling = memberSection(rest.getOrDefault(CALLING, "QuorumLearner"));
+        Map<String, String> keytab = called.kerberos();
+        if (keytab == null || calling.kerberos() == null) {
+            return security; // passwords, which are refused
         }
+        String principal = rest.getOrDefault(PRINCIPAL, "zkquorum/localhost");
+        List.of(ENABLED, CALLED, CALLING, PRINCIPAL).forEach(rest::remove);
+        REQUIRED.forEach(rest::remove);
+        Supplier<KerberosMembers> members = () -> KerberosMembers.open(keytab, calling, principal);
+        try {
+            members.get().close();
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(
+                    place + ": members cannot prove who they are as section " + called.name() + " says: "
+                            + e.getMessage(),
+                    e);
+        }
+        return security.withPeerKerberos(members);
+    }
+
+    private JaasSection memberSection(String name) {
+        JaasSection section = section(name);
         if (section == null) {
-            if (security.peerKerberos() == null) { // the file may be for clients alone
-                ConfigCheck.withoutEffect(
-                        FILE,
-                        Set.of(String.valueOf(file)),
-                        "it has no section Server, so no client can log in with it");
-            }
+            throw new ConfigException(place + ": there is no section " + name + ", which " + ENABLED + "=true needs");
+        }
+        return section;
+    }
+
+    /** Lets clients log in with Kerberos, or with the passwords of a section. */
+    TransportSecurity forClients(TransportSecurity security) {
+        boolean isNamed = values.has(Setting.JAAS_SECTION);
+        if (file == null && !isNamed) {
             return security;
         }
-        Map<String, String> kerberos = section.kerberos();
-        if (kerberos == null) {
-            return withUsers(security, section, file);
+        JaasSection section = section(values.get(Setting.JAAS_SECTION));
+        if (section != null) {
+            return withLogins(security, section);
         }
-        PrincipalNames names = names(rules == null ? PrincipalNames.DEFAULT_RULES : rules, withHost, withRealm);
+        if (isNamed) {
+            throw new ConfigException("sasl.serverconfig=" + values.get(Setting.JAAS_SECTION)
+                    + ": the JAAS configuration has no such section; it is the file that " + JaasSection.FILE
+                    + " names");
+        }
+        if (!security.hasPeerKerberos()) { // the file may be for members alone
+            ConfigCheck.withoutEffect(
+                    JaasSection.FILE, Set.of(file), "it has no section Server, so no client can log in with it");
+        }
+        return security;
+    }
+
+    private TransportSecurity withLogins(TransportSecurity security, JaasSection section) {
+        Map<String, String> kerberos = section.kerberos();
+        if (kerberos == null && section.users().isEmpty()) {
+            throw new ConfigException(
+                    place + ": section " + section.name()
+                            + " has neither a Krb5LoginModule nor a DigestLoginModule with users, and other modules are not supported");
+        }
+        if (kerberos == null) {
+            return security.withJaas(null, section.users());
+        }
+        PrincipalNames names = names(values.get(Setting.NAME_RULES));
         try {
             return security.withJaas(KerberosService.open(kerberos, names), section.users());
         } catch (IllegalArgumentException e) {
             throw new ConfigException(
-                    place(file) + ": clients cannot log in with Kerberos as section " + section.name() + " says: "
+                    place + ": clients cannot log in with Kerberos as section " + section.name() + " says: "
                             + e.getMessage(),
                     e);
         }
     }
 
-    private static TransportSecurity withUsers(TransportSecurity security, JaasSection section, @Nullable String file) {
-        if (section.users().isEmpty()) {
-            throw new ConfigException(
-                    place(file) + ": section " + section.name()
-                            + " has neither a Krb5LoginModule nor a DigestLoginModule with users, and other modules are not supported");
+    private PrincipalNames names(String rules) {
+        try {
+            return new PrincipalNames(
+                    KerberosService.defaultRealm(),
+                    rules,
+                    !values.get(Setting.REMOVE_HOST),
+                    !values.get(Setting.REMOVE_REALM));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("security.auth_to_local=" + rules + " is not allowed: " + e.getMessage(), e);
         }
-        return security.withJaas(null, section.users());
     }
 
-    private static @Nullable JaasSection section(@Nullable String file, String name) {
+    private @Nullable JaasSection section(String name) {
         try {
             return file == null ? JaasSection.find(name) : JaasSection.find(file, name);
         } catch (IOException e) {
-            throw new ConfigException(place(file) + ": " + e.getMessage(), e);
+            throw new ConfigException(place + ": " + e.getMessage(), e);
         }
-    }
-
-    private static PrincipalNames names(String rules, boolean withHost, boolean withRealm) {
-        try {
-            return new PrincipalNames(KerberosService.defaultRealm(), rules, withHost, withRealm);
-        } catch (IllegalArgumentException e) {
-            throw new ConfigException(RULES + "=" + rules + " is not allowed: " + e.getMessage(), e);
-        }
-    }
-
-    private static String place(@Nullable String file) {
-        return file == null ? FILE : FILE + "=" + file;
-    }
-
-    private static boolean flag(Map<String, String> entries, String key) {
-        String value = entries.remove(key);
-        return value != null && ConfigValues.flag(key, value);
     }
 }

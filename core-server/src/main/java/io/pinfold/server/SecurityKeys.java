@@ -1,231 +1,186 @@
 package io.pinfold.server;
 
+import io.pinfold.server.engine.Policy;
 import io.pinfold.tls.TlsConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The keys of a {@code zoo.cfg} that say how a server speaks with clients and peers: ZooKeeper's, and a few of our own. Confined to
- * the thread that loads.
- */
+/** Reads the keys of a {@code zoo.cfg} that say how connections are encrypted, and how clients and members log in. Confined to the thread that loads. */
 final class SecurityKeys {
-    private static final String SECURE_PORT = "secureClientPort";
-    private static final String SECURE_ADDRESS = "secureClientPortAddress";
-    private static final String BOTH = "client.portUnification";
-    private static final String QUORUM = "sslQuorum";
     private static final String CLIENT_HOSTS = "ssl.clientHostnameVerification";
-    private static final String SECRET = "pinfold.peerSecretFile";
-    private static final String SASL_USERS = "pinfold.saslUsersFile";
-    private static final String SASL_SUPER = "superUser";
-    private static final String CERTIFICATE_SUPER = "X509AuthenticationProvider.superUser";
-    private static final String PLAINTEXT = "pinfold.allowPlaintext";
-    private static final List<String> TLS = List.of(
-            "keyStore.location",
-            "keyStore.password",
-            "keyStore.passwordPath",
-            "keyStore.type",
-            "trustStore.location",
-            "trustStore.password",
-            "trustStore.passwordPath",
-            "trustStore.type",
-            "keyFile",
-            "crlFile",
-            "clientAuth",
-            "hostnameVerification",
-            "protocol",
-            "enabledProtocols",
-            "ciphersuites");
-    /** Those of them that ZooKeeper does not have. */
-    private static final Set<String> OWN = Set.of("keyFile", "crlFile");
 
-    private final Map<String, String> entries;
+    private final Setting.Values values;
+    private final Map<String, String> rest;
 
-    private SecurityKeys(Map<String, String> entries) {
-        this.entries = entries;
+    /** @param rest the entries that are no {@link Setting}s; those that are read here are removed */
+    SecurityKeys(Setting.Values values, Map<String, String> rest) {
+        this.values = values;
+        this.rest = rest;
     }
 
-    /** {@return all keys that are known here, for hints} */
-    static Set<String> names() {
-        return Set.of(
-                SECURE_PORT,
-                SECURE_ADDRESS,
-                BOTH,
-                QUORUM,
-                SECRET,
-                PLAINTEXT,
-                SASL_USERS,
-                SASL_SUPER,
-                CERTIFICATE_SUPER,
-                "ssl.keyStore.location",
-                "ssl.clientAuth");
+    ServicePolicy policy() {
+        ServicePolicy policy = new ServicePolicy(values, Policy.Login.DEFAULT);
+        if (values.has(Setting.DIGEST_ALGORITHM)) {
+            policy = policy.withDigestAlgorithm(values.get(Setting.DIGEST_ALGORITHM));
+        }
+        if (!values.get(Setting.DIGEST_LOGINS)) {
+            policy = policy.withoutDigestLogins();
+        }
+        if (values.has(Setting.SUPER_DIGEST)) {
+            policy = policy.withSuperDigest(values.get(Setting.SUPER_DIGEST));
+        }
+        if (values.has(Setting.SUPER_PASSWORD_FILE)) {
+            policy = policy.withSuperPasswordFile(values.get(Setting.SUPER_PASSWORD_FILE));
+        }
+        return policy.withEnsembleNames(Set.copyOf(values.get(Setting.ENSEMBLE_NAMES)))
+                .withRequiredSchemes(requiredSchemes());
     }
 
-    /** Takes what belongs here out of the entries of a file. */
-    static TransportSecurity take(Map<String, String> entries) {
-        return new SecurityKeys(entries).read();
+    private Set<String> requiredSchemes() {
+        if (values.get(Setting.SASL_REQUIRED)) {
+            return Set.of("sasl");
+        }
+        if (!values.get(Setting.LOGIN_REQUIRED)) {
+            return Set.of();
+        }
+        if (values.get(Setting.LOGIN_SCHEMES).isEmpty()) {
+            throw new ConfigException("enforce.auth.enabled=true needs enforce.auth.schemes, as sasl or x509");
+        }
+        return new TreeSet<>(values.get(Setting.LOGIN_SCHEMES));
     }
 
-    private TransportSecurity read() {
-        TransportSecurity security = TransportSecurity.defaults();
-        String port = entries.remove(SECURE_PORT);
-        String address = entries.remove(SECURE_ADDRESS);
-        String compared = entries.remove(CLIENT_HOSTS);
-        TlsConfig clients = tls("ssl.");
-        clients = clients.withClientAddressesCompared(
-                compared != null && ConfigValues.flag(CLIENT_HOSTS, compared) && clients.hostNamesCompared());
-        TlsConfig peers = tls("ssl.quorum.");
-        if (port != null) {
-            security = security.withSecureClients(clients, ConfigValues.number(SECURE_PORT, port, 0, 65_535))
-                    .withPlainPort(entries.containsKey("clientPort"));
+    TransportSecurity transport() {
+        TransportSecurity security = encryption();
+        if (values.has(Setting.PEER_SECRET_FILE)) {
+            security = security.withPeerSecretFile(values.get(Setting.PEER_SECRET_FILE));
         }
-        if (address != null) {
-            security = security.withSecureAddress(ConfigValues.address(SECURE_ADDRESS, address));
+        if (values.has(Setting.SASL_USERS_FILE)) {
+            security = security.withSaslUsersFile(values.get(Setting.SASL_USERS_FILE));
         }
-        String both = entries.remove(BOTH);
-        if (both != null && ConfigValues.flag(BOTH, both)) {
-            security = security.withTlsOnPlainPort(clients);
+        JaasKeys jaas = new JaasKeys(values, rest);
+        security = jaas.forClients(jaas.forMembers(security));
+        String plaintext = values.get(Setting.PLAINTEXT).toLowerCase(Locale.ROOT);
+        if (!Set.of("none", "clients", "peers", "all").contains(plaintext)) {
+            throw new ConfigException("pinfold.allowPlaintext=" + values.get(Setting.PLAINTEXT)
+                    + " is not allowed; allowed is none, clients, peers or all");
         }
-        String quorum = entries.remove(QUORUM);
-        if (quorum != null && ConfigValues.flag(QUORUM, quorum)) {
-            security = security.withSecurePeers(peers);
-        }
-        String secret = entries.remove(SECRET);
-        return plaintext(
-                logins(secret == null ? security : security.withPeerSecretFile(ConfigValues.file(SECRET, secret))));
-    }
-
-    private TransportSecurity logins(TransportSecurity security) {
-        TransportSecurity with = security;
-        String users = entries.remove(SASL_USERS);
-        if (users != null) {
-            with = with.withSaslUsersFile(ConfigValues.file(SASL_USERS, users));
-        }
-        return JaasKeys.take(entries, PeerJaasKeys.take(entries, with))
-                .withSaslSuperUsers(superUsers())
-                .withCertificateSuperUser(take(CERTIFICATE_SUPER));
+        return security.withSaslSuperUsers(superUsers())
+                .withCertificateSuperUser(values.get(Setting.CERTIFICATE_SUPER_USER))
+                .withPlaintextClients(plaintext.equals("clients") || plaintext.equals("all"))
+                .withPlaintextPeers(plaintext.equals("peers") || plaintext.equals("all"));
     }
 
     /** {@code superUser}, and {@code superUser.1} and so on. */
     private Set<String> superUsers() {
-        Map<String, String> users = new TreeMap<>(entries);
-        users.keySet().removeIf(key -> !key.equals(SASL_SUPER) && !key.startsWith(SASL_SUPER + "."));
-        entries.keySet().removeAll(users.keySet());
-        return Set.copyOf(new TreeSet<>(users.values()));
-    }
-
-    private String take(String key) {
-        String value = entries.remove(key);
-        return value == null ? "" : value;
-    }
-
-    private TransportSecurity plaintext(TransportSecurity security) {
-        String value = entries.remove(PLAINTEXT);
-        if (value == null) {
-            return security;
+        Set<String> users = new TreeSet<>();
+        if (values.has(Setting.SASL_SUPER_USER)) {
+            users.add(values.get(Setting.SASL_SUPER_USER));
         }
-        String allowed = value.toLowerCase(Locale.ROOT);
-        if (!Set.of("none", "clients", "peers", "all").contains(allowed)) {
-            throw new ConfigException(
-                    PLAINTEXT + "=" + value + " is not allowed; allowed is none, clients, peers or all");
-        }
-        return security.withPlaintextClients(allowed.equals("clients") || allowed.equals("all"))
-                .withPlaintextPeers(allowed.equals("peers") || allowed.equals("all"));
+        List.copyOf(rest.keySet()).stream()
+                .filter(key -> key.startsWith("superUser."))
+                .forEach(key -> users.add(rest.remove(key)));
+        return users;
     }
 
+    private TransportSecurity encryption() {
+        TlsConfig clients = tls("ssl.");
+        boolean isCompared = ConfigValues.flag(CLIENT_HOSTS, take(CLIENT_HOSTS, "false"));
+        clients = clients.withClientAddressesCompared(isCompared && clients.hostNamesCompared());
+        TlsConfig peers = tls("ssl.quorum.");
+        TransportSecurity security = TransportSecurity.defaults();
+        if (values.has(Setting.SECURE_PORT)) {
+            security = security.withSecureClients(clients, values.get(Setting.SECURE_PORT))
+                    .withPlainPort(values.has(Setting.CLIENT_PORT));
+        }
+        if (values.has(Setting.SECURE_ADDRESS)) {
+            security = security.withSecureAddress(values.get(Setting.SECURE_ADDRESS));
+        }
+        if (values.get(Setting.TLS_ON_PLAIN_PORT)) {
+            security = security.withTlsOnPlainPort(clients);
+        }
+        return values.get(Setting.SECURE_PEERS) ? security.withSecurePeers(peers) : security;
+    }
+
+    /** The same keys exist for clients and for peers. ZooKeeper does not have those that begin with {@code pinfold}. */
     private TlsConfig tls(String prefix) {
         TlsConfig tls = TlsConfig.defaults();
-        Map<String, String> given = new TreeMap<>();
-        for (String name : TLS) {
-            String value = entries.remove(key(prefix, name));
-            if (value != null) {
-                given.put(name, value);
-            }
-        }
-        Path store = file(prefix, given, "keyStore.location");
+        Path store = file(prefix + "keyStore.location");
+        Supplier<String> storePassword = password(prefix + "keyStore");
+        String keyFile = rest.remove("pinfold." + prefix + "keyFile");
         if (store != null) {
-            Path key = file(prefix, given, "keyFile");
-            tls = tls.withIdentity(store, key == null ? store : key, password(prefix, given, "keyStore"));
+            Path key = keyFile == null ? store : ConfigValues.file("pinfold." + prefix + "keyFile", keyFile);
+            tls = tls.withIdentity(store, key, storePassword.get());
         }
-        Path revoked = file(prefix, given, "crlFile");
+        Path revoked = file("pinfold." + prefix + "crlFile");
         if (revoked != null) {
             tls = tls.withRevoked(revoked);
         }
-        Path trust = file(prefix, given, "trustStore.location");
+        Path trust = file(prefix + "trustStore.location");
+        Supplier<String> trustPassword = password(prefix + "trustStore");
         if (trust != null) {
-            tls = tls.withTrust(trust, password(prefix, given, "trustStore"));
+            tls = tls.withTrust(trust, trustPassword.get());
         }
-        String compared = given.getOrDefault("hostnameVerification", "true");
-        return tls.withStoreTypes(given.getOrDefault("keyStore.type", ""), given.getOrDefault("trustStore.type", ""))
-                .withClients(clientAuth(prefix, given.get("clientAuth")))
-                .withHostNamesCompared(ConfigValues.flag(prefix + "hostnameVerification", compared))
-                .withProtocols(protocols(prefix, given))
-                .withCiphers(ciphers(prefix, given.get("ciphersuites")));
+        String compared = prefix + "hostnameVerification";
+        tls = tls.withStoreTypes(take(prefix + "keyStore.type", ""), take(prefix + "trustStore.type", ""))
+                .withClients(clientAuth(prefix + "clientAuth"))
+                .withHostNamesCompared(ConfigValues.flag(compared, take(compared, "true")));
+        return withCiphers(withProtocols(tls, prefix), prefix + "ciphersuites");
     }
 
-    private static String password(String prefix, Map<String, String> given, String store) {
-        Path file = file(prefix, given, store + ".passwordPath");
-        return file == null
-                ? given.getOrDefault(store + ".password", "")
-                : SecretFile.line(file, "the password of a key store");
+    /** {@return what reads the password of a store} Its file need not exist if the store is not used. */
+    private Supplier<String> password(String store) {
+        String password = take(store + ".password", "");
+        String file = rest.remove(store + ".passwordPath");
+        return () -> file == null
+                ? password
+                : SecretFile.line(ConfigValues.file(store + ".passwordPath", file), "the password of a key store");
     }
 
-    private static @Nullable Path file(String prefix, Map<String, String> given, String name) {
-        String value = given.get(name);
-        return value == null ? null : ConfigValues.file(key(prefix, name), value);
-    }
-
-    private static String key(String prefix, String name) {
-        return OWN.contains(name) ? "pinfold." + prefix + name : prefix + name;
-    }
-
-    private static TlsConfig.PeerCertificate clientAuth(String prefix, @Nullable String value) {
-        return switch (value == null ? "need" : value.toLowerCase(Locale.ROOT)) {
+    private TlsConfig.PeerCertificate clientAuth(String key) {
+        String value = take(key, "need");
+        return switch (value.toLowerCase(Locale.ROOT)) {
             case "need" -> TlsConfig.PeerCertificate.NEEDED;
             case "want" -> TlsConfig.PeerCertificate.WANTED;
             case "none" -> TlsConfig.PeerCertificate.NOT_ASKED;
-            default ->
-                throw new ConfigException(
-                        prefix + "clientAuth=" + value + " is not allowed; allowed is need, want or none");
+            default -> throw new ConfigException(key + "=" + value + " is not allowed; allowed is need, want or none");
         };
     }
 
-    private static List<String> ciphers(String prefix, @Nullable String value) {
-        try {
-            return value == null
-                    ? List.of()
-                    : TlsConfig.defaults()
-                            .withCiphers(List.of(value.trim().split("\\s*,\\s*")))
-                            .ciphers();
-        } catch (IllegalArgumentException e) {
-            throw new ConfigException(prefix + "ciphersuites=" + value + " is not allowed: " + e.getMessage(), e);
-        }
-    }
-
     /** Without a list, the one protocol that {@code ssl.protocol} names is all that ZooKeeper speaks; older ones are never spoken. */
-    private static List<String> protocols(String prefix, Map<String, String> given) {
-        String one = given.getOrDefault("protocol", "");
-        boolean restricts = TlsConfig.defaults().protocols().contains(one);
-        String listed = given.get("enabledProtocols");
-        return protocols(prefix, listed == null && restricts ? one : listed);
-    }
-
-    private static List<String> protocols(String prefix, @Nullable String value) {
+    private TlsConfig withProtocols(TlsConfig tls, String prefix) {
+        String one = take(prefix + "protocol", "");
+        String value = take(
+                prefix + "enabledProtocols", tls.protocols().contains(one) ? one : String.join(",", tls.protocols()));
         try {
-            return value == null
-                    ? TlsConfig.defaults().protocols()
-                    : TlsConfig.defaults()
-                            .withProtocols(List.of(value.split("\\s*,\\s*")))
-                            .protocols();
+            return tls.withProtocols(List.of(value.split("\\s*,\\s*")));
         } catch (IllegalArgumentException e) {
             throw new ConfigException(
                     prefix + "enabledProtocols=" + value + " is not allowed; allowed is TLSv1.3,TLSv1.2 or one of them",
                     e);
         }
+    }
+
+    private TlsConfig withCiphers(TlsConfig tls, String key) {
+        String value = rest.remove(key);
+        try {
+            return value == null ? tls : tls.withCiphers(List.of(value.trim().split("\\s*,\\s*")));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(key + "=" + value + " is not allowed: " + e.getMessage(), e);
+        }
+    }
+
+    private @Nullable Path file(String key) {
+        return rest.containsKey(key) ? ConfigValues.file(key, rest.remove(key)) : null;
+    }
+
+    private String take(String key, String preset) {
+        return Objects.requireNonNullElse(rest.remove(key), preset);
     }
 }

@@ -1,5 +1,7 @@
 package io.pinfold.server;
 
+import static io.pinfold.server.Setting.withoutKey;
+
 import io.pinfold.server.admin.MonitorProvider;
 import io.pinfold.tls.TlsConfig;
 import java.net.InetAddress;
@@ -10,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +29,20 @@ public final class ServerConfig {
     /** Largest frame that ZooKeeper accepts by default, in bytes: one below 1 MiB. */
     public static final int DEFAULT_MAX_FRAME_BYTES = 0xfffff;
 
-    private static final int HOUR_MILLIS = 3_600_000;
+    private static final Setting<Boolean> KEPT_LOCAL = withoutKey(false);
+    private static final Setting<Integer> LOG_FILE_BYTES = withoutKey(0);
+    private static final Setting<List<MemberAddress>> MEMBERS = withoutKey(List.of());
+    private static final Setting<@Nullable InetSocketAddress> ADMIN_ADDRESS = withoutKey(null);
+    private static final Setting<@Nullable TlsConfig> ADMIN_TLS = withoutKey(null);
+    private static final Setting<@Nullable InetSocketAddress> METRICS_ADDRESS = withoutKey(null);
+    private static final Setting<ServicePolicy> POLICY = withoutKey(ServicePolicy.defaults());
+    private static final Setting<TransportSecurity> SECURITY = withoutKey(TransportSecurity.defaults());
+    private static final Setting<List<IgnoredKey>> IGNORED_KEYS = withoutKey(List.of());
+    private static final Setting<String> FILE_TEXT = withoutKey("");
 
-    private final ConfigDraft values;
+    private final Setting.Values values;
 
-    private ServerConfig(ConfigDraft values) {
+    ServerConfig(Setting.Values values) {
         this.values = values;
     }
 
@@ -39,7 +50,7 @@ public final class ServerConfig {
      * {@return a single member that keeps everything in memory and serves clients on a free port of 127.0.0.1}
      */
     public static ServerConfig standalone() {
-        return new ServerConfig(new ConfigDraft());
+        return new ServerConfig(Setting.Values.PRESET);
     }
 
     /**
@@ -71,7 +82,7 @@ public final class ServerConfig {
 
     /** {@return the address that clients connect to} */
     public InetAddress clientAddress() {
-        return values.clientAddress;
+        return values.get(Setting.CLIENT_ADDRESS);
     }
 
     /**
@@ -79,47 +90,49 @@ public final class ServerConfig {
      * nor that others may listen} Told when the server starts.
      */
     public boolean clientsKeptLocal() {
-        return values.clientsKeptLocal;
+        return values.get(KEPT_LOCAL);
     }
 
     /** {@return the port that clients connect to; 0 for any free one} */
     public int clientPort() {
-        return values.clientPort;
+        return values.get(Setting.CLIENT_PORT);
     }
 
     /** {@return the directory of log and snapshots, or {@code null} to keep everything in memory} */
     public @Nullable Path dataDir() {
-        return values.dataDir;
+        return values.get(Setting.DATA_DIR);
     }
 
     /** {@return the directory of the log; null if it is the data directory} */
     public @Nullable Path dataLogDir() {
-        return values.dataLogDir;
+        return values.get(Setting.LOG_DIR);
     }
 
     /** {@return the unit of time from which session timeouts derive} */
     public Duration tickTime() {
-        return Duration.ofMillis(values.tickMillis);
+        return Duration.ofMillis(values.get(Setting.TICK));
     }
 
     /** {@return the shortest session timeout that a client gets: two ticks unless set} */
     public Duration minSessionTimeout() {
-        return Duration.ofMillis(values.minSessionMillis > 0 ? values.minSessionMillis : 2L * values.tickMillis);
+        int millis = values.get(Setting.MIN_SESSION);
+        return millis > 0 ? Duration.ofMillis(millis) : tickTime().multipliedBy(2);
     }
 
     /** {@return the longest session timeout that a client gets: twenty ticks unless set} */
     public Duration maxSessionTimeout() {
-        return Duration.ofMillis(values.maxSessionMillis > 0 ? values.maxSessionMillis : 20L * values.tickMillis);
+        int millis = values.get(Setting.MAX_SESSION);
+        return millis > 0 ? Duration.ofMillis(millis) : tickTime().multipliedBy(20);
     }
 
     /** {@return how many connections one IP address may have at a time; 0 for any number} */
     public int maxClientCnxns() {
-        return values.maxClientCnxns;
+        return values.get(Setting.MAX_PER_ADDRESS);
     }
 
-    /** {@return how many connections there may be at a time in all; 0 for as many as there is room for} */
+    /** {@return how many connections there may be at a time in all; 0 for as many as the heap and the limit of open files allow} */
     public int maxConnections() {
-        return values.maxConnections;
+        return values.get(Setting.MAX_CONNECTIONS);
     }
 
     /**
@@ -127,117 +140,117 @@ public final class ServerConfig {
      * heap}
      */
     public long connectionMemory() {
-        return values.connectionMemory;
+        return values.get(Setting.CONNECTION_MEMORY);
     }
 
     /** {@return how many bytes of the end of the log stay in memory; 0 for a sixteenth of the heap, at most 32 MiB} */
     public long logMemory() {
-        return values.logMemory;
+        return values.get(Setting.LOG_MEMORY);
     }
 
     /** {@return the longest request that is accepted, in bytes without the length field} */
     public int maxFrameBytes() {
-        return values.maxFrameBytes;
+        return values.get(Setting.MAX_FRAME);
     }
 
     /** {@return how many requests of all connections may be under way before the server stops reading more} */
     public int maxOutstanding() {
-        return values.maxOutstanding;
+        return values.get(Setting.MAX_OUTSTANDING);
     }
 
     /** {@return how many requests of one connection may be under way before the server stops reading from it} */
     public int maxOutstandingPerConnection() {
-        return values.maxOutstandingPerConnection;
+        return values.get(Setting.MAX_PER_CONNECTION);
     }
 
     /** {@return how many txns are logged between two snapshots} */
     public int snapCount() {
-        return values.snapCount;
+        return values.get(Setting.SNAP_COUNT);
     }
 
     /** {@return how many snapshots are kept, with the log that follows the oldest of them} */
     public int snapshotsRetained() {
-        return values.snapshotsRetained;
+        return values.get(Setting.SNAPSHOTS_RETAINED);
     }
 
     /** {@return the number of this member; part of the ids of the sessions that it opens} */
     public int memberId() {
-        return values.memberId;
+        return values.get(Setting.MEMBER_ID);
     }
 
     /** {@return whether a write is acknowledged only after the disk has it} */
     public boolean forceSync() {
-        return values.forceSync;
+        return values.get(Setting.FORCE_SYNC);
     }
 
     /** {@return the members of the ensemble, this one among them; empty for a server of its own} */
     public List<MemberAddress> members() {
-        return values.members;
+        return values.get(MEMBERS);
     }
 
     /** {@return the four-letter words that the port for clients answers} */
     public Set<String> fourLetterWords() {
-        return values.fourLetterWords;
+        return values.get(Setting.WORDS);
     }
 
     /** {@return where operators are served over HTTP; null for nowhere} */
     public @Nullable InetSocketAddress adminAddress() {
-        return values.adminAddress;
+        return values.get(ADMIN_ADDRESS);
     }
 
     /** {@return whether the platform's MBean server shows this one} */
     public boolean jmx() {
-        return values.jmx;
+        return values.get(Setting.JMX);
     }
 
     /** {@return how operators are served over HTTPS; null for HTTP} */
     public @Nullable TlsConfig adminTls() {
-        return values.adminTls;
+        return values.get(ADMIN_TLS);
     }
 
     /** {@return what the console on the port for operators lets them do} */
     public ConsoleMode console() {
-        return values.console;
+        return values.get(Setting.CONSOLE);
     }
 
     /** {@return where metrics are served, besides the port for operators; null for nowhere} */
     public @Nullable InetSocketAddress metricsAddress() {
-        return values.metricsAddress;
+        return values.get(METRICS_ADDRESS);
     }
 
     /** {@return whether peers are listened to on all local addresses instead of this member's configured one} */
     public boolean peersOnAllAddresses() {
-        return values.peersOnAllAddresses;
+        return values.get(Setting.PEERS_ON_ALL_ADDRESSES);
     }
 
     /** {@return how long no leader must be heard of before this member calls for an election; by chance up to twice that} */
     public Duration electionTimeout() {
-        return Duration.ofMillis(values.electionMillis);
+        return Duration.ofMillis(values.get(Setting.ELECTION_TIMEOUT));
     }
 
     /** {@return how often a leader is heard of at least} */
     public Duration heartbeat() {
-        return Duration.ofMillis(values.heartbeatMillis);
+        return Duration.ofMillis(values.get(Setting.HEARTBEAT));
     }
 
     /** {@return what clients may do} */
     public ServicePolicy policy() {
-        return values.policy;
+        return values.get(POLICY);
     }
 
     /** {@return how clients and peers are spoken with} */
     public TransportSecurity security() {
-        return values.security;
+        return values.get(SECURITY);
     }
 
     /** {@return what goes to the audit log} */
     public AuditLevel audit() {
-        return values.audit;
+        return values.get(Setting.AUDIT);
     }
 
     /** {@return the keys of the file that have no effect on this server, to be reported once at start} */
     public List<IgnoredKey> ignoredKeys() {
-        return values.ignoredKeys;
+        return values.get(IGNORED_KEYS);
     }
 
     /**
@@ -246,17 +259,11 @@ public final class ServerConfig {
      * @param address a local address, or the wildcard address for all of them
      */
     public ServerConfig withClientAddress(InetAddress address) {
-        return change(draft -> {
-            draft.clientAddress = address;
-            draft.clientsKeptLocal = false;
-        });
+        return with(Setting.CLIENT_ADDRESS, address).with(KEPT_LOCAL, false);
     }
 
     ServerConfig withClientsKeptLocal() {
-        return change(draft -> {
-            draft.clientAddress = ConfigDraft.loopback();
-            draft.clientsKeptLocal = true;
-        });
+        return with(Setting.CLIENT_ADDRESS, ConfigValues.LOOPBACK).with(KEPT_LOCAL, true);
     }
 
     /**
@@ -265,8 +272,7 @@ public final class ServerConfig {
      * @param port 0 to 65535; 0 for any free one
      */
     public ServerConfig withClientPort(int port) {
-        check("clientPort", port, 0, 65_535);
-        return change(draft -> draft.clientPort = port);
+        return with(Setting.CLIENT_PORT, Setting.CLIENT_PORT.check(port));
     }
 
     /**
@@ -275,7 +281,7 @@ public final class ServerConfig {
      * @param dir the directory of log and snapshots, created when missing; {@code null} to keep everything in memory
      */
     public ServerConfig withDataDir(@Nullable Path dir) {
-        return change(draft -> draft.dataDir = dir);
+        return with(Setting.DATA_DIR, dir);
     }
 
     /**
@@ -284,7 +290,7 @@ public final class ServerConfig {
      * @param dir the directory of the log, created when missing; {@code null} to keep it in the data directory
      */
     public ServerConfig withDataLogDir(@Nullable Path dir) {
-        return change(draft -> draft.dataLogDir = dir);
+        return with(Setting.LOG_DIR, dir);
     }
 
     /**
@@ -293,8 +299,7 @@ public final class ServerConfig {
      * @param tick 1 ms to 1 hour
      */
     public ServerConfig withTickTime(Duration tick) {
-        int millis = millis("tickTime", tick, HOUR_MILLIS);
-        return change(draft -> draft.tickMillis = millis);
+        return with(Setting.TICK, Setting.TICK.check(tick));
     }
 
     /**
@@ -303,8 +308,7 @@ public final class ServerConfig {
      * @param timeout at least 1 ms
      */
     public ServerConfig withMinSessionTimeout(Duration timeout) {
-        int millis = millis("minSessionTimeout", timeout, Integer.MAX_VALUE);
-        return change(draft -> draft.minSessionMillis = millis);
+        return with(Setting.MIN_SESSION, Setting.MIN_SESSION.check(timeout));
     }
 
     /**
@@ -313,8 +317,7 @@ public final class ServerConfig {
      * @param timeout at least 1 ms
      */
     public ServerConfig withMaxSessionTimeout(Duration timeout) {
-        int millis = millis("maxSessionTimeout", timeout, Integer.MAX_VALUE);
-        return change(draft -> draft.maxSessionMillis = millis);
+        return with(Setting.MAX_SESSION, Setting.MAX_SESSION.check(timeout));
     }
 
     /**
@@ -323,18 +326,16 @@ public final class ServerConfig {
      * @param count at least 0; 0 for any number
      */
     public ServerConfig withMaxClientCnxns(int count) {
-        check("maxClientCnxns", count, 0, Integer.MAX_VALUE);
-        return change(draft -> draft.maxClientCnxns = count);
+        return with(Setting.MAX_PER_ADDRESS, Setting.MAX_PER_ADDRESS.check(count));
     }
 
     /**
      * {@return the same with another limit of connections in all}
      *
-     * @param count at least 0; 0 for as many as the heap and the files that may be open have room for, which limit other numbers, too
+     * @param count at least 0; 0 for as many as the heap and the limit of open files allow, which restrict other numbers, too
      */
     public ServerConfig withMaxConnections(int count) {
-        check("maxCnxns", count, 0, Integer.MAX_VALUE);
-        return change(draft -> draft.maxConnections = count);
+        return with(Setting.MAX_CONNECTIONS, Setting.MAX_CONNECTIONS.check(count));
     }
 
     /**
@@ -343,8 +344,7 @@ public final class ServerConfig {
      * @param bytes 1 MiB or more; 0 for a quarter of the heap
      */
     public ServerConfig withConnectionMemory(long bytes) {
-        check("pinfold.connectionMemory", bytes == 0 ? 1 << 20 : bytes, 1 << 20, Integer.MAX_VALUE);
-        return change(draft -> draft.connectionMemory = bytes);
+        return with(Setting.CONNECTION_MEMORY, bytes == 0 ? 0 : Setting.CONNECTION_MEMORY.check(bytes));
     }
 
     /**
@@ -353,8 +353,7 @@ public final class ServerConfig {
      * @param bytes 1 MiB or more; 0 for a sixteenth of the heap, at most 32 MiB
      */
     public ServerConfig withLogMemory(long bytes) {
-        check("logMemory", bytes == 0 ? 1 << 20 : bytes, 1 << 20, Integer.MAX_VALUE);
-        return change(draft -> draft.logMemory = bytes);
+        return with(Setting.LOG_MEMORY, bytes == 0 ? 0 : Setting.LOG_MEMORY.check(bytes));
     }
 
     /**
@@ -363,8 +362,7 @@ public final class ServerConfig {
      * @param bytes 1024 bytes to 64 MiB
      */
     public ServerConfig withMaxFrameBytes(int bytes) {
-        check("jute.maxbuffer", bytes, 1024, 64 << 20);
-        return change(draft -> draft.maxFrameBytes = bytes);
+        return with(Setting.MAX_FRAME, Setting.MAX_FRAME.check(bytes));
     }
 
     /**
@@ -373,8 +371,7 @@ public final class ServerConfig {
      * @param count at least 1
      */
     public ServerConfig withMaxOutstanding(int count) {
-        check("globalOutstandingLimit", count, 1, Integer.MAX_VALUE);
-        return change(draft -> draft.maxOutstanding = count);
+        return with(Setting.MAX_OUTSTANDING, Setting.MAX_OUTSTANDING.check(count));
     }
 
     /**
@@ -383,8 +380,7 @@ public final class ServerConfig {
      * @param count at least 1
      */
     public ServerConfig withMaxOutstandingPerConnection(int count) {
-        check("maxOutstandingPerConnection", count, 1, Integer.MAX_VALUE);
-        return change(draft -> draft.maxOutstandingPerConnection = count);
+        return with(Setting.MAX_PER_CONNECTION, Setting.MAX_PER_CONNECTION.check(count));
     }
 
     /**
@@ -393,8 +389,7 @@ public final class ServerConfig {
      * @param txns at least 2
      */
     public ServerConfig withSnapCount(int txns) {
-        check("snapCount", txns, 2, Integer.MAX_VALUE);
-        return change(draft -> draft.snapCount = txns);
+        return with(Setting.SNAP_COUNT, Setting.SNAP_COUNT.check(txns));
     }
 
     /**
@@ -403,17 +398,16 @@ public final class ServerConfig {
      * @param count at least 1
      */
     public ServerConfig withSnapshotsRetained(int count) {
-        check("autopurge.snapRetainCount", count, 1, Integer.MAX_VALUE);
-        return change(draft -> draft.snapshotsRetained = count);
+        return with(Setting.SNAPSHOTS_RETAINED, Setting.SNAPSHOTS_RETAINED.check(count));
     }
 
     /** {@return the same with log files of another size, for tests that need many of them} */
     ServerConfig withLogFileBytes(int bytes) {
-        return change(draft -> draft.logFileBytes = bytes);
+        return with(LOG_FILE_BYTES, bytes);
     }
 
     int logFileBytes() {
-        return values.logFileBytes == 0 ? (values.dataDir == null ? 1 << 20 : 64 << 20) : values.logFileBytes;
+        return values.has(LOG_FILE_BYTES) ? values.get(LOG_FILE_BYTES) : dataDir() == null ? 1 << 20 : 64 << 20;
     }
 
     /**
@@ -422,8 +416,7 @@ public final class ServerConfig {
      * @param id 1 to 254
      */
     public ServerConfig withMemberId(int id) {
-        check("myid", id, 1, 254);
-        return change(draft -> draft.memberId = id);
+        return with(Setting.MEMBER_ID, Setting.MEMBER_ID.check(id));
     }
 
     /**
@@ -432,7 +425,7 @@ public final class ServerConfig {
      * @param force {@code false} to acknowledge writes that a power failure can lose
      */
     public ServerConfig withForceSync(boolean force) {
-        return change(draft -> draft.forceSync = force);
+        return with(Setting.FORCE_SYNC, force);
     }
 
     /**
@@ -453,7 +446,7 @@ public final class ServerConfig {
         if (!sorted.isEmpty() && sorted.stream().allMatch(MemberAddress::observer)) {
             throw new ConfigException("every member is an observer; somebody must have a vote");
         }
-        return change(draft -> draft.members = sorted);
+        return with(MEMBERS, sorted);
     }
 
     /**
@@ -463,7 +456,7 @@ public final class ServerConfig {
      *     passed over. Whoever reaches the port may ask, and some show addresses and session ids
      */
     public ServerConfig withFourLetterWords(Set<String> words) {
-        return change(draft -> draft.fourLetterWords = Set.copyOf(words));
+        return with(Setting.WORDS, Set.copyOf(words));
     }
 
     /**
@@ -473,7 +466,7 @@ public final class ServerConfig {
      *     port is asked who he is
      */
     public ServerConfig withAdminAddress(@Nullable InetSocketAddress address) {
-        return change(draft -> draft.adminAddress = address);
+        return with(ADMIN_ADDRESS, address);
     }
 
     /**
@@ -482,7 +475,7 @@ public final class ServerConfig {
      * @param tls with a certificate and its key; null, which is the default, for HTTP
      */
     public ServerConfig withAdminTls(@Nullable TlsConfig tls) {
-        return change(draft -> draft.adminTls = tls);
+        return with(ADMIN_TLS, tls);
     }
 
     /**
@@ -493,7 +486,7 @@ public final class ServerConfig {
      *     {@linkplain #withAdminTls TLS} and users who log in by SASL or show a certificate
      */
     public ServerConfig withConsole(ConsoleMode mode) {
-        return change(draft -> draft.console = mode);
+        return with(Setting.CONSOLE, mode);
     }
 
     /**
@@ -503,16 +496,19 @@ public final class ServerConfig {
      *     or by a configuration file
      */
     public ServerConfig withJmx(boolean enabled) {
-        return change(draft -> draft.jmx = enabled);
+        return with(Setting.JMX, enabled);
     }
 
     /** {@return the HTTP commands that are turned off} */
     Set<String> disabledCommands() {
-        return values.disabledCommands;
-    }
-
-    ServerConfig withDisabledCommands(Set<String> names) {
-        return change(draft -> draft.disabledCommands = Set.copyOf(names));
+        Set<String> disabled = new TreeSet<>();
+        if (!values.get(Setting.ADMIN_SNAPSHOT)) {
+            disabled.add("snapshot");
+        }
+        if (!values.get(Setting.ADMIN_RESTORE)) {
+            disabled.add("restore");
+        }
+        return disabled;
     }
 
     /**
@@ -521,7 +517,7 @@ public final class ServerConfig {
      * @param address where, with port 0 for any free one; null, which is the default, for nowhere
      */
     public ServerConfig withMetricsAddress(@Nullable InetSocketAddress address) {
-        return change(draft -> draft.metricsAddress = address);
+        return with(METRICS_ADDRESS, address);
     }
 
     /**
@@ -530,7 +526,7 @@ public final class ServerConfig {
      * @param all {@code true} where the configured address is not one of this machine, as behind a translating network
      */
     public ServerConfig withPeersOnAllAddresses(boolean all) {
-        return change(draft -> draft.peersOnAllAddresses = all);
+        return with(Setting.PEERS_ON_ALL_ADDRESSES, all);
     }
 
     /**
@@ -540,9 +536,7 @@ public final class ServerConfig {
      *     of the collector
      */
     public ServerConfig withElectionTimeout(Duration timeout) {
-        int millis = millis("pinfold.electionTimeout", timeout, 60_000);
-        check("pinfold.electionTimeout", millis, 10, 60_000);
-        return change(draft -> draft.electionMillis = millis);
+        return with(Setting.ELECTION_TIMEOUT, Setting.ELECTION_TIMEOUT.check(timeout));
     }
 
     /**
@@ -551,8 +545,7 @@ public final class ServerConfig {
      * @param interval 1 ms to 20 seconds; a third of {@link #electionTimeout()} or less
      */
     public ServerConfig withHeartbeat(Duration interval) {
-        int millis = millis("pinfold.heartbeat", interval, 20_000);
-        return change(draft -> draft.heartbeatMillis = millis);
+        return with(Setting.HEARTBEAT, Setting.HEARTBEAT.check(interval));
     }
 
     /**
@@ -561,7 +554,7 @@ public final class ServerConfig {
      * @param policy the rules, the same on every member
      */
     public ServerConfig withPolicy(ServicePolicy policy) {
-        return change(draft -> draft.policy = policy);
+        return with(POLICY, policy);
     }
 
     /**
@@ -570,7 +563,7 @@ public final class ServerConfig {
      * @param security TLS, and what may be heard by others
      */
     public ServerConfig withSecurity(TransportSecurity security) {
-        return change(draft -> draft.security = security);
+        return with(SECURITY, security);
     }
 
     /**
@@ -579,12 +572,12 @@ public final class ServerConfig {
      * @param level what goes to the logger {@code io.pinfold.audit}; {@link AuditLevel#SECURITY} unless set
      */
     public ServerConfig withAudit(AuditLevel level) {
-        return change(draft -> draft.audit = level);
+        return with(Setting.AUDIT, level);
     }
 
     /** {@return the configuration file of the ZooKeeper ensemble whose copy the server keeps; null for a server of its own} */
     public @Nullable Path followedEnsemble() {
-        return values.followed;
+        return values.get(Setting.FOLLOW);
     }
 
     /**
@@ -593,12 +586,12 @@ public final class ServerConfig {
      * @param zooCfg the configuration file of one of its servers, which names all of them; null, the default, for a server of its own
      */
     public ServerConfig withFollowedEnsemble(@Nullable Path zooCfg) {
-        return change(draft -> draft.followed = zooCfg);
+        return with(Setting.FOLLOW, zooCfg);
     }
 
     /** {@return whether clients are served while the server follows a ZooKeeper ensemble} */
     public boolean clientsWhileFollowing() {
-        return values.clientsWhileFollowing;
+        return values.get(Setting.FOLLOW_CLIENTS);
     }
 
     /**
@@ -607,12 +600,12 @@ public final class ServerConfig {
      * @param served whether it answers reads from its copy, and has the ensemble decide everything else; {@code false} unless set
      */
     public ServerConfig withClientsWhileFollowing(boolean served) {
-        return change(draft -> draft.clientsWhileFollowing = served);
+        return with(Setting.FOLLOW_CLIENTS, served);
     }
 
     /** {@return whether sessions have the passwords that ZooKeeper gives them} */
     public boolean zooKeeperPasswords() {
-        return values.zooKeeperPasswords;
+        return values.get(Setting.ZOOKEEPER_PASSWORDS);
     }
 
     /**
@@ -622,50 +615,36 @@ public final class ServerConfig {
      *     one. Whoever knows the id of a session then knows its password, too; {@code false} unless set
      */
     public ServerConfig withZooKeeperPasswords(boolean used) {
-        return change(draft -> draft.zooKeeperPasswords = used);
+        return with(Setting.ZOOKEEPER_PASSWORDS, used);
     }
 
     /** {@return the entries of the file that this was read from, as {@code key=value} lines without secrets; empty without a file} */
     public String fileText() {
-        return values.fileText;
+        return values.get(FILE_TEXT);
     }
 
     MonitorProvider.Limits alarmLimits() {
-        return values.alarmLimits;
-    }
-
-    ServerConfig withAlarmLimits(MonitorProvider.Limits limits) {
-        return change(draft -> draft.alarmLimits = limits);
+        return new MonitorProvider.Limits(
+                Duration.ofSeconds(values.get(Setting.ALARM_DELAY)),
+                Duration.ofSeconds(values.get(Setting.ALARM_WAIT)),
+                values.get(Setting.ALARM_IGNORED));
     }
 
     ServerConfig withFileText(String text) {
-        return change(draft -> draft.fileText = text);
+        return with(FILE_TEXT, text);
     }
 
     ServerConfig withIgnoredKeys(List<IgnoredKey> keys) {
-        return change(draft -> draft.ignoredKeys = List.copyOf(keys));
+        return with(IGNORED_KEYS, List.copyOf(keys));
     }
 
-    private ServerConfig change(Consumer<ConfigDraft> edit) {
-        ConfigDraft copy = new ConfigDraft(values);
-        edit.accept(copy);
-        return new ServerConfig(copy);
+    /** {@return whether a setting was given} */
+    boolean has(Setting<?> setting) {
+        return values.has(setting);
     }
 
-    private static void check(String key, long value, long min, long max) {
-        if (value < min || value > max) {
-            throw new ConfigException(key + "=" + value + " is out of range; allowed is " + range(min, max));
-        }
-    }
-
-    private static int millis(String key, Duration value, int max) {
-        long millis = value.compareTo(Duration.ofMillis(Integer.MAX_VALUE)) > 0 ? Long.MAX_VALUE : value.toMillis();
-        check(key, millis, 1, max);
-        return (int) millis;
-    }
-
-    static String range(long min, long max) {
-        return max == Integer.MAX_VALUE ? min + " or more" : min + " to " + max;
+    private <T extends @Nullable Object> ServerConfig with(Setting<T> setting, T value) {
+        return new ServerConfig(values.with(setting, value));
     }
 
     /**

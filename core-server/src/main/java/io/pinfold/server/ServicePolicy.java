@@ -14,13 +14,15 @@ import java.util.Set;
  * policy, since whichever leads decides.
  */
 public final class ServicePolicy {
-    private static final ServicePolicy DEFAULTS = new ServicePolicy(Policy.DEFAULT);
+    private static final ServicePolicy DEFAULTS = new ServicePolicy(Setting.Values.PRESET, Policy.Login.DEFAULT);
     private static final String SUPER_USER = "super";
 
-    private final Policy values;
+    private final Setting.Values values;
+    private final Policy.Login login;
 
-    private ServicePolicy(Policy values) {
+    ServicePolicy(Setting.Values values, Policy.Login login) {
         this.values = values;
+        this.login = login;
     }
 
     /** {@return the policy of a server that is told nothing: that of an Apache ZooKeeper that was told nothing} */
@@ -30,32 +32,32 @@ public final class ServicePolicy {
 
     /** {@return whether access control lists protect anything} */
     public boolean aclsEnforced() {
-        return values.aclsEnforced();
+        return !values.get(Setting.SKIP_ACL);
     }
 
     /** {@return whether znodes may have a time to live} */
     public boolean extendedTypes() {
-        return values.extendedTypes();
+        return values.get(Setting.EXTENDED_TYPES);
     }
 
     /** {@return whether hard quotas refuse what goes beyond them} */
     public boolean quotasEnforced() {
-        return values.quotasEnforced();
+        return values.get(Setting.ENFORCE_QUOTA);
     }
 
     /** {@return whether clients may change who belongs to the ensemble} */
     public boolean reconfigEnabled() {
-        return values.reconfigEnabled();
+        return values.get(Setting.RECONFIG);
     }
 
     /** {@return whether a member without a quorum serves reads to clients that ask for it} */
     public boolean readOnlyMode() {
-        return values.readOnlyMode();
+        return values.get(Setting.READ_ONLY);
     }
 
     /** {@return whether there is a super user} */
     public boolean hasSuperUser() {
-        return !values.login().superDigest().isEmpty();
+        return !login.superDigest().isEmpty();
     }
 
     /**
@@ -64,7 +66,7 @@ public final class ServicePolicy {
      * @param enforced {@code false} lets everybody do everything, as {@code skipACL=yes} of ZooKeeper does
      */
     public ServicePolicy withAclsEnforced(boolean enforced) {
-        return changed(enforced, values.login(), values.extendedTypes(), values.quotasEnforced(), values.removal());
+        return with(Setting.SKIP_ACL, !enforced);
     }
 
     /**
@@ -98,7 +100,7 @@ public final class ServicePolicy {
             throw new ConfigException("the digest of the super user is not of the form user:hash, with a "
                     + digestAlgorithm() + " in Base64");
         }
-        return withLogin(values.login().withSuperDigest(digest));
+        return withLogin(login.withSuperDigest(digest));
     }
 
     private boolean isDigest(String text) {
@@ -121,9 +123,9 @@ public final class ServicePolicy {
      * @throws ConfigException if this JVM does not have it, or there is a super user with another hash
      */
     public ServicePolicy withDigestAlgorithm(String algorithm) {
-        ServicePolicy changed = withLogin(values.login().withDigestAlgorithm(algorithm));
+        ServicePolicy changed = withLogin(login.withDigestAlgorithm(algorithm));
         changed.digests();
-        return hasSuperUser() ? changed.withSuperDigest(values.login().superDigest()) : changed;
+        return hasSuperUser() ? changed.withSuperDigest(login.superDigest()) : changed;
     }
 
     /**
@@ -131,7 +133,7 @@ public final class ServicePolicy {
      * new ones.
      */
     public ServicePolicy withoutDigestLogins() {
-        return withLogin(values.login().withDigestAlgorithm(""));
+        return withLogin(login.withDigestAlgorithm(""));
     }
 
     /**
@@ -147,7 +149,7 @@ public final class ServicePolicy {
                         "enforce.auth.schemes cannot have " + scheme + "; allowed are sasl, x509, digest and ip");
             }
         }
-        return withLogin(values.login().withRequiredSchemes(schemes));
+        return withLogin(login.withRequiredSchemes(schemes));
     }
 
     /**
@@ -157,15 +159,15 @@ public final class ServicePolicy {
      * @param names what this one is called; empty if it has no name
      */
     public ServicePolicy withEnsembleNames(Set<String> names) {
-        return withLogin(values.login().withEnsembleNames(names));
+        return withLogin(login.withEnsembleNames(names));
     }
 
-    private ServicePolicy withLogin(Policy.Login login) {
-        return changed(values.aclsEnforced(), login, values.extendedTypes(), values.quotasEnforced(), values.removal());
+    private ServicePolicy withLogin(Policy.Login changed) {
+        return new ServicePolicy(values, changed);
     }
 
     private String digestAlgorithm() {
-        return values.login().digestAlgorithm();
+        return login.digestAlgorithm();
     }
 
     private MessageDigest digests() {
@@ -183,7 +185,7 @@ public final class ServicePolicy {
      *     also when it is taken back
      */
     public ServicePolicy withExtendedTypes(boolean allowed) {
-        return changed(values.aclsEnforced(), values.login(), allowed, values.quotasEnforced(), values.removal());
+        return with(Setting.EXTENDED_TYPES, allowed);
     }
 
     /**
@@ -192,7 +194,7 @@ public final class ServicePolicy {
      * @param enforced {@code true} for {@code enforceQuota=true} of ZooKeeper; what is used is counted in any case
      */
     public ServicePolicy withQuotasEnforced(boolean enforced) {
-        return changed(values.aclsEnforced(), values.login(), values.extendedTypes(), enforced, values.removal());
+        return with(Setting.ENFORCE_QUOTA, enforced);
     }
 
     /**
@@ -204,14 +206,7 @@ public final class ServicePolicy {
      * @param enabled {@code true} for {@code reconfigEnabled=true} of ZooKeeper
      */
     public ServicePolicy withReconfigEnabled(boolean enabled) {
-        return new ServicePolicy(new Policy(
-                values.aclsEnforced(),
-                values.login(),
-                values.extendedTypes(),
-                values.quotasEnforced(),
-                enabled,
-                values.readOnlyMode(),
-                values.removal()));
+        return with(Setting.RECONFIG, enabled);
     }
 
     /**
@@ -221,14 +216,7 @@ public final class ServicePolicy {
      *     what it knew last, to clients that say that they can do with that
      */
     public ServicePolicy withReadOnlyMode(boolean served) {
-        return new ServicePolicy(new Policy(
-                values.aclsEnforced(),
-                values.login(),
-                values.extendedTypes(),
-                values.quotasEnforced(),
-                values.reconfigEnabled(),
-                served,
-                values.removal()));
+        return with(Setting.READ_ONLY, served);
     }
 
     /**
@@ -237,9 +225,7 @@ public final class ServicePolicy {
      * @param interval 1 ms or more; {@code znode.container.checkIntervalMs} of ZooKeeper, a minute unless set
      */
     public ServicePolicy withRemovalInterval(Duration interval) {
-        int millis = number("znode.container.checkIntervalMs", interval.toMillis(), 1);
-        Policy.Removal removal = values.removal();
-        return removing(new Policy.Removal(millis, removal.perMinute(), removal.neverUsedMillis()));
+        return with(Setting.REMOVAL_INTERVAL, Setting.REMOVAL_INTERVAL.check(interval));
     }
 
     /**
@@ -248,9 +234,7 @@ public final class ServicePolicy {
      * @param perMinute 1 or more; {@code znode.container.maxPerMinute} of ZooKeeper, 10000 unless set
      */
     public ServicePolicy withRemovalsPerMinute(int perMinute) {
-        Policy.Removal removal = values.removal();
-        int checked = number("znode.container.maxPerMinute", perMinute, 1);
-        return removing(new Policy.Removal(removal.intervalMillis(), checked, removal.neverUsedMillis()));
+        return with(Setting.REMOVAL_RATE, Setting.REMOVAL_RATE.check(perMinute));
     }
 
     /**
@@ -259,30 +243,17 @@ public final class ServicePolicy {
      * @param age {@code znode.container.maxNeverUsedIntervalMs} of ZooKeeper; zero for never, as it is unless set
      */
     public ServicePolicy withUnusedContainersRemovedAfter(Duration age) {
-        int millis = number("znode.container.maxNeverUsedIntervalMs", age.toMillis(), 0);
-        Policy.Removal removal = values.removal();
-        return removing(new Policy.Removal(removal.intervalMillis(), removal.perMinute(), millis));
+        return with(Setting.UNUSED_AGE, Setting.UNUSED_AGE.check(age));
     }
 
-    private ServicePolicy removing(Policy.Removal removal) {
-        return changed(values.aclsEnforced(), values.login(), values.extendedTypes(), values.quotasEnforced(), removal);
-    }
-
-    private ServicePolicy changed(
-            boolean acls, Policy.Login login, boolean extendedTypes, boolean quotas, Policy.Removal removal) {
-        return new ServicePolicy(new Policy(
-                acls, login, extendedTypes, quotas, values.reconfigEnabled(), values.readOnlyMode(), removal));
-    }
-
-    private static int number(String key, long value, int min) {
-        if (value < min || value > Integer.MAX_VALUE) {
-            throw new ConfigException(
-                    key + "=" + value + " is out of range; allowed is " + ServerConfig.range(min, Integer.MAX_VALUE));
-        }
-        return (int) value;
+    private <T> ServicePolicy with(Setting<T> setting, T value) {
+        return new ServicePolicy(values.with(setting, value), login);
     }
 
     Policy values() {
-        return values;
+        Policy.Removal removal = new Policy.Removal(
+                values.get(Setting.REMOVAL_INTERVAL), values.get(Setting.REMOVAL_RATE), values.get(Setting.UNUSED_AGE));
+        return new Policy(
+                aclsEnforced(), login, extendedTypes(), quotasEnforced(), reconfigEnabled(), readOnlyMode(), removal);
     }
 }

@@ -1,5 +1,7 @@
 package io.pinfold.server;
 
+import static io.pinfold.server.Setting.withoutKey;
+
 import io.pinfold.server.kerberos.KerberosMembers;
 import io.pinfold.server.kerberos.KerberosService;
 import io.pinfold.server.transport.LoginOptions;
@@ -9,7 +11,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,66 +22,25 @@ import org.jspecify.annotations.Nullable;
  * heard beyond that, unless {@link #withPlaintextClients} or {@link #withPlaintextPeers} allows it.
  */
 public final class TransportSecurity {
-    private static final TransportSecurity DEFAULTS = new TransportSecurity(new Values());
+    private static final Setting<@Nullable TlsConfig> CLIENT_TLS = withoutKey(null);
+    private static final Setting<Boolean> PLAIN_PORT = withoutKey(true);
+    private static final Setting<@Nullable TlsConfig> PLAIN_PORT_TLS = withoutKey(null);
+    private static final Setting<@Nullable TlsConfig> PEER_TLS = withoutKey(null);
+    private static final Setting<byte[]> PEER_SECRET = withoutKey(new byte[0]);
+    private static final Setting<@Nullable Supplier<KerberosMembers>> PEER_KERBEROS = withoutKey(null);
+    private static final Setting<Boolean> PLAINTEXT_CLIENTS = withoutKey(false);
+    private static final Setting<Boolean> PLAINTEXT_PEERS = withoutKey(false);
+    private static final Setting<Map<String, String>> SASL_USERS = withoutKey(Map.of());
+    private static final Setting<@Nullable KerberosService> KERBEROS = withoutKey(null);
+    private static final Setting<Set<String>> SASL_SUPER_USERS = withoutKey(Set.of());
+
+    private static final TransportSecurity DEFAULTS = new TransportSecurity(Setting.Values.PRESET);
     private static final int SHORTEST_SECRET = 16;
 
-    private final Values values;
+    private final Setting.Values values;
 
-    private TransportSecurity(Values values) {
+    private TransportSecurity(Setting.Values values) {
         this.values = values;
-    }
-
-    /** Changed only between being copied and being wrapped. */
-    private static final class Values {
-        @Nullable
-        TlsConfig clients;
-
-        int securePort = -1;
-
-        @Nullable
-        InetAddress secureAddress;
-
-        boolean plainPort = true;
-
-        @Nullable
-        TlsConfig onPlainPort;
-
-        @Nullable
-        TlsConfig peers;
-
-        byte[] peerSecret = {};
-
-        @Nullable
-        Supplier<KerberosMembers> peerKerberos;
-
-        boolean plaintextClients;
-        boolean plaintextPeers;
-        Map<String, String> saslUsers = Map.of();
-
-        @Nullable
-        KerberosService kerberos;
-
-        Set<String> saslSuperUsers = Set.of();
-        String certificateSuperUser = "";
-
-        Values copy() {
-            Values copy = new Values();
-            copy.clients = clients;
-            copy.securePort = securePort;
-            copy.secureAddress = secureAddress;
-            copy.plainPort = plainPort;
-            copy.onPlainPort = onPlainPort;
-            copy.peers = peers;
-            copy.peerSecret = peerSecret;
-            copy.peerKerberos = peerKerberos;
-            copy.plaintextClients = plaintextClients;
-            copy.plaintextPeers = plaintextPeers;
-            copy.saslUsers = saslUsers;
-            copy.kerberos = kerberos;
-            copy.saslSuperUsers = saslSuperUsers;
-            copy.certificateSuperUser = certificateSuperUser;
-            return copy;
-        }
     }
 
     /** {@return no TLS, and nothing that is heard beyond the loopback interface} */
@@ -90,63 +50,67 @@ public final class TransportSecurity {
 
     /** {@return TLS of the port for clients that have it, or {@code null} for no such port} */
     public @Nullable TlsConfig clients() {
-        return values.clients;
+        return values.get(CLIENT_TLS);
     }
 
     /** {@return the port for clients with TLS; 0 for any free one, −1 for none} */
     public int securePort() {
-        return values.securePort;
+        return values.get(Setting.SECURE_PORT);
     }
 
     /** {@return the address of the port for clients with TLS, or {@code null} for that of the other port} */
     public @Nullable InetAddress secureAddress() {
-        return values.secureAddress;
+        return values.get(Setting.SECURE_ADDRESS);
     }
 
     /** {@return whether there is a port for clients without TLS} */
     public boolean plainPort() {
-        return values.plainPort;
+        return values.get(PLAIN_PORT);
     }
 
     /** {@return TLS of clients that begin with it on the port for clients without it, or {@code null} if that port has none} */
     public @Nullable TlsConfig onPlainPort() {
-        return values.onPlainPort;
+        return values.get(PLAIN_PORT_TLS);
     }
 
     /** {@return TLS between peers, or {@code null} for none} */
     public @Nullable TlsConfig peers() {
-        return values.peers;
+        return values.get(PEER_TLS);
     }
 
     /** {@return whether peers show each other that they know a secret} */
     public boolean hasPeerSecret() {
-        return values.peerSecret.length > 0;
+        return values.get(PEER_SECRET).length > 0;
     }
 
     /** {@return whether members prove anything to each other} */
     boolean provesPeers() {
-        return values.peers != null || values.peerSecret.length > 0 || values.peerKerberos != null;
+        return peers() != null || hasPeerSecret() || hasPeerKerberos();
+    }
+
+    boolean hasPeerKerberos() {
+        return values.get(PEER_KERBEROS) != null;
     }
 
     /** {@return how peers prove with Kerberos who they are; null if they do not} The caller closes it. */
     @Nullable
     KerberosMembers peerKerberos() {
-        Supplier<KerberosMembers> opened = values.peerKerberos;
+        Supplier<KerberosMembers> opened = values.get(PEER_KERBEROS);
         return opened == null ? null : opened.get();
     }
 
     byte[] peerSecret() {
-        return values.peerSecret.clone();
+        return values.get(PEER_SECRET).clone();
     }
 
     /** {@return whether clients without TLS may be served beyond the loopback interface} */
     public boolean plaintextClients() {
-        return values.plaintextClients;
+        return values.get(PLAINTEXT_CLIENTS);
     }
 
     /** {@return whether peers may speak without TLS beyond the loopback interface} */
     public boolean plaintextPeers() {
-        return values.plaintextPeers;
+        return values.get(PLAINTEXT_PEERS);
     }
 
     /**
@@ -159,10 +123,7 @@ public final class TransportSecurity {
         if (tls.certificates() == null) {
             throw new ConfigException("secureClientPort=" + port + " needs a certificate: set ssl.keyStore.location");
         }
-        return change(draft -> {
-            draft.clients = tls;
-            draft.securePort = port;
-        });
+        return with(CLIENT_TLS, tls).with(Setting.SECURE_PORT, port);
     }
 
     /**
@@ -171,7 +132,7 @@ public final class TransportSecurity {
      * @param address a local address, or the wildcard address for all of them
      */
     public TransportSecurity withSecureAddress(InetAddress address) {
-        return change(draft -> draft.secureAddress = address);
+        return with(Setting.SECURE_ADDRESS, address);
     }
 
     /**
@@ -180,7 +141,7 @@ public final class TransportSecurity {
      * @param open {@code false} for none
      */
     public TransportSecurity withPlainPort(boolean open) {
-        return change(draft -> draft.plainPort = open);
+        return with(PLAIN_PORT, open);
     }
 
     /**
@@ -194,7 +155,7 @@ public final class TransportSecurity {
         if (tls.certificates() == null) {
             throw new ConfigException("client.portUnification=true needs a certificate: set ssl.keyStore.location");
         }
-        return change(draft -> draft.onPlainPort = tls);
+        return with(PLAIN_PORT_TLS, tls);
     }
 
     /**
@@ -207,8 +168,8 @@ public final class TransportSecurity {
         if (tls.certificates() == null) {
             throw new ConfigException("sslQuorum=true needs a certificate: set ssl.quorum.keyStore.location");
         }
-        return change(draft -> draft.peers =
-                tls.withClients(TlsConfig.PeerCertificate.NEEDED).withClientAddressesCompared(false)); // but its host
+        // The certificate of a peer must name its host, not its address.
+        return with(PEER_TLS, tls.withClients(TlsConfig.PeerCertificate.NEEDED).withClientAddressesCompared(false));
     }
 
     /**
@@ -226,7 +187,7 @@ public final class TransportSecurity {
             throw new ConfigException(file + " holds a secret of " + secret.length + " bytes; it must have "
                     + SHORTEST_SECRET + " or more");
         }
-        return change(draft -> draft.peerSecret = secret);
+        return with(PEER_SECRET, secret);
     }
 
     /**
@@ -235,7 +196,7 @@ public final class TransportSecurity {
      * @param allowed {@code true} where nobody but clients reaches or hears the network
      */
     public TransportSecurity withPlaintextClients(boolean allowed) {
-        return change(draft -> draft.plaintextClients = allowed);
+        return with(PLAINTEXT_CLIENTS, allowed);
     }
 
     /**
@@ -244,7 +205,7 @@ public final class TransportSecurity {
      * @param allowed {@code true} where nobody but peers reaches or hears the network
      */
     public TransportSecurity withPlaintextPeers(boolean allowed) {
-        return change(draft -> draft.plaintextPeers = allowed);
+        return with(PLAINTEXT_PEERS, allowed);
     }
 
     /**
@@ -266,7 +227,7 @@ public final class TransportSecurity {
                 throw new ConfigException(file + " has a line that is not of the form user:password");
             }
         }
-        return change(draft -> draft.saslUsers = users);
+        return with(SASL_USERS, users);
     }
 
     /**
@@ -284,8 +245,7 @@ public final class TransportSecurity {
      * @param users some of the users; empty for nobody
      */
     public TransportSecurity withSaslSuperUsers(Set<String> users) {
-        Set<String> copy = Set.copyOf(users);
-        return change(draft -> draft.saslSuperUsers = copy);
+        return with(SASL_SUPER_USERS, Set.copyOf(users));
     }
 
     /**
@@ -294,29 +254,25 @@ public final class TransportSecurity {
      * @param subject the subject of the certificate as RFC 2253 writes it, as {@code CN=admin,O=Example}; empty for nobody
      */
     public TransportSecurity withCertificateSuperUser(String subject) {
-        return change(draft -> draft.certificateSuperUser = subject);
+        return with(Setting.CERTIFICATE_SUPER_USER, subject);
     }
 
     TransportSecurity withPeerKerberos(Supplier<KerberosMembers> members) {
-        return change(draft -> draft.peerKerberos = members);
+        return with(PEER_KERBEROS, members);
     }
 
     /** The same with what ZooKeeper's {@code jaas.conf} has; users of a file of their own are the only ones. */
     TransportSecurity withJaas(@Nullable KerberosService kerberos, Map<String, String> users) {
-        return change(draft -> {
-            draft.kerberos = kerberos;
-            draft.saslUsers = draft.saslUsers.isEmpty() ? Map.copyOf(users) : draft.saslUsers;
-        });
+        Map<String, String> own = values.get(SASL_USERS);
+        return with(KERBEROS, kerberos).with(SASL_USERS, own.isEmpty() ? Map.copyOf(users) : own);
     }
 
     LoginOptions logins() {
-        return new LoginOptions(values.saslUsers, values.kerberos, values.saslSuperUsers, values.certificateSuperUser);
-    }
-
-    private TransportSecurity change(Consumer<Values> edit) {
-        Values copy = values.copy();
-        edit.accept(copy);
-        return new TransportSecurity(copy);
+        return new LoginOptions(
+                values.get(SASL_USERS),
+                values.get(KERBEROS),
+                values.get(SASL_SUPER_USERS),
+                values.get(Setting.CERTIFICATE_SUPER_USER));
     }
 
     /** {@return whether whoever reaches the address for peers is taken for a member} */
@@ -326,18 +282,22 @@ public final class TransportSecurity {
 
     /** Refuses what others could hear although nobody said that they may. */
     void check(InetAddress clients, @Nullable InetAddress peers) {
-        if (!values.plainPort && values.clients == null) {
+        if (!plainPort() && clients() == null) {
             throw new ConfigException("there is neither a clientPort nor a secureClientPort");
         }
-        if (values.plainPort && !values.plaintextClients && !clients.isLoopbackAddress()) {
+        if (plainPort() && !plaintextClients() && !clients.isLoopbackAddress()) {
             throw new ConfigException("clients would be served without TLS on " + clients.getHostAddress()
                     + ", where others can listen: use secureClientPort instead of clientPort, or"
                     + " clientPortAddress=127.0.0.1, or say pinfold.allowPlaintext=clients if the network is safe");
         }
-        if (peers != null && values.peers == null && !values.plaintextPeers && !peers.isLoopbackAddress()) {
+        if (peers != null && peers() == null && !plaintextPeers() && !peers.isLoopbackAddress()) {
             throw new ConfigException("peers would be served without TLS on " + peers.getHostAddress()
                     + ", where others can listen: set sslQuorum=true, or say pinfold.allowPlaintext=peers if the"
                     + " network is safe");
         }
+    }
+
+    private <T extends @Nullable Object> TransportSecurity with(Setting<T> setting, T value) {
+        return new TransportSecurity(values.with(setting, value));
     }
 }

@@ -1,5 +1,7 @@
 package io.pinfold.server;
 
+import static io.pinfold.server.ConfigFile.PROPERTY_PREFIX;
+
 import io.pinfold.server.ServerConfig.IgnoredKey;
 import io.pinfold.server.config.ZooKeeperKeys;
 import io.pinfold.server.config.ZooKeeperKeys.Meaning;
@@ -16,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys of a {@code zoo.cfg} that are no settings here: each gets a line at the start, or stops it. Confined to the thread that loads. */
 final class UnsupportedKeys {
-    /** In a file, ZooKeeper knows keys without it only; it belongs to system properties. */
-    private static final String PREFIX = "zookeeper.";
 
     /** Values that restrict nothing; x509 is the one provider of {@code ssl.authProvider} that is built in. */
     private static final Set<String> OFF = Set.of("false", "no", "", "x509");
@@ -29,14 +29,17 @@ final class UnsupportedKeys {
     /** A key that restricts access, with its value. */
     private record Rule(String value, Meaning meaning) {}
 
-    private final Set<String> settings;
+    /** These restrict access, so they must not be without effect. */
+    private static final List<Setting<?>> LOGINS = List.of(
+            Setting.DIGEST_LOGINS,
+            Setting.DIGEST_ALGORITHM,
+            Setting.ENSEMBLE_NAMES,
+            Setting.SASL_REQUIRED,
+            Setting.LOGIN_REQUIRED,
+            Setting.LOGIN_SCHEMES);
+
     private final List<IgnoredKey> ignored = new ArrayList<>();
     private final Map<String, Rule> rules = new TreeMap<>();
-
-    /** @param settings the keys that have an effect */
-    UnsupportedKeys(Set<String> settings) {
-        this.settings = settings;
-    }
 
     void ignore(String key, String reason) {
         ignored.add(new IgnoredKey(key, reason));
@@ -51,12 +54,14 @@ final class UnsupportedKeys {
             rules.put(key, new Rule(value, meaning));
         } else if (meaning != null) {
             ignore(key, meaning.reason());
-        } else if (key.startsWith(PREFIX) && isIgnoredWithPrefix(key.substring(PREFIX.length()))) {
+        } else if (key.startsWith(PROPERTY_PREFIX) && isIgnoredWithPrefix(key.substring(PROPERTY_PREFIX.length()))) {
             ignore(
                     key,
                     "in a file, ZooKeeper has no keys that begin with zookeeper; write "
-                            + key.substring(PREFIX.length()));
+                            + key.substring(PROPERTY_PREFIX.length()));
         } else {
+            Set<String> settings = Setting.keys();
+            settings.addAll(List.of("ssl.keyStore.location", "ssl.clientAuth"));
             throw new ConfigException(key + " is unknown"
                     + ZooKeeperKeys.nearest(key, settings)
                             .map(near -> "; did you mean " + near + "?")
@@ -67,10 +72,10 @@ final class UnsupportedKeys {
     /** Whoever wrote a rule about access is told at once that it does not count. */
     private boolean isIgnoredWithPrefix(String key) {
         Meaning meaning = ZooKeeperKeys.of(key);
-        boolean restricts = LoginKeys.NAMES.contains(key)
+        boolean restricts = LOGINS.stream().anyMatch(login -> login.key.equals(key))
                 || key.startsWith("ssl")
                 || meaning != null && meaning.refusal() != Refusal.NEVER;
-        return !restricts && (meaning != null || settings.contains(key));
+        return !restricts && (meaning != null || Setting.of(key) != null);
     }
 
     /** {@return the keys without effect; refuses a configuration that would admit somebody whom ZooKeeper does not} */

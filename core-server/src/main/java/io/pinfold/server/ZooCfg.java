@@ -4,23 +4,21 @@ import io.pinfold.server.admin.SecretMasker;
 import io.pinfold.server.config.OperatorFile;
 import io.pinfold.server.storage.FileDisk;
 import io.pinfold.server.storage.Storage;
+import io.pinfold.tls.TlsConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.BiFunction;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads a {@code zoo.cfg} once. ZooKeeper's rules, but for three of them: a key that nobody knows is an error instead of
@@ -28,18 +26,22 @@ import java.util.stream.Collectors;
  * property only, may stand in the file; {@code clientPort=0} means any free port. Confined to the thread that loads.
  */
 final class ZooCfg {
-    /** The keys that have an effect, each with the place its value goes to. */
-    private static final Map<String, Setting> SETTINGS = settings();
 
     private static final String SERVER = "server.";
-    private static final int DEFAULT_TICK_MILLIS = 3000;
-    private static final int LEAST_SNAPSHOTS = 3;
+    private static final String PROMETHEUS = "PrometheusMetricsProvider";
+    private static final String BUILT_IN = "DefaultMetricsProvider";
+    /** Where ZooKeeper's defaults differ from those for a server inside a program. */
+    private static final Setting.Values DEFAULTS = Setting.Values.PRESET
+            .with(Setting.TICK, 3000)
+            .with(Setting.CLIENT_ADDRESS, new InetSocketAddress(0).getAddress())
+            .with(Setting.JMX, true);
 
     private final ConfigFile file;
     private final Map<String, String> entries;
     private final Map<String, String> members = new TreeMap<>();
+    private Setting.Values values = DEFAULTS;
     private boolean clientAddressNamed;
-    private final UnsupportedKeys unsupported = new UnsupportedKeys(knownKeys());
+    private final UnsupportedKeys unsupported = new UnsupportedKeys();
 
     private ZooCfg(ConfigFile file) {
         this.file = file;
@@ -74,23 +76,43 @@ final class ZooCfg {
 
     private ServerConfig interpret() {
         entries.computeIfPresent("dataDir", (key, value) -> dataDir(value));
-        ServerConfig config = ServerConfig.standalone()
-                .withFileText(shown(entries))
-                .withTickTime(Duration.ofMillis(DEFAULT_TICK_MILLIS))
-                .withClientAddress(new InetSocketAddress(0).getAddress());
         clientAddressNamed = entries.containsKey("clientPortAddress");
-        config = config.withSecurity(SecurityKeys.take(entries)).withPolicy(LoginKeys.take(entries));
-        for (Map.Entry<String, String> entry : entries.entrySet()) {
-            config = set(config, entry.getKey(), entry.getValue());
-        }
+        Map<String, String> rest = readSettings();
+        SecurityKeys security = new SecurityKeys(values, rest);
+        ServerConfig config = new ServerConfig(values)
+                .withFileText(file.text((key, value) -> SecretMasker.shown(key, entries.get(key))))
+                .withSecurity(security.transport())
+                .withPolicy(security.policy());
+        rest.forEach((key, value) -> {
+            if (key.startsWith(SERVER)) {
+                members.put(key, value);
+            } else {
+                unsupported.add(key, value);
+            }
+        });
         Path dataDir = config.dataDir();
         if (dataDir == null) {
             throw new ConfigException("dataDir is missing; give the directory of log and snapshots");
         }
-        config = AdminKeys.apply(keptLocal(withMembers(readMyId(config, dataDir))), entries);
+        config = withMetrics(withAdmin(keptLocal(withMembers(readMyId(config, dataDir)))));
         checkTogether(config);
         ConfigCheck.checkDataDir(dataDir);
         return config.withIgnoredKeys(unsupported.check(config));
+    }
+
+    /** {@return the entries that are no settings} */
+    private Map<String, String> readSettings() {
+        Map<String, String> rest = new TreeMap<>();
+        entries.forEach((key, text) -> {
+            Setting<?> setting = Setting.of(key);
+            boolean isDerived = text.equals("-1") && (setting == Setting.MIN_SESSION || setting == Setting.MAX_SESSION);
+            if (setting == null) {
+                rest.put(key, text);
+            } else if (!isDerived) { // from the tick
+                values = values.withText(setting, text);
+            }
+        });
+        return rest;
     }
 
     /** Versions before this one took quotes, comments and the like as parts of the path; data that they put there stay where they are. */
@@ -119,13 +141,6 @@ final class ZooCfg {
         }
     }
 
-    private static String shown(Map<String, String> entries) {
-        return entries.entrySet().stream()
-                .map(entry -> entry.getKey() + "="
-                        + SecretMasker.shown(entry.getKey(), entry.getValue()).replaceAll("\\R", " ") + "\n")
-                .collect(Collectors.joining());
-    }
-
     /**
      * A file that names no address means all of them, which others can hear: one that allows that, or has TLS, gets them. Any other one
      * that served ZooKeeper is good for this machine, instead of for nobody.
@@ -141,27 +156,6 @@ final class ZooCfg {
         boolean secureEverywhere = security.clients() != null && security.secureAddress() == null;
         return config.withSecurity(secureEverywhere ? security.withSecureAddress(config.clientAddress()) : security)
                 .withClientsKeptLocal();
-    }
-
-    private ServerConfig set(ServerConfig config, String key, String value) {
-        Setting setting = SETTINGS.get(key);
-        if (setting != null) {
-            return setting.apply(config, value);
-        }
-        if (key.startsWith(SERVER)) {
-            members.put(key, value);
-            return config;
-        }
-        unsupported.add(key, value);
-        return config;
-    }
-
-    static Set<String> knownKeys() {
-        Set<String> known = new TreeSet<>(SETTINGS.keySet());
-        known.addAll(SecurityKeys.names());
-        known.addAll(LoginKeys.NAMES);
-        known.addAll(JaasKeys.NAMES);
-        return known;
     }
 
     /** One {@code server.N} line is a server of its own, as in ZooKeeper, unless {@code standaloneEnabled=false} lets others join. */
@@ -190,15 +184,15 @@ final class ZooCfg {
     }
 
     private boolean isJoinable() {
-        String standalone = entries.get("standaloneEnabled");
-        return standalone != null && !ConfigValues.flag("standaloneEnabled", standalone);
+        return !ConfigValues.flag(Setting.STANDALONE.key, values.get(Setting.STANDALONE));
     }
 
     private ServerConfig withMembers(ServerConfig config, List<MemberAddress> addresses) {
         String me = SERVER + config.memberId();
         if (!members.containsKey(me)) {
-            throw new ConfigException("the file has " + String.join(", ", members.keySet()) + ", but " + myId(config)
-                    + " says that this is member " + config.memberId() + "; correct the one that is wrong");
+            throw new ConfigException("the file has " + String.join(", ", members.keySet()) + ", but "
+                    + config.dataDir().resolve("myid") + " says that this is member " + config.memberId()
+                    + "; correct the one that is wrong");
         }
         return clientsOf(config.withMembers(addresses), me, members.get(me));
     }
@@ -224,7 +218,7 @@ final class ZooCfg {
         String client = value.substring(semicolon + 1).trim();
         int colon = client.lastIndexOf(':');
         int port = ConfigValues.number(key, client.substring(colon + 1), 0, 65_535);
-        boolean portNamed = entries.putIfAbsent("clientPort", client) != null;
+        boolean portNamed = config.has(Setting.CLIENT_PORT);
         if (portNamed && port != config.clientPort()) {
             if (colon < 0) {
                 return config; // restricts nothing, and earlier versions started with it
@@ -245,8 +239,50 @@ final class ZooCfg {
                 .withClientAddress(ConfigValues.address(key, client.substring(0, colon)));
     }
 
+    /** Unlike ZooKeeper's, the port for operators is closed unless a key asks for it. */
+    private ServerConfig withAdmin(ServerConfig given) {
+        boolean isNamed =
+                values.has(Setting.ADMIN_HOST) || values.has(Setting.ADMIN_PORT) || given.console() != ConsoleMode.OFF;
+        boolean isOpen = values.has(Setting.ADMIN) ? values.get(Setting.ADMIN) : isNamed;
+        ServerConfig config = given.withAdminAddress(isOpen ? address(Setting.ADMIN_HOST, Setting.ADMIN_PORT) : null);
+        boolean needsCertificate = values.get(Setting.ADMIN_CERTIFICATE);
+        if (!values.get(Setting.ADMIN_HTTPS)) {
+            if (needsCertificate && isOpen) {
+                throw new ConfigException("admin.needClientAuth=true needs admin.forceHttps=true");
+            }
+            return config;
+        }
+        // The certificate that members show, as in ZooKeeper, or else the one for clients.
+        TransportSecurity security = config.security();
+        TlsConfig tls = Stream.of(security.peers(), security.clients(), security.onPlainPort())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow(
+                        () -> new ConfigException("admin.forceHttps=true needs a certificate; set sslQuorum=true with"
+                                + " ssl.quorum.keyStore.location, or secureClientPort with ssl.keyStore.location"));
+        return config.withAdminTls(tls.withClients(
+                needsCertificate ? TlsConfig.PeerCertificate.NEEDED : TlsConfig.PeerCertificate.NOT_ASKED));
+    }
+
+    private ServerConfig withMetrics(ServerConfig config) {
+        String provider = values.get(Setting.METRICS_PROVIDER);
+        if (provider.endsWith(PROMETHEUS)) {
+            return config.withMetricsAddress(address(Setting.METRICS_HOST, Setting.METRICS_PORT));
+        }
+        if (!provider.endsWith(BUILT_IN)) {
+            throw new ConfigException("metricsProvider.className=" + provider + " is not known; known are " + BUILT_IN
+                    + " and " + PROMETHEUS);
+        }
+        return config;
+    }
+
+    private InetSocketAddress address(Setting<String> host, Setting<String> port) {
+        int number = ConfigValues.number(port.key, values.get(port), 0, 65_535);
+        return new InetSocketAddress(ConfigValues.address(host.key, values.get(host)), number);
+    }
+
     private void checkTogether(ServerConfig config) {
-        if (!entries.containsKey("clientPort") && config.security().plainPort()) {
+        if (!config.has(Setting.CLIENT_PORT) && config.security().plainPort()) {
             throw new ConfigException("clientPort is missing; give the port that clients connect to, 0 to 65535");
         }
         if (config.heartbeat().multipliedBy(2).compareTo(config.electionTimeout()) > 0) {
@@ -277,105 +313,5 @@ final class ZooCfg {
         } catch (IOException e) {
             throw new ConfigException(file + " cannot be read: " + e.getMessage(), e);
         }
-    }
-
-    private static Path myId(ServerConfig config) {
-        Path dataDir = config.dataDir();
-        return dataDir == null ? Path.of("myid") : dataDir.resolve("myid");
-    }
-
-    private static Map<String, Setting> settings() {
-        Map<String, Setting> settings = new TreeMap<>();
-        settings.put("dataDir", (config, value) -> config.withDataDir(ConfigValues.directory("dataDir", value)));
-        settings.put(
-                "dataLogDir", (config, value) -> config.withDataLogDir(ConfigValues.directory("dataLogDir", value)));
-        settings.put(
-                "clientPortAddress",
-                (config, value) -> config.withClientAddress(ConfigValues.address("clientPortAddress", value)));
-        settings.put(
-                "pinfold.follow",
-                (config, value) -> config.withFollowedEnsemble(ConfigValues.file("pinfold.follow", value)));
-        settings.put(
-                "pinfold.followClients",
-                (config, value) -> config.withClientsWhileFollowing(ConfigValues.flag("pinfold.followClients", value)));
-        settings.put(
-                "pinfold.zooKeeperPasswords",
-                (config, value) ->
-                        config.withZooKeeperPasswords(ConfigValues.flag("pinfold.zooKeeperPasswords", value)));
-        settings.put("standaloneEnabled", (config, value) -> config); // see withMembers
-        settings.put("forceSync", (config, value) -> config.withForceSync(ConfigValues.flag("forceSync", value)));
-        putNumber(settings, "clientPort", 0, 65_535, ServerConfig::withClientPort);
-        putNumber(settings, "tickTime", 1, 3_600_000, (config, value) -> config.withTickTime(millis(value)));
-        putSession(settings, "minSessionTimeout", ServerConfig::withMinSessionTimeout);
-        putSession(settings, "maxSessionTimeout", ServerConfig::withMaxSessionTimeout);
-        putNumber(settings, "maxClientCnxns", 0, Integer.MAX_VALUE, ServerConfig::withMaxClientCnxns);
-        putNumber(settings, "maxCnxns", 0, Integer.MAX_VALUE, ServerConfig::withMaxConnections);
-        putNumber(
-                settings,
-                "pinfold.connectionMemory",
-                1 << 20,
-                Integer.MAX_VALUE,
-                (config, value) -> config.withConnectionMemory(value));
-        putNumber(settings, "globalOutstandingLimit", 1, Integer.MAX_VALUE, ServerConfig::withMaxOutstanding);
-        putNumber(settings, "snapCount", 2, Integer.MAX_VALUE, ServerConfig::withSnapCount);
-        putNumber(settings, "jute.maxbuffer", 1024, 64 << 20, ServerConfig::withMaxFrameBytes);
-        settings.put(
-                "4lw.commands.whitelist",
-                (config, value) -> config.withFourLetterWords(ConfigValues.fourLetterWords(value)));
-        settings.put(
-                "quorumListenOnAllIPs",
-                (config, value) -> config.withPeersOnAllAddresses(ConfigValues.flag("quorumListenOnAllIPs", value)));
-        putNumber(
-                settings,
-                "pinfold.electionTimeout",
-                10,
-                60_000,
-                (config, value) -> config.withElectionTimeout(millis(value)));
-        putNumber(settings, "pinfold.heartbeat", 1, 20_000, (config, value) -> config.withHeartbeat(millis(value)));
-        settings.put(
-                "audit.enable",
-                (config, value) ->
-                        config.withAudit(ConfigValues.flag("audit.enable", value) ? AuditLevel.ALL : AuditLevel.NONE));
-        AdminKeys.NAMES.forEach(name -> settings.put(name, (config, value) -> config));
-        PolicyKeys.all()
-                .forEach((key, place) ->
-                        settings.put(key, (config, value) -> config.withPolicy(place.apply(config.policy(), value))));
-        // ZooKeeper takes a smaller number for three, with a warning.
-        putNumber(
-                settings,
-                "autopurge.snapRetainCount",
-                0,
-                Integer.MAX_VALUE,
-                (config, value) -> config.withSnapshotsRetained(Math.max(LEAST_SNAPSHOTS, value)));
-        return settings;
-    }
-
-    private static void putNumber(
-            Map<String, Setting> settings,
-            String key,
-            int min,
-            int max,
-            BiFunction<ServerConfig, Integer, ServerConfig> place) {
-        settings.put(key, (config, value) -> place.apply(config, ConfigValues.number(key, value, min, max)));
-    }
-
-    /** ZooKeeper writes −1 for "derive it from the tick". */
-    private static void putSession(
-            Map<String, Setting> settings, String key, BiFunction<ServerConfig, Duration, ServerConfig> place) {
-        settings.put(
-                key,
-                (config, value) -> value.equals("-1")
-                        ? config
-                        : place.apply(config, millis(ConfigValues.number(key, value, 1, Integer.MAX_VALUE))));
-    }
-
-    private static Duration millis(int value) {
-        return Duration.ofMillis(value);
-    }
-
-    /** Puts a value to its place. */
-    @FunctionalInterface
-    private interface Setting {
-        ServerConfig apply(ServerConfig config, String value);
     }
 }
