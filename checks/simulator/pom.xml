@@ -19,7 +19,7 @@
     <errorprone.excluded>.*/io/pinfold/simulator/(recipes/)?[A-Za-z-]+[.]java</errorprone.excluded>
     <main.class>io.pinfold.simulator.SimCommand</main.class>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Most of what a simulated ensemble leaves behind is gone within a run, if there is room for the young. -->
+    <!-- Most of what a simulated ensemble leaves behind is gone within a run, if the young generation is large enough. -->
     <test.methods>concurrent</test.methods><!-- all compute, and none knows of another -->
     <test.parallelism>2</test.parallelism>
     <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -Xmx1g -Xmn300m</test.jvm>

@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Random;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -235,30 +237,32 @@ public final class Ensemble implements AutoCloseable {
         return configs.get(member - 1);
     }
 
-    /** {@return the running members, in ascending order} */
-    public List<Integer> running() {
+    /** Something that needs the lock. */
+    private interface Guarded<T extends @Nullable Object, E extends Exception> {
+        T run() throws E;
+    }
+
+    private <T extends @Nullable Object, E extends Exception> T locked(Guarded<T, E> work) throws E {
         guard.lock();
         try {
-            return List.copyOf(running.keySet());
+            return work.run();
         } finally {
             guard.unlock();
         }
     }
 
+    /** {@return the running members, in ascending order} */
+    public List<Integer> running() {
+        return locked(() -> List.copyOf(running.keySet()));
+    }
+
     /** {@return the member that leads, if one says so at the moment; of two that do, the one that was elected later} */
     public OptionalInt leader() {
-        guard.lock();
-        try {
-            PinfoldServer latest = null;
-            for (PinfoldServer server : running.values()) {
-                if (server.isLeader() && (latest == null || server.epoch() > latest.epoch())) {
-                    latest = server;
-                }
-            }
-            return latest == null ? OptionalInt.empty() : OptionalInt.of(latest.memberId());
-        } finally {
-            guard.unlock();
-        }
+        return locked(() -> running.values().stream()
+                .filter(PinfoldServer::isLeader)
+                .max(Comparator.comparingLong(PinfoldServer::epoch))
+                .map(server -> OptionalInt.of(server.memberId()))
+                .orElse(OptionalInt.empty()));
     }
 
     /**
@@ -270,11 +274,10 @@ public final class Ensemble implements AutoCloseable {
      * @throws IllegalStateException if one of them does not in this time
      */
     public void awaitServing(Duration timeout) throws InterruptedException {
-        for (int member : running()) {
-            PinfoldServer server = find(member);
-            if (server != null && !isPaused(member) && !server.awaitVoting(timeout)) {
+        for (PinfoldServer server : awake()) {
+            if (!server.awaitVoting(timeout)) {
                 throw new IllegalStateException(
-                        "Member " + member + " serves no clients, or has no vote, after " + timeout);
+                        "Member " + server.memberId() + " serves no clients, or has no vote, after " + timeout);
             }
         }
     }
@@ -308,21 +311,14 @@ public final class Ensemble implements AutoCloseable {
 
     private @Nullable PinfoldServer find(int member) {
         config(member);
-        guard.lock();
-        try {
-            return running.get(member);
-        } finally {
-            guard.unlock();
-        }
+        return locked(() -> running.get(member));
     }
 
-    private boolean isPaused(int member) {
-        guard.lock();
-        try {
-            return paused.containsKey(member);
-        } finally {
-            guard.unlock();
-        }
+    /** {@return the running members that are not paused} */
+    private List<PinfoldServer> awake() {
+        return locked(() -> running.values().stream()
+                .filter(server -> !paused.containsKey(server.memberId()))
+                .toList());
     }
 
     /**
@@ -358,18 +354,15 @@ public final class Ensemble implements AutoCloseable {
         end(member, PinfoldServer::close);
     }
 
-    private void end(int member, java.util.function.Consumer<PinfoldServer> how) {
-        config(member);
-        guard.lock();
-        try {
+    private void end(int member, Consumer<PinfoldServer> how) {
+        locked(() -> {
             resume(member);
             PinfoldServer server = running.remove(member);
             if (server != null) {
                 how.accept(server);
             }
-        } finally {
-            guard.unlock();
-        }
+            return server;
+        });
     }
 
     /**
@@ -384,14 +377,10 @@ public final class Ensemble implements AutoCloseable {
     }
 
     private void start(ServerConfig config, boolean isNew) throws IOException {
-        guard.lock();
-        try {
-            if (!running.containsKey(config.memberId())) {
-                running.put(config.memberId(), PinfoldServer.start(config, disk(config), isNew));
-            }
-        } finally {
-            guard.unlock();
-        }
+        int member = config.memberId();
+        locked(() -> running.containsKey(member)
+                ? null
+                : running.put(member, PinfoldServer.start(config, disk(config), isNew)));
     }
 
     private Disk disk(ServerConfig config) throws IOException {
@@ -455,14 +444,9 @@ public final class Ensemble implements AutoCloseable {
      */
     public void resume(int member) {
         config(member);
-        guard.lock();
-        try {
-            CompletableFuture<Boolean> until = paused.remove(member);
-            if (until != null) {
-                until.complete(true);
-            }
-        } finally {
-            guard.unlock();
+        CompletableFuture<Boolean> until = locked(() -> paused.remove(member));
+        if (until != null) {
+            until.complete(true);
         }
     }
 
@@ -494,13 +478,10 @@ public final class Ensemble implements AutoCloseable {
      * @return whether a running member knew such a session and could say so to the leader
      */
     public boolean expireSession(long sessionId) {
-        for (int member : running()) {
-            PinfoldServer server = find(member);
-            if (server != null && !isPaused(member) && server.isServing()) {
-                return server.expireSession(sessionId);
-            }
-        }
-        return false;
+        return awake().stream()
+                .filter(PinfoldServer::isServing)
+                .limit(1)
+                .anyMatch(server -> server.expireSession(sessionId));
     }
 
     /**
@@ -510,25 +491,12 @@ public final class Ensemble implements AutoCloseable {
      * @return whether it was connected to a running member
      */
     public boolean dropConnection(long sessionId) {
-        for (int member : running()) {
-            PinfoldServer server = find(member);
-            if (server != null && !isPaused(member) && server.dropConnection(sessionId)) {
-                return true;
-            }
-        }
-        return false;
+        return awake().stream().anyMatch(server -> server.dropConnection(sessionId));
     }
 
     /** Stops all members, without handing over. Blocks until they are gone. */
     @Override
     public void close() {
-        guard.lock();
-        try {
-            for (int member : List.copyOf(running.keySet())) {
-                kill(member);
-            }
-        } finally {
-            guard.unlock();
-        }
+        running().forEach(this::kill);
     }
 }

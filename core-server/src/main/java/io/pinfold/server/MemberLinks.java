@@ -55,7 +55,7 @@ final class MemberLinks {
         peers.ifPresent(opened -> {
             opened.start();
             ServerConfigMapper.furtherPeerAddresses(config)
-                    .forEach(at -> opened.listenWhenPossible(at.getHostString(), at.getPort(), true));
+                    .forEach(at -> Objects.requireNonNull(ports).openFurther(at.getHostString(), at.getPort()));
             node.inputLater(engine -> changed(engine.membership()));
         });
     }

@@ -78,7 +78,7 @@ class DiskFailureTest {
     }
 
     @Test
-    void withHardlyAnyRoomNothingGrowsAndEverythingElseGoesOn() throws Exception {
+    void withHardlyAnySpaceNothingGrowsAndEverythingElseGoesOn() throws Exception {
         try (PinfoldServer server = PinfoldServer.start(ServerConfig.standalone(), disk);
                 RawClient client = new RawClient(server.clientPort())) {
             assertEquals(0, client.create("/before", CreateMode.PERSISTENT));
@@ -175,7 +175,7 @@ class DiskFailureTest {
     }
 
     @Test
-    void aServerThatStartsWithHardlyAnyRoomShowsWhatItHas() throws Exception {
+    void aServerThatStartsWithHardlyAnySpaceShowsWhatItHas() throws Exception {
         try (PinfoldServer server = PinfoldServer.start(ServerConfig.standalone(), disk);
                 RawClient client = new RawClient(server.clientPort())) {
             assertEquals(0, client.create("/before", CreateMode.PERSISTENT));

@@ -102,7 +102,7 @@ class MemberDiskTest {
     }
 
     @Test
-    void followerWhoseDiskIsFullWaitsForRoomWhileTheOthersGoOn() throws Exception {
+    void followerWhoseDiskIsFullWaitsForSpaceWhileTheOthersGoOn() throws Exception {
         disks.get(follower).fill();
 
         client.create(path, new byte[0]);
@@ -115,7 +115,7 @@ class MemberDiskTest {
     }
 
     @Test
-    void leaderWhoseDiskIsFullLetsAnotherOneLeadAndWaitsForRoom() throws Exception {
+    void leaderWhoseDiskIsFullLetsAnotherOneLeadAndWaitsForSpace() throws Exception {
         disks.get(leader).fill();
 
         client.create(path, new byte[0]);
@@ -140,7 +140,7 @@ class MemberDiskTest {
     }
 
     @Test
-    void aLeaderWithHardlyAnyRoomLetsOneLeadThatHasRoom() throws Exception {
+    void aLeaderWithHardlyAnySpaceLetsOneLeadThatHasSpace() throws Exception {
         disks.get(leader).roomy(false);
 
         while (ensemble.awaitLeader(SOON) == leader) {

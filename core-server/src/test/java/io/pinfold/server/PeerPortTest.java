@@ -128,7 +128,7 @@ class PeerPortTest {
     }
 
     @Test
-    void connectionsThatSayNothingMakeRoomForOthers() throws IOException {
+    void connectionsThatSayNothingKeepNoOthersOut() throws IOException {
         List<Socket> silent = new ArrayList<>();
         try {
             for (int i = 0; i < 80; i++) {

@@ -182,25 +182,25 @@ class ManyZnodesTest {
     private static final class Pipeline {
         private static final int UNDER_WAY = 20;
 
-        private final Semaphore room = new Semaphore(UNDER_WAY);
+        private final Semaphore permits = new Semaphore(UNDER_WAY);
         private final CompletableFuture<Void> failure = new CompletableFuture<>();
 
         void send(ZooKeeper client, List<Op> ops) throws InterruptedException {
-            room.acquire();
+            permits.acquire();
             client.multi(
                     ops,
                     (code, path, context, results) -> {
                         if (code != Code.OK.intValue()) {
                             failure.completeExceptionally(new IllegalStateException("a write failed: " + code));
                         }
-                        room.release();
+                        permits.release();
                     },
                     null);
         }
 
         void finish() throws InterruptedException {
-            room.acquire(UNDER_WAY);
-            room.release(UNDER_WAY);
+            permits.acquire(UNDER_WAY);
+            permits.release(UNDER_WAY);
             failure.getNow(null);
         }
     }

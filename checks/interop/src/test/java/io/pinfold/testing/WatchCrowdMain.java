@@ -79,11 +79,11 @@ final class WatchCrowdMain {
         while (true) {
             count = WatchCrowd.Count.of(clients, wanted);
             long countAgain = System.nanoTime() + 20_000_000;
-            int room = AT_A_TIME
+            int capacity = AT_A_TIME
                     - (int) clients.stream()
                             .filter(WatchingConnection::isUnsettled)
                             .count();
-            for (; room > 0 && clients.size() < wanted; room--) {
+            for (; capacity > 0 && clients.size() < wanted; capacity--) {
                 clients.add(new WatchingConnection(selector, from, member, watches));
             }
             while (System.nanoTime() - countAgain < 0) {

@@ -9,13 +9,13 @@ import io.pinfold.testing.sim.SimCluster;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** Who has no room on its disk leaves the lead to somebody who has. */
+/** A leader without disk space hands over to a member that has some. */
 class DiskSpaceTest {
     private static final long SECOND = 1_000_000_000;
     private static final int SEEDS = 10;
 
     @Test
-    void onlyMemberWithRoomLeadsInTheEnd() {
+    void onlyMemberWithDiskSpaceLeadsInTheEnd() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             SimCluster cluster = new SimCluster(seed, EnsembleSetup.of(3), PlantedBug.NONE);
             FaultInjector faults = new FaultInjector(cluster);

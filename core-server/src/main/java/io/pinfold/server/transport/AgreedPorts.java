@@ -7,13 +7,15 @@ import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens to clients and peers on the ports on which the members have agreed for this one, besides those of its configuration file.
+ * Opens the ports that a member can start without, as soon as that is possible: those on which the members have agreed for it, and its
+ * further addresses for peers.
  * Confined to the node loop; ports are opened beside it.
  */
 public final class AgreedPorts {
@@ -21,7 +23,7 @@ public final class AgreedPorts {
 
     /** Opens a port. */
     private interface Opening {
-        void open(int port) throws IOException;
+        void open() throws IOException;
     }
 
     private final NodeLoop node;
@@ -32,7 +34,9 @@ public final class AgreedPorts {
     private final InetSocketAddress peerAddress;
     private final Set<Integer> clientPorts = new HashSet<>();
     private final Set<Integer> peerPorts = new HashSet<>();
-    private final Set<Integer> missing = new HashSet<>();
+    /** The failures that are in the log. */
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
+
     private ClusterMembership latest = ClusterMembership.of(List.of());
 
     /** @param plain where clients without TLS are served already; null for nowhere, also not on the ports that are agreed on */
@@ -62,51 +66,52 @@ public final class AgreedPorts {
         if (self == null || self.host().isEmpty()) {
             return;
         }
-        if (peerPorts.add(self.peerPort())) {
-            open(
-                    self.peerPort(),
-                    peerPorts,
-                    port -> peers.listen(new InetSocketAddress(peerAddress.getAddress(), port)));
-        }
-        String at = self.clients();
-        int clientPort = clientPort(at);
-        if (clientPort > 0 && plain != null && clientPorts.add(clientPort)) {
-            open(
-                    clientPort,
-                    clientPorts,
-                    port -> clients.open(plain.at(at.substring(0, Math.max(0, at.lastIndexOf(':'))), port)));
+        openAgreed(
+                self.peerPort(),
+                peerPorts,
+                () -> peers.listen(new InetSocketAddress(peerAddress.getAddress(), self.peerPort())));
+        int colon = self.clients().lastIndexOf(':');
+        String host = self.clients().substring(0, Math.max(0, colon));
+        String digits = self.clients().substring(colon + 1);
+        int port = digits.matches("\\d{1,5}") ? Integer.parseInt(digits) : 0;
+        if (port > 0 && plain != null) {
+            openAgreed(port, clientPorts, () -> clients.open(plain.at(host, port)));
         }
     }
 
-    /** {@return the port in {@code port} or {@code host:port}; 0 if there is none} */
-    private static int clientPort(String clients) {
-        String port = clients.substring(clients.lastIndexOf(':') + 1);
-        return port.matches("\\d{1,5}") ? Integer.parseInt(port) : 0;
+    /** Listens to peers at one more address of the configuration file, as soon as its network is there. Any thread. */
+    public void openFurther(String host, int port) {
+        open(port, () -> peers.listen(new InetSocketAddress(host, port)), () -> openFurther(host, port));
     }
 
-    private void open(int port, Set<Integer> opened, Opening opening) {
+    private void openAgreed(int port, Set<Integer> opened, Opening opening) {
+        if (opened.add(port)) {
+            open(
+                    port,
+                    () -> {
+                        opening.open();
+                        LOG.info("port-opened member={} port={} reason=the members agreed on it", memberId, port);
+                    },
+                    () -> {
+                        opened.remove(port);
+                        changed(latest);
+                    });
+        }
+    }
+
+    /** @param retry runs a second after a failure: the port may still belong to a program that ends soon */
+    private void open(int port, Opening opening, Runnable retry) {
         node.beside(() -> {
             try {
-                opening.open(port);
-                LOG.info("port-opened member={} port={} reason=the members agreed on it", memberId, port);
+                opening.open();
             } catch (IOException e) {
-                node.loop().execute(() -> tryAgain(port, opened, e));
+                if (reported.add(String.valueOf(e.getMessage()))) {
+                    LOG.warn("port-not-opened member={} port={} reason={}", memberId, port, e.getMessage());
+                }
+                if (!node.loop().isShuttingDown()) {
+                    node.loop().schedule(retry, 1, TimeUnit.SECONDS);
+                }
             }
         });
-    }
-
-    /** The port may still belong to a program that ends soon. */
-    private void tryAgain(int port, Set<Integer> opened, IOException failure) {
-        if (missing.add(port)) {
-            LOG.warn("port-not-opened member={} port={} reason={}", memberId, port, failure.getMessage());
-        }
-        node.loop()
-                .schedule(
-                        () -> {
-                            opened.remove(port);
-                            changed(latest);
-                        },
-                        1,
-                        TimeUnit.SECONDS);
     }
 }

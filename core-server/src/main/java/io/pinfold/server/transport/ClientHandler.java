@@ -191,7 +191,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
         return true;
     }
 
-    /** Takes no request that the engine has no room for, nor one whose reply the client is not ready to read. */
+    /** Takes no request that the engine has no capacity for, nor one whose reply the client is not ready to read. */
     @Override
     public boolean isReady() {
         Connection current = connection;
@@ -270,7 +270,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
         countHeld();
     }
 
-    /** The client has read, or the engine has room: takes the requests that are here already, then reads on. */
+    /** The client has read, or the engine has capacity: takes the requests that are here already, then reads on. */
     private void goOn() {
         guard(() -> {
             countHeld();
@@ -290,7 +290,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
         });
     }
 
-    /** Reads on, unless the engine has no room or the client does not read. */
+    /** Reads on, unless the engine has no capacity or the client does not read. */
     void readOn() {
         if (connection != null) {
             socket().read(readWanted && !login.isPreparing() && socket().isWritable());

@@ -5,9 +5,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks now and then how much room the disk has. Confined to the disk thread. */
+/** Looks now and then how much space the disk has. Confined to the disk thread. */
 final class DiskSpaceMonitor {
-    /** How often it looks while there is little room, though nothing is written. */
+    /** How often it looks while there is little space, though nothing is written. */
     static final long PAUSE_MILLIS = 250;
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceMonitor.class);
@@ -23,7 +23,7 @@ final class DiskSpaceMonitor {
         this.storage = storage;
     }
 
-    /** {@return whether there was hardly any room when it looked last} */
+    /** {@return whether there was hardly any space when it looked last} */
     boolean isLow() {
         return low;
     }
@@ -39,7 +39,7 @@ final class DiskSpaceMonitor {
         say(!storage.hasCapacity(), listener);
     }
 
-    /** There was no room at all for what was to be written. */
+    /** There was no space at all for what was to be written. */
     void full(DiskThread.Listener listener) {
         say(true, listener);
     }
@@ -49,7 +49,7 @@ final class DiskSpaceMonitor {
         low = isLow;
         if (low && !before) {
             LOG.warn(
-                    "room-low dir={} reason=znodes are neither created nor changed until there is room",
+                    "room-low dir={} reason=znodes are neither created nor changed until there is disk space",
                     storage.location());
         } else if (before && !low) {
             LOG.info("room-back dir={}", storage.location());

@@ -3,7 +3,6 @@ package io.pinfold.server.transport;
 import io.pinfold.server.consensus.Role;
 import io.pinfold.server.engine.MemberStatus;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -13,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a member is at the moment, for those who ask or wait, and in the log whenever it changes. Thread-safe: told by the node
- * loop, read under a lock.
+ * loop; the lock is for waiting.
  */
 public final class MemberStatusMonitor implements Consumer<MemberStatus> {
     private static final Logger LOG = LoggerFactory.getLogger(MemberStatusMonitor.class);
@@ -22,8 +21,8 @@ public final class MemberStatusMonitor implements Consumer<MemberStatus> {
     private final String member;
     private final ReentrantLock guard = new ReentrantLock();
     private final Condition changed = guard.newCondition();
-    private MemberStatus status = UNKNOWN;
-    private boolean closed;
+    private volatile MemberStatus status = UNKNOWN;
+    private volatile boolean closed;
 
     public MemberStatusMonitor(String member) {
         this.member = member;
@@ -31,15 +30,9 @@ public final class MemberStatusMonitor implements Consumer<MemberStatus> {
 
     @Override
     public void accept(MemberStatus now) {
-        guard.lock();
-        try {
-            MemberStatus before = status;
-            status = now;
-            changed.signalAll();
-            tell(before, now);
-        } finally {
-            guard.unlock();
-        }
+        tell(status, now);
+        status = now;
+        signal();
     }
 
     private void tell(MemberStatus before, MemberStatus now) {
@@ -50,7 +43,7 @@ public final class MemberStatusMonitor implements Consumer<MemberStatus> {
         if (same || closed) {
             return;
         }
-        String epoch = Long.toString(now.epoch());
+        long epoch = now.epoch();
         if (now.serving() && now.role() == Role.LEADER) {
             LOG.info("leading member={} epoch={}", member, epoch);
         } else if (now.serving()) {
@@ -66,45 +59,32 @@ public final class MemberStatusMonitor implements Consumer<MemberStatus> {
     }
 
     public boolean isLeading() {
-        return ask(status -> status.role() == Role.LEADER && status.serving());
+        MemberStatus now = status;
+        return !closed && now.role() == Role.LEADER && now.serving();
     }
 
     public boolean isServing() {
-        return ask(MemberStatus::serving);
+        return !closed && status.serving();
     }
 
     public long epoch() {
-        guard.lock();
-        try {
-            return status.epoch();
-        } finally {
-            guard.unlock();
-        }
+        return status.epoch();
     }
 
     public void awaitChange(Duration timeout) throws InterruptedException {
-        guard.lock();
-        try {
-            changed.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        } finally {
-            guard.unlock();
-        }
-    }
-
-    private boolean ask(Predicate<MemberStatus> question) {
-        guard.lock();
-        try {
-            return !closed && question.test(status);
-        } finally {
-            guard.unlock();
-        }
+        MemberStatus before = status;
+        await(now -> now != before, timeout);
     }
 
     /** Nothing more will be told. */
     public void closed() {
+        closed = true;
+        signal();
+    }
+
+    private void signal() {
         guard.lock();
         try {
-            closed = true;
             changed.signalAll();
         } finally {
             guard.unlock();

@@ -28,7 +28,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -122,26 +121,6 @@ public final class PeerConnectionManager implements AutoCloseable {
      */
     public void listen(InetSocketAddress address) throws IOException {
         bind(address).config().setAutoRead(true);
-    }
-
-    /**
-     * Listens on one more address, after {@link #start}, as soon as its network is there. Any thread.
-     *
-     * @param isFirst whether to say why it cannot
-     */
-    public void listenWhenPossible(String host, int port, boolean isFirst) {
-        node.beside(() -> {
-            try {
-                listen(new InetSocketAddress(host, port));
-            } catch (IOException e) {
-                if (isFirst) {
-                    LOG.warn("port-not-opened member={} port={} reason={}", memberId, port, e.getMessage());
-                }
-                if (!node.loop().isShuttingDown()) {
-                    node.loop().schedule(() -> listenWhenPossible(host, port, false), 1, TimeUnit.SECONDS);
-                }
-            }
-        });
     }
 
     private ChannelInitializer<Channel> initializer(int dialled, @Nullable InetSocketAddress to) {

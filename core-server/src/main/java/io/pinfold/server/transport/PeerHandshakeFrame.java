@@ -21,9 +21,6 @@ sealed interface PeerHandshakeFrame {
     /** Version of everything that peers say to each other. */
     int VERSION = 2;
 
-    /** No greeting is longer. */
-    int MAX_BYTES = 4096;
-
     /**
      * Who connects, and with whom.
      *
@@ -38,14 +35,10 @@ sealed interface PeerHandshakeFrame {
     record Hello(
             int from, int to, PeerHello state, boolean readsMembers, long process, long ageNanos, boolean reportsHealth)
             implements PeerHandshakeFrame {
-        /** Creates the greeting of a version without alarms. */
-        Hello(int from, int to, PeerHello state, boolean readsMembers, long process, long ageNanos) {
-            this(from, to, state, readsMembers, process, ageNanos, false);
-        }
 
         /** Creates the greeting of an earlier version. */
         Hello(int from, int to, PeerHello state, boolean readsMembers) {
-            this(from, to, state, readsMembers, 0, 0);
+            this(from, to, state, readsMembers, 0, 0, false);
         }
 
         /** {@return whether another process than this one said the other greeting, as far as is known} */

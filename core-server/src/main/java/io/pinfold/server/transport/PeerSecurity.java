@@ -28,14 +28,6 @@ public record PeerSecurity(
         boolean hostNames,
         byte[] secret,
         @Nullable KerberosMembers kerberos) {
-    /** Without Kerberos. */
-    public PeerSecurity(
-            @Nullable ReloadingSslContext accepting,
-            @Nullable ReloadingSslContext dialling,
-            boolean hostNames,
-            byte[] secret) {
-        this(accepting, dialling, hostNames, secret, null);
-    }
 
     /**
      * What the other end proved about its host. Immutable.
@@ -44,9 +36,6 @@ public record PeerSecurity(
      * @param names whether it is one of a host
      */
     record HostProof(String what, Predicate<String> names) {}
-
-    /** Nothing is shown: whoever reaches the port is believed. */
-    public static final PeerSecurity NONE = new PeerSecurity(null, null, false, new byte[0]);
 
     /** Puts the gates in front of the handler of a link; {@code to} is null when the other end connected. */
     void guard(

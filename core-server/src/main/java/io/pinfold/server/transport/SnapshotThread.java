@@ -88,7 +88,7 @@ public final class SnapshotThread implements AutoCloseable {
         });
     }
 
-    /** Deletes what is no longer needed, because room is short. */
+    /** Deletes what is no longer needed, because disk space is short. */
     void retain() {
         queue.add(listener -> {
             storage.retain();

@@ -1,5 +1,5 @@
 /**
- * Sockets, the node loop and the disk thread. The only package of the server that uses Netty and threads.
+ * The sockets of clients and members, the node loop and the disk thread.
  *
  * <p>The threads of a server communicate through queues, without locks:
  *

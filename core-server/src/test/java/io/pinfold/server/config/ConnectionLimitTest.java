@@ -9,7 +9,7 @@ class ConnectionLimitTest {
     private static final int MUCH = 1_000_000;
 
     @Test
-    void isWhatIsConfiguredWhereThereIsRoom() {
+    void isWhatIsConfiguredWhereHeapAndFilesSuffice() {
         assertEquals(new ConnectionLimit(10_000, "maxCnxns"), ConnectionLimit.of(10_000, MUCH, MUCH));
     }
 
@@ -26,7 +26,7 @@ class ConnectionLimitTest {
     }
 
     @Test
-    void aSmallHeapHasRoomForTheConnectionsThatAreUsual() {
+    void aSmallHeapSufficesForTheConnectionsThatAreUsual() {
         assertTrue(HeapBudget.of(64 << 20, 0, 0).connections() > 10_000);
     }
 }

@@ -61,7 +61,13 @@ class AgreedPortsTest {
                             (word, view, nowNanos) -> null,
                             new LoginOptions(Map.of(), null, Set.of(), ""));
                     PeerConnectionManager peers = new PeerConnectionManager(
-                            node, 1, agreed, List.of(), anyPort, PeerSecurity.NONE, ClientAddresses.UNKNOWN)) {
+                            node,
+                            1,
+                            agreed,
+                            List.of(),
+                            anyPort,
+                            new PeerSecurity(null, null, false, new byte[0], null),
+                            ClientAddresses.UNKNOWN)) {
                 AgreedPorts ports =
                         new AgreedPorts(node, 1, new ListenAddress(anyPort, null, true), clients, peers, anyPort);
                 node.loop().submit(() -> ports.changed(agreed)).sync();

@@ -54,7 +54,7 @@ class PeerHandshakeFrameTest {
         assertEquals(
                 FORMER + "030102fe" + "0109" + "0100" + "01" + "0000000000000005" + "0000000000000006" + "0000000131"
                         + "00000000",
-                HexFormat.of().formatHex(bytes(new Hello(3, 1, reachable, true, 5, 6))));
+                HexFormat.of().formatHex(bytes(new Hello(3, 1, reachable, true, 5, 6, false))));
     }
 
     @Test
@@ -67,7 +67,7 @@ class PeerHandshakeFrameTest {
     void whatIsSaidIsUnderstood() throws MalformedFrameException {
         assertEquals(HELLO, read(bytes(HELLO)));
         PeerHello reachable = HELLO.state().withClients(new ClientAddresses("[::1]:2181", "2281"));
-        Hello whole = new Hello(3, 1, reachable, true, 5, 6);
+        Hello whole = new Hello(3, 1, reachable, true, 5, 6, false);
         assertEquals(whole, read(bytes(whole)));
         Hello withAlarms = new Hello(3, 1, reachable, true, 5, 6, true);
         assertEquals(withAlarms, read(bytes(withAlarms)));

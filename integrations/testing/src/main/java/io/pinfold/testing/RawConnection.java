@@ -116,7 +116,7 @@ final class RawConnection implements Closeable {
     }
 
     private void fill(long deadline) throws IOException {
-        makeRoom();
+        ensureCapacity();
         long millis = (deadline - System.nanoTime()) / 1_000_000;
         socket.setSoTimeout((int) Math.max(1, millis));
         int count;
@@ -133,7 +133,7 @@ final class RawConnection implements Closeable {
         end += count;
     }
 
-    private void makeRoom() {
+    private void ensureCapacity() {
         if (start == end) {
             start = 0;
             end = 0;

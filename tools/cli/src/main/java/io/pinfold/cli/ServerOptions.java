@@ -88,7 +88,7 @@ final class ServerOptions implements Connector {
         return security.identities();
     }
 
-    /** Has room for a million names of children, and leaves no ephemeral znode behind. */
+    /** Is large enough for a million names of children, and leaves no ephemeral znode behind. */
     @Override
     public PinfoldClient connect(String name, @Nullable String others, boolean isReadOnly) {
         return connect(PinfoldClient.builder(others == null ? servers.get() : others)

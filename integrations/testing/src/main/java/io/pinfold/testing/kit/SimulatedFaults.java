@@ -142,7 +142,7 @@ public final class SimulatedFaults implements Faults {
     }
 
     /**
-     * Fills a member's disk, or makes room again. A leader whose disk is full lets another member lead. If all disks are
+     * Fills a member's disk, or frees space again. A leader whose disk is full lets another member lead. If all disks are
      * full, the ensemble refuses to create and set znodes; deletions still work.
      *
      * @param member its number

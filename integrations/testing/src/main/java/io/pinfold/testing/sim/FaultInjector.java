@@ -255,10 +255,10 @@ public final class FaultInjector {
     }
 
     /**
-     * Leaves hardly any room on a member's disk, or gives it back; what is in reserve can still be written.
+     * Leaves hardly any space on a member's disk, or gives it back; what is in reserve can still be written.
      *
      * @param member its number
-     * @param on whether room is short
+     * @param on whether space is short
      */
     public void setDiskSpaceLow(int member, boolean on) {
         cluster.host(member).setDiskSpaceLow(on);

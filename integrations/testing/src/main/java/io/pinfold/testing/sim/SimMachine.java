@@ -145,7 +145,7 @@ final class SimMachine {
         setDiskSpaceLow(on);
     }
 
-    /** Leaves hardly any room, or gives it back; what is in reserve can still be written. */
+    /** Leaves hardly any disk space, or gives it back; what is in reserve can still be written. */
     void setDiskSpaceLow(boolean on) {
         diskSpaceLow = on;
         if (on) {
@@ -157,7 +157,7 @@ final class SimMachine {
         }
     }
 
-    /** {@return whether there is no room, so that whoever writes the log waits} */
+    /** {@return whether there is no disk space, so that whoever writes the log waits} */
     boolean isFull() {
         return full;
     }

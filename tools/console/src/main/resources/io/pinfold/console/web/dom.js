@@ -13,7 +13,7 @@ export function el(tag, properties = {}, ...children) {
 
 const TAIL = 8; // characters of a name that always show
 
-// A name or a path, which never breaks. Where there is no room for it, it is cut in the middle and gets a button that copies it.
+// A name or a path, which never breaks. Where it does not fit, it is cut in the middle and gets a button that copies it.
 export function label(text, href, punctuation) {
   const letters = [...text];
   const isLong = letters.length > TAIL + 4;
