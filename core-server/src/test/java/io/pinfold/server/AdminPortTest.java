@@ -59,6 +59,18 @@ class AdminPortTest {
     }
 
     @Test
+    void pagesWithAlarmsSayWhatWasNotChecked() throws Exception {
+        try (PinfoldServer server = PinfoldServer.start(CONFIG)) {
+            assertTrue(server.awaitServing(SOON));
+
+            for (String path : List.of("/alarms", "/status")) {
+                String page = get(server, path).body();
+                assertTrue(page.contains("? Nothing is checked"), path + " says: " + page);
+            }
+        }
+    }
+
+    @Test
     void connectionsThatSayNothingKeepNoOperatorOut() throws Exception {
         try (PinfoldServer server = PinfoldServer.start(CONFIG)) {
             assertTrue(server.awaitServing(SOON));

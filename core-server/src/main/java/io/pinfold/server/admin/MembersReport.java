@@ -29,7 +29,8 @@ final class MembersReport {
                                     ? "the configuration file lists the same members"
                                     : "the configuration file lists other members: " + difference);
         }
-        text.append('\n').append(request.info().monitor().get().alarms());
+        MonitorProvider.Monitor monitor = request.info().monitor().get();
+        text.append('\n').append(monitor.alarms()).append(monitor.unchecked());
         return text.toString().stripTrailing();
     }
 
