@@ -108,12 +108,13 @@ class LauncherTest {
 
     /** The one for short commands would stop a server for seconds once it has many data. */
     @Test
-    void serverGetsTheCollectorThatJavaChooses() throws IOException, InterruptedException {
+    void serverGetsTheCollectorThatJavaChoosesForLargeMachines() throws IOException, InterruptedException {
         run(Map.of(), "demo");
 
         Result server = run(Map.of(), "server");
 
         assertFalse(server.out().contains("SerialGC"), server.out());
+        assertTrue(server.out().contains("-XX:+AlwaysActAsServerClassMachine"), server.out());
         assertTrue(server.out().contains("-XX:MaxNewSize=24m"), server.out());
     }
 
