@@ -258,14 +258,7 @@ class OwnedNodeTest {
 
     @Test
     void nodeClosedDuringItsCreationIsDeleted() {
-        OwnedNode node = OwnedNode.builder(client, PATH).build();
-        client.time.settle();
-        client.serve();
-
-        CompletableFuture<Void> gone = node.closeAsync();
-        client.time.settle();
-        client.disconnect();
-        client.reconnect(0);
+        CompletableFuture<Void> gone = closeAndLoseTheReplyOfTheCreation();
         rest();
 
         assertTrue(gone.isDone());
@@ -274,13 +267,7 @@ class OwnedNodeTest {
 
     @Test
     void closedNodeIsNotReportedAsDeletedByAReadWhoseSyncFailed() {
-        OwnedNode node = OwnedNode.builder(client, PATH).build();
-        client.time.settle();
-        client.serve();
-        CompletableFuture<Void> gone = node.closeAsync();
-        client.time.settle();
-        client.disconnect();
-        client.reconnect(0);
+        CompletableFuture<Void> gone = closeAndLoseTheReplyOfTheCreation();
         server.delete(PATH); // what a member shows that has not applied the creation yet
 
         client.refuse(new OperationTimeoutException(PATH, "the sync got no answer"));
@@ -289,6 +276,17 @@ class OwnedNodeTest {
         assertFalse(gone.isDone());
         rest();
         assertTrue(gone.isDone());
+    }
+
+    private CompletableFuture<Void> closeAndLoseTheReplyOfTheCreation() {
+        OwnedNode node = OwnedNode.builder(client, PATH).build();
+        client.time.settle();
+        client.serve();
+        CompletableFuture<Void> gone = node.closeAsync();
+        client.time.settle();
+        client.disconnect();
+        client.reconnect(0);
+        return gone;
     }
 
     @Test

@@ -2,13 +2,13 @@ package io.pinfold.election;
 
 import static java.util.Objects.requireNonNull;
 
-import io.pinfold.Op;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
 import io.pinfold.election.TermEnd.Reason;
 import io.pinfold.framework.Failures;
+import io.pinfold.framework.ForwardingLease;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseLost;
 import io.pinfold.framework.LeaseState;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A leadership: a lease with further reasons for the end of a term. Thread-safe: compare-and-set decides the end once.
  */
-final class ElectedLeadership implements Leadership {
+final class ElectedLeadership extends ForwardingLease implements Leadership {
     private final RecipeClient client;
     private final ElectionSettings settings;
     private final TermStatsRecorder recorder;
@@ -44,6 +44,7 @@ final class ElectedLeadership implements Leadership {
     private final List<Subscription> watches = new CopyOnWriteArrayList<>();
 
     private ElectedLeadership(RecipeClient client, ElectionSettings settings, TermStatsRecorder recorder, Lease lease) {
+        super(lease);
         this.client = client;
         this.settings = settings;
         this.recorder = recorder;
@@ -197,16 +198,6 @@ final class ElectedLeadership implements Leadership {
     }
 
     @Override
-    public long fencingToken() {
-        return lease.fencingToken();
-    }
-
-    @Override
-    public String path() {
-        return lease.path();
-    }
-
-    @Override
     public LeaseState state() {
         TermEnd over = end.get();
         if (over == null) {
@@ -219,16 +210,6 @@ final class ElectedLeadership implements Leadership {
     @Override
     public Duration remaining() {
         return end.get() == null ? lease.remaining() : Duration.ZERO;
-    }
-
-    @Override
-    public CompletableFuture<LeaseLost> lost() {
-        return lease.lost();
-    }
-
-    @Override
-    public Op check() {
-        return lease.check();
     }
 
     @Override
