@@ -69,7 +69,11 @@ class TakeoverChannelTest {
         return new TakeoverChannel(
                 node,
                 new PeerSecurity(
-                        ReloadingSslContext.forServer(tls), ReloadingSslContext.forClient(tls), false, new byte[0]),
+                        ReloadingSslContext.forServer(tls),
+                        ReloadingSslContext.forClient(tls),
+                        false,
+                        new byte[0],
+                        null),
                 List.of("127.0.0.1"));
     }
 
