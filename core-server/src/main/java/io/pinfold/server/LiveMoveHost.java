@@ -1,7 +1,6 @@
 package io.pinfold.server;
 
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.engine.Engine;
 import io.pinfold.server.move.DirectoryMarker;
 import io.pinfold.server.move.LiveMove;
 import io.pinfold.server.move.TakeoverNetwork;
@@ -13,8 +12,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** A server as its {@link LiveMove} uses it. Thread-safe. */
 record LiveMoveHost(ServerConfig config, NodeLoop node, MemberLinks links, long incarnation, Runnable onRestart)
@@ -46,26 +43,6 @@ record LiveMoveHost(ServerConfig config, NodeLoop node, MemberLinks links, long 
 
     static ServerConfig afterTakeover(ServerConfig config) {
         return config.withFollowedEnsemble(null).withClientsWhileFollowing(false);
-    }
-
-    @Override
-    public void inputLater(Consumer<Engine> input) {
-        node.inputLater(input);
-    }
-
-    @Override
-    public <T> T call(Function<Engine, T> work) {
-        return node.call(work);
-    }
-
-    @Override
-    public void beside(Runnable task) {
-        node.beside(task);
-    }
-
-    @Override
-    public void every(int seconds, Runnable task) {
-        node.every(seconds, task);
     }
 
     @Override

@@ -49,8 +49,8 @@ public interface LiveMove {
             @Nullable Supplier<String> followed,
             boolean servesClients) {}
 
-    /** The server, as the live move uses it. Thread-safe. */
-    interface Host {
+    /** The thread that runs the engine. Thread-safe. */
+    interface Loop {
         /** Gives the engine an input when its loop comes to it. */
         void inputLater(Consumer<Engine> input);
 
@@ -62,6 +62,12 @@ public interface LiveMove {
 
         /** Runs something that blocks again and again, until the server stops. */
         void every(int seconds, Runnable task);
+    }
+
+    /** The server, as the live move uses it. Thread-safe. */
+    interface Host {
+        /** {@return the thread that runs its engine} */
+        Loop node();
 
         /** Returns when a thread has ended. An interrupt is kept for later. */
         void join(Thread thread);

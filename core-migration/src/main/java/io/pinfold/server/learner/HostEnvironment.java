@@ -26,17 +26,17 @@ final class HostEnvironment implements LearnerEnvironment {
 
     @Override
     public void inputLater(Consumer<Engine> input) {
-        server.inputLater(input);
+        server.node().inputLater(input);
     }
 
     @Override
     public <T> T call(Function<Engine, T> work) {
-        return server.call(work);
+        return server.node().call(work);
     }
 
     @Override
     public void beside(Runnable task) {
-        server.beside(task);
+        server.node().beside(task);
     }
 
     @Override

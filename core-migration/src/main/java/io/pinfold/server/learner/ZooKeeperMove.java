@@ -196,9 +196,10 @@ final class ZooKeeperMove implements LiveMove {
         TakeoverFile file = takeover();
         if (file != null && file.founding() != null && !settings.members().isEmpty()) {
             Host host = server.host;
-            host.every(
-                    INVITATION_SECONDS,
-                    new TakeoverInvitation(future(server.storage), file, host.network(), host::isMissing));
+            host.node()
+                    .every(
+                            INVITATION_SECONDS,
+                            new TakeoverInvitation(future(server.storage), file, host.network(), host::isMissing));
         }
     }
 
