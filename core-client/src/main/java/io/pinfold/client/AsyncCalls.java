@@ -39,15 +39,13 @@ import org.jspecify.annotations.Nullable;
  * @param owner the session to which the calls are bound, if any: they run in it or fail
  * @param completions completes the futures
  * @param events calls the watchers
- * @param lingers whether a request may wait for the next one, see {@link RecipeClient#lingering}
  */
 record AsyncCalls(
         ClientCore core,
         Chroot chroot,
         @Nullable LiveSession owner,
         CallbackExecutor completions,
-        CallbackExecutor events,
-        boolean lingers)
+        CallbackExecutor events)
         implements AsyncClient {
     /** Servers store the TTL in five bytes. */
     private static final Duration LONGEST_TTL = Duration.ofMillis((1L << 40) - 1);
@@ -55,12 +53,12 @@ record AsyncCalls(
     private static final Duration LONGEST_RECONFIG = Duration.ofMinutes(10);
 
     AsyncCalls(ClientCore core, Chroot chroot, CallbackExecutor completions, CallbackExecutor events) {
-        this(core, chroot, null, completions, events, false);
+        this(core, chroot, null, completions, events);
     }
 
     /** {@return the calls for the client's own work, which complete on its loop} */
     AsyncCalls direct(@Nullable LiveSession session) {
-        return new AsyncCalls(core, chroot, session, CallbackExecutor.DIRECT, events, false);
+        return new AsyncCalls(core, chroot, session, CallbackExecutor.DIRECT, events);
     }
 
     @Override
@@ -299,9 +297,7 @@ record AsyncCalls(
 
     /** {@return a call that is not sent yet} */
     <T> PendingCall<T> call(String path, Request request, Decoder<T> decoder) {
-        return new PendingCall<>(core, completions, path, request, decoder)
-                .ownedBy(owner)
-                .lingering(lingers);
+        return new PendingCall<>(core, completions, path, request, decoder).ownedBy(owner);
     }
 
     /** {@return a call that is not sent yet, and that is safe to repeat} */

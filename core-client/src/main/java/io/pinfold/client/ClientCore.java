@@ -36,7 +36,6 @@ final class ClientCore {
     private static final int TASKS_PER_TURN = 4096;
 
     private static final long LONGEST_CALLBACK_NANOS = 4_000_000_000L;
-    private static final long LINGER_NANOS = 1_000_000;
     private static final long NOT_ARMED = Long.MAX_VALUE;
 
     private final ClientSettings settings;
@@ -55,9 +54,6 @@ final class ClientCore {
     private final DefaultClientRuntime runtime;
     private final ConcurrentLinkedQueue<Runnable> submitted = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean woken = new AtomicBoolean();
-    /** Whether a timer will run the tasks for which the loop was not woken. */
-    private final AtomicBoolean lingering = new AtomicBoolean();
-
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     /** Set by the loop at its end; from then on calls are answered in the callers' threads. */
     private volatile boolean closed;
@@ -185,19 +181,6 @@ final class ClientCore {
             } catch (RejectedExecutionException e) {
                 runSubmitted(); // the loop stopped after the check above
             }
-        }
-    }
-
-    /** Like {@link #submit}, but leaves it to the next task or to a timer to wake the loop. */
-    void submitSoon(Runnable task) {
-        submitted.add(task);
-        if (closed) {
-            runSubmitted();
-        } else if (lingering.compareAndSet(false, true)) {
-            environment.schedule(LINGER_NANOS, () -> {
-                lingering.set(false);
-                runTasks();
-            });
         }
     }
 

@@ -51,7 +51,6 @@ final class PendingCall<T> extends CallbackFuture<T> implements Call, Runnable {
     private long deadlineNanos;
     private RetryPolicy retry;
     private boolean repeatable;
-    private boolean lingers;
     private @Nullable ErrorCode answeringCode;
     private @Nullable T answer;
     private @Nullable WatchRequest watch;
@@ -133,20 +132,9 @@ final class PendingCall<T> extends CallbackFuture<T> implements Call, Runnable {
         return this;
     }
 
-    /** Sets whether the call may wait for the next one. */
-    PendingCall<T> lingering(boolean mayWait) {
-        lingers = mayWait;
-        return this;
-    }
-
     /** Submits the call to the loop; any thread. */
     PendingCall<T> start() {
-        if (!fits(this)) {
-            return this;
-        }
-        if (lingers) {
-            core.submitSoon(this::enter);
-        } else {
+        if (fits(this)) {
             core.submit(this::enter);
         }
         return this;

@@ -499,18 +499,9 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
     @Override
     public AsyncClient async(Executor ordered) {
         requireNonNull(ordered, "ordered");
-        CallbackExecutor callbacks = callbacksOn(ordered);
+        CallbackExecutor callbacks =
+                new OrderedCallbacks(ordered, core.environment().callbacks());
         return new AsyncCalls(core, chroot, callbacks, callbacks);
-    }
-
-    @Override
-    public AsyncClient lingering(Executor ordered) {
-        CallbackExecutor callbacks = callbacksOn(requireNonNull(ordered, "ordered"));
-        return new AsyncCalls(core, chroot, null, callbacks, callbacks, true);
-    }
-
-    private CallbackExecutor callbacksOn(Executor ordered) {
-        return new OrderedCallbacks(ordered, core.environment().callbacks());
     }
 
     /**
@@ -531,7 +522,7 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
 
     @Override
     public AsyncClient bound(Session session, Executor ordered) {
-        return callsIn(session, callbacksOn(ordered));
+        return callsIn(session, new OrderedCallbacks(ordered, core.environment().callbacks()));
     }
 
     private AsyncClient callsIn(Session session, CallbackExecutor callbacks) {
@@ -539,7 +530,7 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
         if (!(session instanceof LiveSession owner)) {
             throw new BadArgumentsException(null, "Calls can be bound to sessions of this client, not to " + session);
         }
-        return new AsyncCalls(core, chroot, owner, callbacks, callbacks, false);
+        return new AsyncCalls(core, chroot, owner, callbacks, callbacks);
     }
 
     /**
@@ -594,7 +585,8 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
     public Subscription addSessionListener(SessionListener listener, Executor ordered) {
         requireNonNull(listener, "listener");
         requireNonNull(ordered, "ordered");
-        return core.addSessionListener(listener, callbacksOn(ordered));
+        return core.addSessionListener(
+                listener, new OrderedCallbacks(ordered, core.environment().callbacks()));
     }
 
     /**

@@ -3,7 +3,7 @@ package io.pinfold.client;
 import java.util.concurrent.Executor;
 
 /**
- * The part of a client that recipes use: an implementation of its five abstract methods runs every recipe. Implemented by
+ * The part of a client that recipes use: an implementation of these five methods runs every recipe. Implemented by
  * {@link PinfoldClient} and by simulations. Thread-safe.
  */
 public interface RecipeClient {
@@ -15,16 +15,6 @@ public interface RecipeClient {
      *     block, and must not run users' code
      */
     AsyncClient async(Executor ordered);
-
-    /**
-     * {@return the same calls, for requests that no caller waits for} Such a request may linger for about a millisecond, to share a write
-     * to the socket with the client's next request. The order of requests stays, and one that is cancelled meanwhile is never sent.
-     *
-     * @param ordered as for {@link #async(Executor)}
-     */
-    default AsyncClient lingering(Executor ordered) {
-        return async(ordered);
-    }
 
     /**
      * {@return the same calls, bound to a session: each of them runs in this session or fails} A call that is made, or

@@ -74,9 +74,6 @@ final class ContenderCalls implements ContenderActions {
     private @Nullable String localName;
 
     private @Nullable Watcher ownWatcher;
-    /** The last read that watches our znode; the releasing thread cancels it. */
-    private volatile @Nullable CompletableFuture<Node> ownRead;
-
     private CompletableFuture<Void> deletion = CompletableFuture.completedFuture(null);
     /**
      * The deletion of the lease's znode, which began when the lease was released; written once, by the releasing
@@ -142,10 +139,6 @@ final class ContenderCalls implements ContenderActions {
      * deletion, so its next attempt does not find its own old znode.
      */
     private void giveBack(String name, Session owner) {
-        CompletableFuture<Node> read = ownRead;
-        if (read != null) {
-            read.cancel(false);
-        }
         SessionState state = owner.state();
         if (state == SessionState.CONNECTED || state == SessionState.SUSPENDED) {
             givenBack = async.deleteGuaranteed(path(name));
@@ -251,22 +244,14 @@ final class ContenderCalls implements ContenderActions {
 
     @Override
     public void watchOwn(String name) {
-        if (givenBack != null) {
-            return; // the holder was faster
-        }
-        AsyncClient calls = async;
-        if (ownWatcher == null || !name.equals(own)) {
+        Watcher watcher = ownWatcher;
+        if (watcher == null || !name.equals(own)) {
+            watcher = event -> inputs.execute(() -> onOwnEvent(name, event));
             own = name;
-            ownWatcher = event -> inputs.execute(() -> onOwnEvent(name, event));
-            calls = client.lingering(Runnable::run); // a lease that is released at once needs no watch
+            ownWatcher = watcher;
         }
-        CompletableFuture<Node> read = calls.get(path(name), ownWatcher);
-        ownRead = read;
-        read.whenComplete((node, failure) -> {
-            if (!read.isCancelled()) {
-                inputs.execute(() -> onOwnRead(name, node, failure));
-            }
-        });
+        async.get(path(name), watcher)
+                .whenComplete((node, failure) -> inputs.execute(() -> onOwnRead(name, node, failure)));
     }
 
     @Override
