@@ -142,9 +142,13 @@ final class ServerConfigMapper {
     static ReplicaOptions replica(ServerConfig config, long incarnation) {
         // A ZooKeeper ensemble elects its leaders itself, and may be silent for a long time.
         Duration election = config.followedEnsemble() == null ? config.electionTimeout() : Duration.ofDays(365);
-        return ReplicaOptions.defaults(config.memberId(), incarnation, new SecureRandom()::nextLong)
-                .withTimes(config.heartbeat().toNanos(), election.toNanos())
-                .withRecentBytes(budget(config).recentBytes());
+        return ReplicaOptions.of(
+                config.memberId(),
+                incarnation,
+                config.heartbeat().toNanos(),
+                election.toNanos(),
+                budget(config).recentBytes(),
+                new SecureRandom()::nextLong);
     }
 
     static StorageOptions storage(ServerConfig config) {

@@ -9,9 +9,10 @@ import java.util.TreeSet;
  * The role of a member with an empty data directory. If a peer has data, this member joins its cluster, and votes only when the
  * membership lists it. If the peers belong to several clusters, an address is wrong, and it joins none. Otherwise a new cluster
  * begins when all voters are up and none has data. If fewer were enough, a majority with lost disks could begin a new cluster
- * without the old data. A majority is enough if the operator declared on each of its
- * members that the ensemble is new. A member whose configuration lists no other voters first waits whether some know it all the same: they
- * may have been added since. It also waits for observers, because they may belong to an ensemble whose voters are others by now.
+ * without the old data. A majority is enough if the operator declared on each of its members that the ensemble is new.
+ *
+ * <p>A member whose configuration lists no other voters first waits whether some know it all the same: they may have been added since.
+ * It also waits for observers, because they may belong to an ensemble whose voters are others by now.
  */
 final class BootstrapState extends RoleState {
     /** How long it waits for links to all members before it joins a cluster: one of them may belong to another. */

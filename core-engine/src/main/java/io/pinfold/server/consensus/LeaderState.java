@@ -17,7 +17,6 @@ import java.util.function.ToLongFunction;
  */
 final class LeaderState extends RoleState {
     private final TreeMap<Integer, LogReplicator> peers = new TreeMap<>();
-
     final ReadIndexTracker readIndexes;
     final MembershipChange change;
     private final SlowDiskDetector slowDiskDetector;
@@ -40,7 +39,6 @@ final class LeaderState extends RoleState {
         this.barrierZxid = barrierZxid;
         this.readIndexes =
                 new ReadIndexTracker(replica.effects, () -> reachedByQuorum(Long.MAX_VALUE, peer -> peer.round));
-
         this.change = new MembershipChange(replica, this, peers);
         this.handover = new LeadershipHandover(replica, peers);
         this.slowDiskDetector = new SlowDiskDetector(replica.options.slowDiskNanos());

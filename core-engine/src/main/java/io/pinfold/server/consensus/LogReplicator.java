@@ -156,15 +156,15 @@ final class LogReplicator {
     private boolean stream() {
         long from = sentZxid;
         long last = lastSendable();
-        while (sentZxid < last && windowBytes < replica.options.maxWindowBytes()) {
+        while (mode == Mode.STREAMING && sentZxid < last && windowBytes < replica.options.maxWindowBytes()) {
             List<LogEntry> entries = sentZxid < log.sendableZxid()
                     ? List.of()
                     : log.slice(sentZxid, last, replica.options.maxBatchBytes());
             if (entries.isEmpty()) {
                 read();
-                break;
+            } else {
+                send(sentZxid, log.chainAt(sentZxid), entries);
             }
-            send(sentZxid, log.chainAt(sentZxid), entries);
         }
         return sentZxid != from;
     }

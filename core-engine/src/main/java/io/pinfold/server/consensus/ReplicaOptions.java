@@ -31,50 +31,29 @@ public record ReplicaOptions(
         LongSupplier random) {
     private static final long MILLI = 1_000_000;
 
-    /** {@return the same with other times} */
-    public ReplicaOptions withTimes(long heartbeat, long election) {
-        return new ReplicaOptions(
-                memberId,
-                incarnation,
-                heartbeat,
-                election,
-                staggerNanos,
-                slowDiskNanos,
-                maxBatchBytes,
-                maxWindowBytes,
-                maxRecentBytes,
-                maxCounter,
-                random);
+    /** {@return what members on one network use} */
+    public static ReplicaOptions defaults(int memberId, long incarnation, LongSupplier random) {
+        return of(memberId, incarnation, 50 * MILLI, 300 * MILLI, 32 << 20, random);
     }
 
-    /** {@return the same with another share of the memory for committed entries} */
-    public ReplicaOptions withRecentBytes(long bytes) {
+    /** {@return options with the values that a configuration can set, and defaults for the others} */
+    public static ReplicaOptions of(
+            int memberId,
+            long incarnation,
+            long heartbeatNanos,
+            long electionNanos,
+            long maxRecentBytes,
+            LongSupplier random) {
         return new ReplicaOptions(
                 memberId,
                 incarnation,
                 heartbeatNanos,
                 electionNanos,
-                staggerNanos,
-                slowDiskNanos,
-                maxBatchBytes,
-                maxWindowBytes,
-                bytes,
-                maxCounter,
-                random);
-    }
-
-    /** {@return what members on one network use} */
-    public static ReplicaOptions defaults(int memberId, long incarnation, LongSupplier random) {
-        return new ReplicaOptions(
-                memberId,
-                incarnation,
-                50 * MILLI,
-                300 * MILLI,
                 8 * MILLI,
                 2_000 * MILLI,
                 256 << 10,
                 4 << 20,
-                32 << 20,
+                maxRecentBytes,
                 3L << 30,
                 random);
     }

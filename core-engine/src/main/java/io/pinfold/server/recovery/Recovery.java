@@ -52,6 +52,7 @@ public final class Recovery {
         storage.replay(tree.lastZxid(), entry -> log.recover(entry, options.maxRecentBytes()));
         boolean logged = tree.membership().length > 0;
         Metadata metadata = storage.metadata();
+        LostRange lost = storage.lostRange();
         RecoveredReplica recovered = new RecoveredReplica(
                 metadata.clusterId(),
                 metadata.joined(),
@@ -60,7 +61,7 @@ public final class Recovery {
                 logged ? membership(tree) : configured,
                 logged,
                 log,
-                durableOnce(storage),
+                Math.max(storage.lastZxid(), lost == null ? 0 : lost.neededZxid()),
                 listed(configured),
                 declaredNew);
         return new EngineStart(tree, recovered, options);
@@ -71,12 +72,6 @@ public final class Recovery {
         boolean alone =
                 configured.members().stream().anyMatch(member -> member.host().isEmpty());
         return alone ? ClusterMembership.of(List.of()) : configured;
-    }
-
-    /** {@return the highest zxid that was ever durable here, as far as is known, though it may not be readable any more} */
-    private static long durableOnce(Storage storage) {
-        LostRange lost = storage.lostRange();
-        return lost == null ? storage.lastZxid() : Math.max(storage.lastZxid(), lost.neededZxid());
     }
 
     /**
@@ -139,10 +134,8 @@ public final class Recovery {
     private static DataTree restore(SnapshotReader snapshot) throws IOException {
         try {
             SnapshotRestore restore = new SnapshotRestore();
-            byte[] block = snapshot.nextBlock();
-            while (block != null) {
+            for (byte[] block = snapshot.nextBlock(); block != null; block = snapshot.nextBlock()) {
                 restore.add(block, 0, block.length);
-                block = snapshot.nextBlock();
             }
             return restore.finish();
         } catch (MalformedFrameException e) {

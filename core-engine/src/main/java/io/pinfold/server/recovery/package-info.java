@@ -1,2 +1,2 @@
-/** Recovers the state of a member from its disk. Exported only to the simulator, which starts members in the same way. */
+/** Recovers the state of a member from its disk. Servers and the simulator start with it; tools read directories with it. */
 package io.pinfold.server.recovery;

@@ -39,7 +39,7 @@ class ReplicatedLogTest {
         try (Storage storage = Storage.open(disk, StorageOptions.defaults().segmentBytes(1 << 16))) {
             ClusterMembership alone =
                     ClusterMembership.of(List.of(new ClusterMember(1, 0, false, "localhost", 1, 2, "")));
-            ReplicaOptions options = ReplicaOptions.defaults(1, 1, () -> 0).withRecentBytes(20 * PAYLOAD);
+            ReplicaOptions options = ReplicaOptions.of(1, 1, 1, 1, 20 * PAYLOAD, () -> 0);
             ReplicatedLog log =
                     Recovery.recover(storage, alone, options, false).replica().log();
             assertEquals(20, log.inMemory().size());
