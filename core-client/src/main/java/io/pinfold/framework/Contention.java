@@ -17,8 +17,7 @@ import java.util.function.Function;
  * deletes its znode, also in the background.
  *
  * <p>A free place costs one round trip: the creation and a listing are sent together. A waiting contender keeps two
- * watches, on its own znode and on the one before it. A holder keeps the first; it is sent with the client's next request, or after about a
- * millisecond.
+ * watches, on its own znode and on the one before it. A holder keeps the first.
  *
  * <p>Thread-safe: the contender's steps run one at a time, on any thread that delivers an input; {@link PendingAcquire}
  * determines the caller's answer.
