@@ -180,18 +180,40 @@ class LauncherTest {
 
     @Test
     void java25AlsoArchivesWhatItLearnsUnderLoad() throws IOException, InterruptedException {
+        archiveWithJava25();
+
+        Result server = run(Map.of(), "server");
+
+        assertTrue(Files.readString(classes()).endsWith(" rehearse --load\n"), Files.readString(classes()));
+        assertTrue(server.out().contains("-XX:AOTCache=" + classes() + " -jar "), server.out());
+    }
+
+    /** It does not start at all with its cache and one of the older options for sharing classes, which a file may hold. */
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA_TOOL_OPTIONS, -Xshare:off",
+        "_JAVA_OPTIONS, -Xshare:auto",
+        "PINFOLD_JAVA_OPTS, -XX:DumpLoadedClassList=classes",
+        "PINFOLD_JAVA_OPTS, -XX:SharedClassListFile=classes",
+        "PINFOLD_JAVA_OPTS, @jvm.options",
+        "JDK_JAVA_OPTIONS, -XX:VMOptionsFile=jvm.options"
+    })
+    void java25GetsNoCacheBesideOptionsThatMayExcludeIt(String variable, String option)
+            throws IOException, InterruptedException {
+        archiveWithJava25();
+
+        Result server = run(Map.of(variable, option), "server");
+
+        assertTrue(server.out().contains("pinfold.jar server"), server.toString());
+        assertFalse(server.out().contains("AOTCache"), server.out());
+    }
+
+    private void archiveWithJava25() throws IOException, InterruptedException {
         Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
         script(
                 "jdk/bin/java",
                 "for option; do case $option in -XX:AOTCacheOutput=*) echo \"$*\" >\"${option#*=}\" ;; esac; done; echo \"java $*\"");
         run(Map.of(), "demo");
-
-        Result server = run(Map.of(), "server");
-        Result unshared = run(Map.of("JAVA_TOOL_OPTIONS", "-Xshare:off"), "server");
-
-        assertTrue(Files.readString(classes()).endsWith(" rehearse --load\n"), Files.readString(classes()));
-        assertTrue(server.out().contains("-XX:AOTCache=" + classes() + " -jar "), server.out());
-        assertFalse(unshared.out().contains("AOTCache"), unshared.out());
     }
 
     @ParameterizedTest
