@@ -161,10 +161,10 @@ final class LogReplicator {
                     ? List.of()
                     : log.slice(sentZxid, last, replica.options.maxBatchBytes());
             if (entries.isEmpty()) {
-                read();
-            } else {
-                send(sentZxid, log.chainAt(sentZxid), entries);
+                read(); // does nothing while a read for an earlier link is under way
+                break;
             }
+            send(sentZxid, log.chainAt(sentZxid), entries);
         }
         return sentZxid != from;
     }

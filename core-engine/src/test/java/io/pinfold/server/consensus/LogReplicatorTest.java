@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** How a peer that is behind gets the entries that it lacks. */
 class LogReplicatorTest {
@@ -65,6 +66,39 @@ class LogReplicatorTest {
         }
 
         assertEquals(leader.lastZxid(), cluster.member(3).replica.lastZxid());
+    }
+
+    /** The timeout only ends a turn that would never end. */
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void peerThatReconnectsWaitsForTheReadOfReleasedEntries() {
+        cluster.running().forEach(cluster::crash);
+        cluster.start(1);
+        cluster.start(3);
+        Replica leader = cluster.member(1).replica;
+        leader.log.release(0); // as after a start with more log than memory
+        cluster.link(1, 3);
+        cluster.pass(1, 300);
+        for (int i = 0; i < 10 && leader.role() != Role.LEADER; i++) {
+            cluster.work(1);
+            cluster.work(3);
+            cluster.deliver(List.of());
+        }
+        assertEquals(Role.LEADER, leader.role());
+        deliverWhileDisksRest();
+
+        cluster.unlink(1, 3, false);
+        cluster.link(1, 3);
+        deliverWhileDisksRest(); // the disk still reads for the first connection
+        cluster.run(2 * HEARTBEAT);
+
+        assertEquals(leader.lastZxid(), cluster.member(3).replica.commitZxid());
+    }
+
+    private void deliverWhileDisksRest() {
+        while (cluster.deliver(List.of())) {
+            // each message may cause another one
+        }
     }
 
     @Test
