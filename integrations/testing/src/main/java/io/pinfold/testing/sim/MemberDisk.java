@@ -88,7 +88,8 @@ final class MemberDisk {
 
     private void begin() throws IOException {
         if (machine.isFull()) {
-            simCluster.after(FULL_PAUSE_NANOS, () -> guarded(this::begin)); // whoever writes the log waits for disk space
+            simCluster.after(
+                    FULL_PAUSE_NANOS, () -> guarded(this::begin)); // whoever writes the log waits for disk space
         } else if (queue.begin()) {
             later(this::finish);
         } else {
