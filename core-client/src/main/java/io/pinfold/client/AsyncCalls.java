@@ -56,7 +56,7 @@ record AsyncCalls(
         this(core, chroot, null, completions, events);
     }
 
-    /** {@return the calls for the client's own work, which complete on its loop} */
+    /** {@return the calls that the client makes itself, which complete on its I/O thread} */
     AsyncCalls direct(@Nullable LiveSession session) {
         return new AsyncCalls(core, chroot, session, CallbackExecutor.DIRECT, events);
     }

@@ -11,7 +11,7 @@ public interface RecipeClient {
      * {@return the asynchronous calls, with their callbacks on the recipe's own executor}
      *
      * @param ordered runs completions and events one at a time, in the order in which the server sent them. If it runs
-     *     tasks in the thread that submits them, they run during the client's own work: they must be short, must never
+     *     tasks in the thread that submits them, they run on the client's I/O thread: they must be short, must never
      *     block, and must not run users' code
      */
     AsyncClient async(Executor ordered);

@@ -85,7 +85,7 @@ final class ContenderCalls implements ContenderActions {
      * Creates a contender that does nothing before {@link #begin}.
      *
      * @param waits whether to wait for other holders and through failures
-     * @param isInline whether steps run during the client's own work, instead of on its callback executor
+     * @param isInline whether steps run on the client's I/O thread, instead of on its callback executor
      */
     ContenderCalls(RecipeClient client, PlaceTerms placeOptions, boolean waits, boolean isInline) {
         this.client = client;

@@ -59,7 +59,7 @@ public final class Contention {
      * of threads for each step, which is most of the cost of a place in a busy process.
      *
      * <p>Only for recipes without users' code in the listeners of the options and in the stages that depend on
-     * {@link #result()} and {@link #deleted()}. These run during the client's own work, so they must be short and never
+     * {@link #result()} and {@link #deleted()}. These run on the client's I/O thread, so they must be short and never
      * block.
      *
      * @param client the client whose session will own the znode
@@ -215,7 +215,7 @@ public final class Contention {
      * Ends the wait after its timeout: at once if other contenders come first, otherwise when the server has answered.
      * Does not block.
      *
-     * @param timeout how long the caller waited
+     * @param timeout how long the caller waited; has no effect
      */
     public void expire(Duration timeout) {
         pending.expire();

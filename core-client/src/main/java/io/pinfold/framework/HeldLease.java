@@ -226,7 +226,7 @@ final class HeldLease implements Lease {
     @Override
     public CompletableFuture<Void> closeAsync() {
         close();
-        return gone.thenRunAsync(() -> {}, callbacks); // it may complete during the client's own work
+        return gone.thenRunAsync(() -> {}, callbacks); // it may complete on the client's I/O thread
     }
 
     @Override

@@ -182,7 +182,7 @@ public final class PendingAcquire<T> {
     public Optional<T> await() throws InterruptedException {
         try {
             Blocking.failIfInterrupted();
-            reportSilence();
+            awaitFirstAnswerOrWarn();
             return Blocking.get(outcome);
         } catch (ExecutionException e) {
             throw Failures.rethrown(e);
@@ -314,7 +314,7 @@ public final class PendingAcquire<T> {
     }
 
     /** A thread that waits without a timeout hangs while all servers are down; this log line explains it. */
-    private void reportSilence() throws ExecutionException, InterruptedException {
+    private void awaitFirstAnswerOrWarn() throws ExecutionException, InterruptedException {
         long timeoutNanos = Blocking.toNanos(runtime.operationTimeout());
         try {
             Blocking.get(CompletableFuture.anyOf(outcome, queued), timeoutNanos);

@@ -29,7 +29,7 @@ final class SharedListings {
         return client.runtime().shared(SharedListings.class, () -> new SharedListings(client));
     }
 
-    /** {@return the children of a directory; completes during the client's own work, so pass it on at once} */
+    /** {@return the children of a directory; completes on the client's I/O thread, so pass it on at once} */
     CompletableFuture<PlaceListing> list(String directory) {
         CompletableFuture<PlaceListing> answer = new CompletableFuture<>();
         lock.lock();

@@ -262,7 +262,7 @@ class HeldLeaseTest {
 
         assertFalse(closed.isDone());
         gone.complete(null);
-        assertFalse(closed.isDone(), "the future may complete during the client's own work");
+        assertFalse(closed.isDone(), "the future may complete on the client's I/O thread");
         time.settle();
         assertTrue(closed.isDone());
     }

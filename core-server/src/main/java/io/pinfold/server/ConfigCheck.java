@@ -147,7 +147,7 @@ final class ConfigCheck {
         }
         try {
             LiveMoveHost.open(config);
-            if (dir != null && !isCopy && Storage.isOn(new FileDisk(dir))) {
+            if (dir != null && !isCopy && Files.isDirectory(dir) && Storage.isOn(new FileDisk(dir))) {
                 throw new ConfigException("dataDir=" + dir + " holds data of a server of its own, and pinfold.follow"
                         + " would replace them; give another directory");
             }

@@ -94,7 +94,7 @@ final class Authentication {
         List<AuthId> more = new ArrayList<>(connection.identities);
         more.add(id);
         connection.identities = List.copyOf(more);
-        connection.keeps();
+        connection.reportMemory();
         return true;
     }
 

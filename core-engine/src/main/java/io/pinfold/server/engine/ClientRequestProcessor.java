@@ -156,7 +156,7 @@ final class ClientRequestProcessor {
             return;
         }
         connection.traffic.onReceived(length);
-        connection.works(length);
+        connection.addWork(length);
         frame.reset(bytes, offset, offset + length);
         frameBytes = length;
         PendingRequest forLeader = null;

@@ -306,7 +306,7 @@ final class CommitProcessor {
 
     private void answer(PendingRequest pending) {
         try {
-            responder.give(pending, now);
+            responder.answer(pending, now);
         } catch (RuntimeException | Error e) {
             fail(pending.connection, e);
         }

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>"First in, first out" and "the event before the reply that shows the change" are properties of {@link #out}: one owner
  * appends to one list.
+ *
+ * <p>It ends in steps. Once it is {@link #refused} or {@link #over}, further requests are ignored and earlier ones still answered. Once
+ * it is {@link #closing}, only what is in {@link #out} is sent. At the end of that turn, or when the socket ends, it is {@link #closed}.
  */
 public final class Connection {
     final ClientLink link;
@@ -49,7 +52,9 @@ public final class Connection {
     /** Whether it is served reads only, because there is no quorum. */
     boolean readOnly;
 
+    /** Whether it is flushed at the end of this turn. */
     boolean dirty;
+    /** Whether its socket is not read, because too many requests wait. */
     boolean paused;
     /** How many of its requests waited when it was last paused, so about how many it will send when it is read again. */
     int burst = 1;
@@ -65,15 +70,16 @@ public final class Connection {
     UserLoad user;
     /** The work that it caused in its last {@link #turn}, in bytes. */
     long work;
-
+    /** The last turn of the {@link ReadScheduler} in which it got a share. */
     long turn;
+
     boolean closed;
     /** Why the connection closes after the replies of this turn; null if it stays open. */
     @Nullable
     String closing;
-
+    /** Whether that reason is no error. */
     boolean orderly;
-
+    /** When it closes unless its handshake has arrived. */
     long greetDeadlineNanos;
 
     Connection(ClientLink link, String remote, long number, long wallMillis, TrafficStats all) {
@@ -146,7 +152,7 @@ public final class Connection {
     }
 
     /** Reports the heap that is used for this client alone. */
-    void keeps() {
+    void reportMemory() {
         long bytes = stalled ? waiting.stream().mapToLong(one -> one.bytes).sum() : 0;
         for (AuthId id : identities) {
             bytes += id.id().length();
@@ -155,7 +161,7 @@ public final class Connection {
     }
 
     /** Counts work that was done for this client. */
-    void works(long bytes) {
+    void addWork(long bytes) {
         work += bytes;
         user.whole.work += bytes;
     }

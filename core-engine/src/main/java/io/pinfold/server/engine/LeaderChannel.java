@@ -195,12 +195,13 @@ final class LeaderChannel {
 
     /**
      * The way of a write, and of every other request that the leader decides. Nothing blocks: a decision that is not known at once
-     * comes to {@link #decided}, and the reply is written when {@link StateMachine} applies the zxid that the decision names.
+     * comes to {@link #decided}. The end of the turn sends and writes the transaction, and the reply is written when {@link StateMachine}
+     * applies the zxid that the decision names.
      */
     void submit(PendingRequest pending) {
-        commits.park(pending); // it waits behind the earlier requests of its connection
+        commits.park(pending); // its reply gets a place behind the earlier ones of its connection
         Decision decision = ask(pending); // the leader refuses it, or proposes a transaction
-        answerWhenApplied(pending, decision); // which is when a majority has that on disk
+        answerWhenApplied(pending, decision); // the reply waits until a majority has that on disk
     }
 
     /** {@return the leader's decision; null if it comes later, or if the request must wait for its session or for a leader} */

@@ -164,14 +164,14 @@ final class OutstandingRequests {
         if (!connection.stalled) {
             connection.waiting.forEach(pending -> count(pending, -1));
             connection.stalled = true;
-            connection.keeps();
+            connection.reportMemory();
         }
     }
 
     void unstall(Connection connection) {
         connection.stalled = false;
         connection.waiting.forEach(pending -> count(pending, 1));
-        connection.keeps();
+        connection.reportMemory();
     }
 
     /** Removes the requests of a closed connection. */

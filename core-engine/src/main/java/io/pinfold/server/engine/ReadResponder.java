@@ -228,7 +228,7 @@ final class ReadResponder {
     }
 
     private void getEphemerals(Connection connection, int xid, Request.GetEphemerals request) {
-        connection.works((long) LOOK_BYTES * tree.sessions().ephemeralCount(connection.sessionId));
+        connection.addWork((long) LOOK_BYTES * tree.sessions().ephemeralCount(connection.sessionId));
         int mark = replies.beginReply(connection, xid);
         ReplyFieldCodec.writeStrings(connection.out, tree.ephemerals(connection.sessionId, request.prefix()));
         connection.out.endFrame(mark);

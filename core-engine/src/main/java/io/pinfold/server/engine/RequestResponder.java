@@ -64,7 +64,7 @@ final class RequestResponder {
         } else {
             reads.answer(connection, identities, xid, request);
         }
-        connection.works(connection.out.size() - before);
+        connection.addWork(connection.out.size() - before);
         replies.flushIfLarge(connection);
     }
 
@@ -79,7 +79,7 @@ final class RequestResponder {
     }
 
     /** Answers a request that had to wait. */
-    void give(PendingRequest pending, long now) {
+    void answer(PendingRequest pending, long now) {
         Request request = pending.request;
         OpCode op = request == null ? null : request.opCode();
         note(pending.connection, op, pending.xid, pending.arrivedNanos, pending.kind == Kind.WRITE, now);

@@ -57,16 +57,16 @@ final class WatchTable<W> {
     }
 
     private void resize(int length) {
-        @Nullable Watch<W>[] larger = newBuckets(length);
+        @Nullable Watch<W>[] resized = newBuckets(length);
         for (Watch<W> bucket : buckets) {
             Watch<W> watch = bucket;
             while (watch != null) {
                 Watch<W> next = watch.nextOfBucket;
-                link(watch, larger);
+                link(watch, resized);
                 watch = next;
             }
         }
-        buckets = larger;
+        buckets = resized;
     }
 
     private static <W> void link(Watch<W> watch, @Nullable Watch<W>[] buckets) {
