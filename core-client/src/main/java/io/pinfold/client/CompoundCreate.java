@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * session's id is ours; a missing one is created again. If the deadline passes first, the call fails, and the client deletes the znode in
  * the background: the caller never learns its name.
  *
- * <p>Confined to the client's loop; completes on its callback executor.
+ * <p>Confined to the client's loop; completes on the executor of its {@link AsyncCalls}.
  */
 final class CompoundCreate extends CompoundCall<Created> {
     private static final int MAX_PARENT_ROUNDS = 20;

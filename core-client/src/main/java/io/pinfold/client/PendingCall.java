@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Handles lost connections: a repeatable call returns to the session after the retry policy's delay; any other call
  * fails with the exception that states what is known of its effect. Created by any thread, then confined to the
- * client's loop; completed on its callback executor.
+ * client's loop; completed on the executor of its {@link AsyncCalls}.
  */
 final class PendingCall<T> extends CallbackFuture<T> implements Call, Runnable {
     /** Decodes the result from the body of a reply. */

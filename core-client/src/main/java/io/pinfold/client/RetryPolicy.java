@@ -8,7 +8,8 @@ import java.util.Optional;
 
 /**
  * Decides whether and when a repeatable call is repeated. A pure function: it does not sleep, read a clock or create
- * random numbers; the {@link Attempt} contains all of that. The call's deadline applies with every policy.
+ * random numbers; the {@link Attempt} contains all of that. It runs on the client's I/O thread, so it must not block.
+ * The call's deadline applies with every policy.
  */
 @FunctionalInterface
 public interface RetryPolicy {

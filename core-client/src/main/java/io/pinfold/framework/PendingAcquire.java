@@ -172,7 +172,7 @@ public final class PendingAcquire<T> {
     // For the caller.
 
     /**
-     * Waits for the answer.
+     * Waits for the outcome.
      *
      * @return the grant, or empty
      * @throws io.pinfold.PinfoldException if the attempt failed
@@ -193,7 +193,7 @@ public final class PendingAcquire<T> {
     }
 
     /**
-     * Waits for the answer, with a timeout for the caller's turn.
+     * Waits for the outcome, with a timeout for the caller's turn.
      *
      * @param timeout how long to wait for the caller's turn; zero asks the server once
      * @return the grant, or empty if the place was not available in time

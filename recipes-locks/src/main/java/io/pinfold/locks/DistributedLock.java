@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * waiter queues again at the end. A holder keeps the lock without a connection as long as its session lives.
  *
  * <p><b>Layout.</b> The same as for Apache Curator's {@code InterProcessMutex}, so both exclude each other on the same
- * path. A free lock costs one round trip. A waiter has one znode and two watches.
+ * path. A free lock costs one round trip, and more if its path must be created first. A waiter has one znode and two
+ * watches.
  *
  * <p>Thread-safe. It holds nothing on the server and needs no closing. Immutable, except for the local queue of {@link
  * Builder#localHandOff}.

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What operators want to know about the members that vote, learn or are missing. Confined to the node loop. */
+/**
+ * Which members vote, learn or are missing, and why. Operators read this, and the engine's {@code Readiness} decides by it whether the
+ * next member may restart. Confined to the node loop.
+ */
 public final class ReplicaStatus {
     /** How a member became the leader. */
     public enum Succession {

@@ -18,8 +18,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the {@link LeaderChannel} to the leader whenever that changes, and passes on the frames of other members. Confined to
- * the node loop.
+ * Connects the {@link LeaderChannel} to the leader whenever that changes: it creates and owns the {@link LocalLeader} or the {@link
+ * RemoteLeader}. Decodes the requests and decisions that other members forward, and encodes the messages of the replica. Confined to the
+ * node loop.
  */
 final class LeaderConnector {
     private final EngineOptions options;
