@@ -115,7 +115,7 @@ class LauncherTest {
 
         assertFalse(server.out().contains("SerialGC"), server.out());
         assertTrue(server.out().contains("-XX:+AlwaysActAsServerClassMachine"), server.out());
-        assertTrue(server.out().contains("-XX:MaxNewSize=24m"), server.out());
+        assertTrue(server.out().contains("-XX:MaxNewSize=48m"), server.out());
     }
 
     @Test
