@@ -268,13 +268,19 @@ final class Operators {
         if (view.voters().size() > 2 && isVoter(member)) {
             if (founders.size() == 1) {
                 // With data and a file from the time when it was alone, nothing could tell the member of the others.
-                // The manual
-                // forbids that.
                 configure(member, view.voters());
             }
+            removed.stream().filter(id -> !isVoter(id)).forEach(this::deleteDirectory);
             faults.crash(member, PowerLossMode.ALL, true, RESTART_NANOS);
             commands.restoreDirectory(member);
         }
+    }
+
+    /** A removed member that has not learned of its removal could form a majority of the old voters with an old copy. */
+    private void deleteDirectory(int removedMember) {
+        faults.kill(removedMember);
+        faults.wipeDisk(removedMember);
+        configure(removedMember, with(view.voters(), removedMember));
     }
 
     private void damageDisk(int member, int choice) {
