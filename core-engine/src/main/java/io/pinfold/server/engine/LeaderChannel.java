@@ -171,7 +171,7 @@ final class LeaderChannel {
         for (PendingRequest pending : inOrder(undecided)) {
             // A request behind a greeting may have been submitted when that was decided.
             if (pending.seq == 0) {
-                answerWhenApplied(pending, ask(pending));
+                resubmit(pending);
             }
         }
     }
@@ -202,6 +202,11 @@ final class LeaderChannel {
         commits.park(pending); // its reply gets a place behind the earlier ones of its connection
         Decision decision = ask(pending); // the leader refuses it, or proposes a transaction
         answerWhenApplied(pending, decision); // the reply waits until a majority has that on disk
+    }
+
+    /** Asks again for a request that has its place among the replies already. */
+    private void resubmit(PendingRequest pending) {
+        answerWhenApplied(pending, ask(pending));
     }
 
     /** {@return the leader's decision; null if it comes later, or if the request must wait for its session or for a leader} */
@@ -251,7 +256,7 @@ final class LeaderChannel {
         if (decision != null && commits.decided(pending, decision) && pending.kind.isGreeting()) {
             for (PendingRequest next : new ArrayList<>(pending.connection.waiting)) {
                 if (next.kind.needsLeader() && !next.isDecided() && next.seq == 0 && !next.kind.isGreeting()) {
-                    answerWhenApplied(next, ask(next));
+                    resubmit(next);
                 }
             }
         }

@@ -363,7 +363,10 @@ final class LocalLeader implements LeaderEndpoint {
             Decision outcome = request.request() instanceof Request.Reconfig
                     ? reconfiguration.outcome(request.sessionId())
                     : sessions.closeOutcome(request.sessionId());
-            return outcome != null && known.add(new Decided(request, outcome));
+            if (outcome != null) {
+                known.add(new Decided(request, outcome));
+            }
+            return outcome != null;
         });
         known.forEach(one -> send(one.request(), one.decision()));
     }
