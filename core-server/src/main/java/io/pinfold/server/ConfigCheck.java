@@ -27,10 +27,8 @@ final class ConfigCheck {
     private ConfigCheck() {}
 
     static void check(ServerConfig config) {
-        InetSocketAddress peers = ServerConfigMapper.peerAddress(config);
-        config.security().check(config.clientAddress(), peers == null ? null : peers.getAddress());
-        ServerConfigMapper.furtherPeerAddresses(config)
-                .forEach(at -> config.security().check(config.clientAddress(), at.getAddress()));
+        config.security().checkClients(config.clientAddress());
+        ServerConfigMapper.peerAddresses(config).forEach(config.security()::checkPeers);
         checkConsole(config);
         checkLogins(config.security(), config.policy().values().login());
         warnOfMisspelled(config);

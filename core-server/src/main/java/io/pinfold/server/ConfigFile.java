@@ -116,7 +116,10 @@ final class ConfigFile {
         if (key.startsWith("server.") || setting != null && setting.source == Setting.Source.FILE) {
             return "write " + key + " into the file";
         }
-        boolean isKnown = setting != null || key.startsWith("superUser.") || ZooKeeperKeys.of(key) != null;
+        boolean isKnown = setting != null
+                || key.startsWith("superUser.")
+                || key.startsWith("pinfold.ssl.")
+                || ZooKeeperKeys.of(key) != null;
         return isKnown ? "" : "this server has no such setting";
     }
 

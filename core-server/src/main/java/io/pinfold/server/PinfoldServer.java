@@ -265,14 +265,15 @@ public final class PinfoldServer implements AutoCloseable {
 
     /** Opens the port for the other members, which are heard only later. */
     private void openMemberPort() throws IOException {
-        InetSocketAddress at = ServerConfigMapper.peerAddress(config);
-        if (at == null) {
+        if (ServerConfigMapper.peerAddress(config) == null) {
             return;
         }
         if (!followsZooKeeper()) {
             links.open();
         }
-        if (config.security().believesPeers(at.getAddress())) {
+        for (InetSocketAddress at : ServerConfigMapper.peerAddresses(config)
+                .filter(config.security()::believesPeers)
+                .toList()) {
             LOG.warn(
                     "peers-unproven member={} address={} reason=whoever reaches this address can pose as a"
                             + " member, read and change all data and stop the ensemble: set pinfold.peerSecretFile"
@@ -537,11 +538,14 @@ public final class PinfoldServer implements AutoCloseable {
 
     private void stop(boolean isOrderly) {
         stopOnce(() -> {
-            if (isOrderly && status.isLeading() && node.call(Engine::transferLeadership)) {
-                status.awaitFollowing(HAND_OVER_PATIENCE);
+            try {
+                if (isOrderly && status.isLeading() && node.call(Engine::transferLeadership)) {
+                    status.awaitFollowing(HAND_OVER_PATIENCE);
+                }
+                saveCommitPoint.run();
+            } finally {
+                release(isOrderly);
             }
-            saveCommitPoint.run();
-            release(isOrderly);
             node.auditLog().server(memberId(), "serverStop");
             LOG.info("stopped member={} address={}", memberId(), connectString());
         });

@@ -22,6 +22,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a configuration into the options of the packages of the server. Stateless. */
@@ -133,6 +134,11 @@ final class ServerConfigMapper {
                 .flatMap(member -> member.others().stream())
                 .map(at -> new InetSocketAddress(at.host(), at.peerPort()))
                 .toList();
+    }
+
+    /** {@return all addresses at which this member listens to peers} */
+    static Stream<InetSocketAddress> peerAddresses(ServerConfig config) {
+        return Stream.concat(Stream.ofNullable(peerAddress(config)), furtherPeerAddresses(config).stream());
     }
 
     private static HeapBudget budget(ServerConfig config) {

@@ -7,6 +7,7 @@ import io.pinfold.server.kerberos.KerberosService;
 import io.pinfold.server.transport.LoginOptions;
 import io.pinfold.tls.TlsConfig;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -220,12 +221,14 @@ public final class TransportSecurity {
     public TransportSecurity withSaslUsersFile(Path file) {
         Map<String, String> users = new TreeMap<>();
         for (String line : SecretFile.lines(file, "users and their passwords")) {
+            if (line.isBlank() || line.stripLeading().startsWith("#")) {
+                continue;
+            }
             int colon = line.indexOf(':');
-            if (colon > 0) {
-                users.put(line.substring(0, colon), line.substring(colon + 1));
-            } else if (!line.isBlank() && !line.startsWith("#")) {
+            if (colon <= 0) {
                 throw new ConfigException(file + " has a line that is not of the form user:password");
             }
+            users.put(line.substring(0, colon), line.substring(colon + 1));
         }
         return with(SASL_USERS, users);
     }
@@ -263,8 +266,8 @@ public final class TransportSecurity {
 
     /** The same with what ZooKeeper's {@code jaas.conf} has; users of a file of their own are the only ones. */
     TransportSecurity withJaas(@Nullable KerberosService kerberos, Map<String, String> users) {
-        Map<String, String> own = values.get(SASL_USERS);
-        return with(KERBEROS, kerberos).with(SASL_USERS, own.isEmpty() ? Map.copyOf(users) : own);
+        TransportSecurity security = with(KERBEROS, kerberos);
+        return values.has(SASL_USERS) ? security : security.with(SASL_USERS, Map.copyOf(users));
     }
 
     LoginOptions logins() {
@@ -276,12 +279,17 @@ public final class TransportSecurity {
     }
 
     /** {@return whether whoever reaches the address for peers is taken for a member} */
-    boolean believesPeers(InetAddress peers) {
-        return !provesPeers() && !peers.isLoopbackAddress();
+    boolean believesPeers(InetSocketAddress peers) {
+        return !provesPeers() && !isLoopback(peers);
+    }
+
+    /** A name that does not resolve yet can become any address. */
+    private static boolean isLoopback(InetSocketAddress address) {
+        return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
     }
 
     /** Refuses what others could hear although nobody said that they may. */
-    void check(InetAddress clients, @Nullable InetAddress peers) {
+    void checkClients(InetAddress clients) {
         if (!plainPort() && clients() == null) {
             throw new ConfigException("there is neither a clientPort nor a secureClientPort");
         }
@@ -290,8 +298,15 @@ public final class TransportSecurity {
                     + ", where others can listen: use secureClientPort instead of clientPort, or"
                     + " clientPortAddress=127.0.0.1, or say pinfold.allowPlaintext=clients if the network is safe");
         }
-        if (peers != null && peers() == null && !plaintextPeers() && !peers.isLoopbackAddress()) {
-            throw new ConfigException("peers would be served without TLS on " + peers.getHostAddress()
+    }
+
+    /** The same for an address at which peers are served. */
+    void checkPeers(InetSocketAddress peers) {
+        if (peers() == null && !plaintextPeers() && !isLoopback(peers)) {
+            throw new ConfigException("peers would be served without TLS on "
+                    + (peers.isUnresolved()
+                            ? peers.getHostString()
+                            : peers.getAddress().getHostAddress())
                     + ", where others can listen: set sslQuorum=true, or say pinfold.allowPlaintext=peers if the"
                     + " network is safe");
         }

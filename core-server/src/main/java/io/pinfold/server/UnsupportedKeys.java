@@ -30,13 +30,19 @@ final class UnsupportedKeys {
     private record Rule(String value, Meaning meaning) {}
 
     /** These restrict access, so they must not be without effect. */
-    private static final List<Setting<?>> LOGINS = List.of(
+    private static final List<Setting<?>> PROTECTIONS = List.of(
             Setting.DIGEST_LOGINS,
             Setting.DIGEST_ALGORITHM,
             Setting.ENSEMBLE_NAMES,
             Setting.SASL_REQUIRED,
             Setting.LOGIN_REQUIRED,
-            Setting.LOGIN_SCHEMES);
+            Setting.LOGIN_SCHEMES,
+            Setting.SASL_USERS_FILE,
+            Setting.PEER_SECRET_FILE,
+            Setting.ADMIN_HTTPS,
+            Setting.ADMIN_CERTIFICATE,
+            Setting.ADMIN_SNAPSHOT,
+            Setting.ADMIN_RESTORE);
 
     private final List<IgnoredKey> ignored = new ArrayList<>();
     private final Map<String, Rule> rules = new TreeMap<>();
@@ -72,7 +78,7 @@ final class UnsupportedKeys {
     /** Whoever wrote a rule about access is told at once that it does not count. */
     private boolean isIgnoredWithPrefix(String key) {
         Meaning meaning = ZooKeeperKeys.of(key);
-        boolean restricts = LOGINS.stream().anyMatch(login -> login.key.equals(key))
+        boolean restricts = PROTECTIONS.stream().anyMatch(protection -> protection.key.equals(key))
                 || key.startsWith("ssl")
                 || meaning != null && meaning.refusal() != Refusal.NEVER;
         return !restricts && (meaning != null || Setting.of(key) != null);

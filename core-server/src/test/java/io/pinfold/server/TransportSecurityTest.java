@@ -8,15 +8,24 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.AuthId;
+import io.pinfold.server.storage.PrivateFiles;
 import io.pinfold.tls.TlsConfig;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,9 +44,9 @@ class TransportSecurityTest {
         Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
         TransportSecurity open = TransportSecurity.defaults().withPlaintextPeers(true);
 
-        assertTrue(open.believesPeers(EVERYWHERE));
-        assertFalse(open.believesPeers(LOOPBACK));
-        assertFalse(open.withPeerSecretFile(secret).believesPeers(EVERYWHERE));
+        assertTrue(open.believesPeers(at(EVERYWHERE)));
+        assertFalse(open.believesPeers(at(LOOPBACK)));
+        assertFalse(open.withPeerSecretFile(secret).believesPeers(at(EVERYWHERE)));
     }
 
     @Test
@@ -51,8 +60,8 @@ class TransportSecurityTest {
                         + " of clientPort, or clientPortAddress=127.0.0.1, or say pinfold.allowPlaintext=clients if the"
                         + " network is safe",
                 refusal.getMessage());
-        heard.security().withPlaintextClients(true).check(EVERYWHERE, null);
-        heard.security().withPlainPort(false).withSecureClients(identity(), 0).check(EVERYWHERE, null);
+        heard.security().withPlaintextClients(true).checkClients(EVERYWHERE);
+        heard.security().withPlainPort(false).withSecureClients(identity(), 0).checkClients(EVERYWHERE);
     }
 
     @Test
@@ -60,15 +69,15 @@ class TransportSecurityTest {
         TransportSecurity security = TransportSecurity.defaults();
         InetAddress elsewhere = InetAddress.getByName("192.0.2.1");
 
-        ConfigException refusal = assertThrows(ConfigException.class, () -> security.check(LOOPBACK, elsewhere));
+        ConfigException refusal = assertThrows(ConfigException.class, () -> security.checkPeers(at(elsewhere)));
 
         assertEquals(
                 "peers would be served without TLS on 192.0.2.1, where others can listen: set sslQuorum=true, or say"
                         + " pinfold.allowPlaintext=peers if the network is safe",
                 refusal.getMessage());
-        security.check(LOOPBACK, LOOPBACK);
-        security.withPlaintextPeers(true).check(LOOPBACK, elsewhere);
-        security.withSecurePeers(identity()).check(LOOPBACK, elsewhere);
+        security.checkPeers(at(LOOPBACK));
+        security.withPlaintextPeers(true).checkPeers(at(elsewhere));
+        security.withSecurePeers(identity()).checkPeers(at(elsewhere));
     }
 
     @Test
@@ -94,7 +103,7 @@ class TransportSecurityTest {
         assertEquals(Path.of("server.pem"), both.onPlainPort().certificates());
         assertEquals(-1, both.securePort());
         assertNull(load("client.portUnification=false\nclientPort=2181\n").onPlainPort());
-        assertThrows(ConfigException.class, () -> both.check(EVERYWHERE, null));
+        assertThrows(ConfigException.class, () -> both.checkClients(EVERYWHERE));
         assertThrows(ConfigException.class, () -> load("client.portUnification=true\nclientPort=2181\n"));
     }
 
@@ -203,6 +212,101 @@ class TransportSecurityTest {
                 ConfigException.class, () -> TransportSecurity.defaults().withPeerSecretFile(file));
 
         assertEquals(file + " holds a secret of 5 bytes; it must have 16 or more", refusal.getMessage());
+    }
+
+    @Test
+    void certificateWithoutASubjectIsNoSuperUser() throws CertificateException {
+        String onlyAlternativeName = """
+                -----BEGIN CERTIFICATE-----
+                MIIBeDCCAR6gAwIBAgIUdJXMIsJ8aIIsIIzGZzH9xul01g8wCgYIKoZIzj0EAwIw
+                DTELMAkGA1UEAwwCY2EwHhcNMjYxMjI2MDIwMTI2WhcNMjcwMzI2MDIwMTI2WjAA
+                MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEI4I3gRpOstxGAyLpykrFUdaOZ/li
+                8KBp7KaOQ0aAutHLucf/dSoUnQYEuFqm+WW+EjmMmkpJPXMirKBs1LUuD6NpMGcw
+                JQYDVR0RAQH/BBswGYYXc3BpZmZlOi8vZXhhbXBsZS9vcmRlcnMwHQYDVR0OBBYE
+                FOYFXpAzOe2X46U/buJ2Xy7kU0KyMB8GA1UdIwQYMBaAFHzYpw+tORI8do+LidyE
+                3lwvcyxLMAoGCCqGSM49BAMCA0gAMEUCIFoqMZGy6QlgV6ONAStpLxWST1XU0bzG
+                UAhBSVVaEO81AiEAyLt+K9vvo1M+cnzwpIDuZKBgicEjMGKgDlR+2Hdf+ZQ=
+                -----END CERTIFICATE-----
+                """;
+        X509Certificate certificate = (X509Certificate) CertificateFactory.getInstance("X.509")
+                .generateCertificate(new ByteArrayInputStream(onlyAlternativeName.getBytes(StandardCharsets.US_ASCII)));
+
+        assertEquals(
+                List.of(new AuthId("x509", "")),
+                TransportSecurity.defaults().logins().ownerOf(certificate));
+    }
+
+    @Test
+    void userThatIsCommentedOutCannotLogIn() throws IOException {
+        Path users = privateFile("users", "alice:a#1\n#bob:old\n  # carol:old\n");
+
+        assertEquals(
+                Map.of("alice", "a#1"),
+                TransportSecurity.defaults().withSaslUsersFile(users).logins().saslUsers());
+    }
+
+    @Test
+    void emptyFileOfUsersDoesNotBringBackThoseOfJaas() throws IOException {
+        Map<String, String> jaas = Map.of("super", "old");
+        TransportSecurity emptied = TransportSecurity.defaults().withSaslUsersFile(privateFile("users", ""));
+
+        assertEquals(Map.of(), emptied.withJaas(null, jaas).logins().saslUsers());
+        assertEquals(
+                jaas, TransportSecurity.defaults().withJaas(null, jaas).logins().saslUsers());
+    }
+
+    @Test
+    void protectionsCountAsSystemProperties() throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("zoo.cfg"),
+                "dataDir=" + directory.resolve("data") + "\nsecureClientPort=0\nssl.keyStore.location=a.pem\n");
+        Properties system = new Properties();
+        system.setProperty("zookeeper.pinfold.ssl.crlFile", "revoked.pem");
+        system.setProperty(
+                "zookeeper.pinfold.peerSecretFile",
+                privateFile("secret", "more than 16 characters").toString());
+
+        TransportSecurity security = ServerConfig.load(file, system).security();
+
+        assertEquals(Path.of("revoked.pem"), requireNonNull(security.clients()).revoked());
+        assertTrue(security.hasPeerSecret());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pinfold.peerSecretFile=secret",
+                "pinfold.saslUsersFile=users",
+                "pinfold.ssl.crlFile=revoked.pem",
+                "admin.forceHttps=true",
+                "admin.needClientAuth=true",
+                "admin.snapshot.enabled=false",
+                "admin.restore.enabled=false"
+            })
+    void protectionWithThePrefixOfSystemPropertiesStopsTheStart(String line) {
+        ConfigException refusal = assertThrows(ConfigException.class, () -> load("clientPort=0\nzookeeper." + line));
+
+        assertTrue(refusal.getMessage().contains(" is unknown"), refusal.getMessage());
+    }
+
+    @Test
+    void peerAddressThatIsNotKnownYetIsNotTakenForLoopback() {
+        InetSocketAddress unknown = InetSocketAddress.createUnresolved("later.example", 2888);
+        TransportSecurity security = TransportSecurity.defaults();
+
+        ConfigException refusal = assertThrows(ConfigException.class, () -> security.checkPeers(unknown));
+
+        assertTrue(refusal.getMessage().startsWith("peers would be served without TLS on later.example"));
+        assertTrue(security.withPlaintextPeers(true).believesPeers(unknown));
+    }
+
+    private static InetSocketAddress at(InetAddress address) {
+        return new InetSocketAddress(address, 2888);
+    }
+
+    private Path privateFile(String name, String text) throws IOException {
+        PrivateFiles.write(directory.resolve(name), text);
+        return directory.resolve(name);
     }
 
     private static TlsConfig identity() {

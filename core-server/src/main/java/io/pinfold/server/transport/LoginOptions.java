@@ -38,7 +38,8 @@ public record LoginOptions(
         }
         String subject = certificate.getSubjectX500Principal().getName();
         AuthId owner = new AuthId("x509", subject);
-        return subject.equals(certificateSuperUser) ? List.of(SUPER, owner) : List.of(owner);
+        // A certificate with only alternative names has an empty subject.
+        return !subject.isEmpty() && subject.equals(certificateSuperUser) ? List.of(SUPER, owner) : List.of(owner);
     }
 
     /** {@return whether anybody can log in by SASL} */
