@@ -1,6 +1,7 @@
 package io.pinfold.server.recovery;
 
 import io.pinfold.server.consensus.CommitPoint;
+import io.pinfold.server.storage.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -50,7 +51,7 @@ public final class CommitPointFile {
         HexFormat hex = HexFormat.of();
         Path staged = file.resolveSibling(NAME + ".new");
         try {
-            Files.writeString(staged, hex.toHexDigits(point.zxid()) + " " + hex.toHexDigits(point.chain()) + "\n");
+            PrivateFiles.write(staged, hex.toHexDigits(point.zxid()) + " " + hex.toHexDigits(point.chain()) + "\n");
             Files.move(staged, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             written = point;
         } catch (IOException e) {

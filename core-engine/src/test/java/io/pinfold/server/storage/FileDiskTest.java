@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pinfold.server.consensus.CommitPoint;
+import io.pinfold.server.recovery.CommitPointFile;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
@@ -147,6 +149,8 @@ class FileDiskTest {
         try (FileDisk disk = new FileDisk(directory);
                 Storage storage = Storage.open(disk, SMALL)) {
             assertFalse(disk.list().isEmpty());
+            new CommitPointFile(directory).write(new CommitPoint(1, 2));
+            assertEquals("rw-------", rights(directory.resolve(DirectoryLock.FILE)));
             for (String name : disk.list()) {
                 assertEquals("rw-------", rights(directory.resolve(name)), name);
             }
