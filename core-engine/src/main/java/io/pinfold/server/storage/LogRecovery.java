@@ -80,11 +80,15 @@ final class LogRecovery {
                 : recoverNewest(true);
     }
 
-    /** Records up to where unusable files have traces of entries, if the log ends before that. */
+    /** Records up to where unusable files have traces of entries, if the log ends before that. Refuses if nothing shows where it ended. */
     private void recordLoss(long lastZxid, List<Long> unusable) throws IOException {
         long needed = 0;
         for (long sequence : unusable) {
             SegmentScan scan = files.scan(files.standIn(sequence));
+            boolean isNewest = sequence == unusable.get(unusable.size() - 1);
+            if (isNewest && scan.seenZxid() == 0 && files.readHeader(sequence) == null) {
+                throw refusal(files.describe(sequence) + " has no readable header and no trace of its entries");
+            }
             needed = Math.max(needed, Math.max(scan.forcedZxid(), scan.seenZxid()));
         }
         if (needed > lastZxid) {

@@ -156,8 +156,9 @@ final class SegmentFiles {
         for (int next = 0; next < entries.size(); ) {
             next = writer.write(entries, next, previousZxid);
         }
-        if (!entries.isEmpty()) {
-            writer.seal(RecordFormat.SEALED); // true as soon as the file has its name
+        if (writer.lastZxid() != 0) {
+            // True as soon as the file has its name. It also tells an unused file from one that was blanked.
+            writer.seal(RecordFormat.SEALED);
         }
         writer.force();
         directory.publish(FileNames.log(sequence));

@@ -94,7 +94,7 @@
  *   <li>Header of another log file: the files before it. It renames the others to {@code damaged-log-...}.
  *   <li>Newest snapshot: an older snapshot and the log, or data from the leader.
  *   <li>One copy of identity or metadata: the other copy.
- *   <li>Both copies; a missing or shortened log file: nothing, so it refuses to start.
+ *   <li>Both copies; a missing, blank or shortened log file: nothing, so it refuses to start.
  * </ul>
  *
  * <p>If a running member finds damage while it reads its files for another one, it takes a new snapshot from memory and

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -164,6 +165,33 @@ class LostRangeTest {
             assertEquals(found, find(rotten));
             repair(rotten, found, 700);
         }
+    }
+
+    @Test
+    void newestLogFileWithoutAnyTraceIsRefused() throws IOException {
+        MemoryDisk disk = written(700);
+        String newest = newestLog(disk);
+        for (int length : List.of(disk.bytes(newest).length, 40)) {
+            MemoryDisk blank = disk.copy();
+            blank.put(newest, new byte[length]);
+
+            StorageException refusal = assertThrows(StorageException.class, () -> find(blank));
+
+            assertTrue(refusal.getMessage().contains("no trace of its entries"), refusal.getMessage());
+            assertEquals(newest, newestLog(blank));
+        }
+    }
+
+    @Test
+    void unusedLogFileWithoutItsHeaderIsNoLoss() throws IOException {
+        MemoryDisk disk = flipped(written(10), LOG, offset(9) + 40);
+        Found before = find(disk); // continues in a new file
+
+        assertEquals(before, find(flipped(disk, newestLog(disk), 30)));
+    }
+
+    private static String newestLog(MemoryDisk disk) throws IOException {
+        return FileNames.log(Collections.max(FileNames.numbers(disk.list(), FileNames.LOG)));
     }
 
     @Test
