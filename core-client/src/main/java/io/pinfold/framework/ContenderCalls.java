@@ -462,19 +462,13 @@ final class ContenderCalls implements ContenderActions {
             contender.sessionResumed();
         } else if (state == SessionState.EXPIRED) {
             contender.sessionExpired(session.id());
-            refreshLeaseState();
         } else if (state == SessionState.CLOSED) {
             String directory = placeOptions.directory();
             contender.closed(
                     new ClientClosedException(directory, "Cannot use " + directory + ": its client was closed"));
-            refreshLeaseState();
         }
-    }
-
-    /** A lease notices the end of its session when it is asked. */
-    private void refreshLeaseState() {
         if (lease != null) {
-            lease.state();
+            lease.watchClock(); // the session may have ended, or have a shorter timeout now
         }
     }
 

@@ -31,6 +31,20 @@ class ContentionTest {
     private final FakeClient client = new FakeClient();
 
     @Test
+    void lossIsReportedInTimeWhenAServerShortensTheSession() {
+        CompletableFuture<Optional<Lease>> answer = enter(OPTIONS);
+        client.answerAll();
+        Lease lease = answer.join().orElseThrow();
+        client.become(SessionState.SUSPENDED);
+        client.session.life = Duration.ofSeconds(2);
+        client.become(SessionState.CONNECTED);
+
+        client.time.advance(Duration.ofSeconds(3));
+
+        assertTrue(lease.lost().isDone());
+    }
+
+    @Test
     void freePlaceIsRequestedInOneFlushAndGrantedToTheCallerFirst() {
         CompletableFuture<Optional<Lease>> answer = enter(OPTIONS);
         assertEquals(List.of("create /q/_c_guid1-lock-", "children /q"), client.asked());

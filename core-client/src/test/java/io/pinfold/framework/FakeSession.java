@@ -15,6 +15,8 @@ final class FakeSession implements Session {
     /** Whether the wall clock has jumped since the last answer. */
     boolean inDoubt;
 
+    Duration life = LIFE;
+
     FakeSession(VirtualTime time, long id) {
         this.time = time;
         this.id = id;
@@ -61,7 +63,7 @@ final class FakeSession implements Session {
         if (state == SessionState.EXPIRED || state == SessionState.CLOSED || inDoubt) {
             return Duration.ZERO;
         }
-        long left = provenAt + LIFE.toNanos() - time.nanoTime();
+        long left = provenAt + life.toNanos() - time.nanoTime();
         return left <= 0 ? Duration.ZERO : Duration.ofNanos(left);
     }
 }

@@ -75,12 +75,14 @@ final class Handshakes {
         return request;
     }
 
-    /** {@return the timeout for a client} That of a session never grows, because a new leader only knows the first one. */
+    /**
+     * {@return the timeout for a client} That of a session never grows, because a new leader only knows the first one. It shrinks only on
+     * request, because a client that misses the reply would rely on the longer one.
+     */
     int negotiate(ConnectRequest request, DataTree tree) {
-        int millis =
-                Math.max(options.minSessionMillis(), Math.min(options.maxSessionMillis(), request.timeoutMillis()));
         Integer first = tree.sessions().timeoutMillis(request.sessionId());
-        return first == null ? millis : Math.min(first, millis);
+        int longest = first == null ? options.maxSessionMillis() : first;
+        return Math.min(longest, Math.max(options.minSessionMillis(), request.timeoutMillis()));
     }
 
     /** {@return whether a client sent the right password of its session} */

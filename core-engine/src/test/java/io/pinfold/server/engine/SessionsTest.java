@@ -37,6 +37,32 @@ class SessionsTest {
         assertEquals(7000, harness.session(7000).timeoutMillis);
     }
 
+    /** A client that misses the reply would rely on a timeout that the server does not keep. */
+    @Test
+    void lowerMaximumDoesNotShortenAnExistingSession() {
+        Client client = harness.session(EngineHarness.MAX_SESSION);
+        EngineOptions lower = new EngineOptions(
+                1,
+                new byte[32],
+                EngineHarness.TICK,
+                EngineHarness.MIN_SESSION,
+                7000,
+                1000,
+                10,
+                1 << 20,
+                1 << 24,
+                100,
+                0);
+        EngineHarness restarted = new EngineHarness(harness.tree, (harness.tree.lastZxid() >>> 32) + 1, lower);
+
+        Client again = restarted.connect();
+        again.greet(0, client.sessionId, client.password, EngineHarness.MAX_SESSION);
+        restarted.settle();
+        again.welcome();
+
+        assertEquals(EngineHarness.MAX_SESSION, again.timeoutMillis);
+    }
+
     @Test
     void requestsMayFollowTheHandshakeBeforeItsAnswer() {
         Client client = harness.connect();
