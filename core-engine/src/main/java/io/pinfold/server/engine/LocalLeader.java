@@ -122,9 +122,11 @@ final class LocalLeader implements LeaderEndpoint {
         }
     }
 
-    /** The link to a member is lost, and with it the requests that it sent. */
+    /** The link to a member is lost, and with it the requests that it sent: its next process uses their numbers again. */
     void lost(int peer) {
         decisions.forget(peer);
+        undecided.removeIf(request -> request.member() == peer);
+        unconfirmed.values().forEach(all -> all.removeIf(one -> one.request().member() == peer));
         held.removeIf(request -> request.member() == peer);
         moving.removeIf(request -> request.member() == peer);
         writes.forget(peer);

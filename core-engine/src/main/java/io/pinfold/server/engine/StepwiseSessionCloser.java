@@ -3,7 +3,6 @@ package io.pinfold.server.engine;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.TxnPreparer;
 import io.pinfold.server.tree.TxnRecord;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -21,7 +20,9 @@ final class StepwiseSessionCloser {
     /** The sessions that end in steps, each with the xid of the client's request to close it; 0 for an expired session. */
     private final Map<Long, Integer> ending = new LinkedHashMap<>();
 
-    private final Map<Long, Decision> outcomes = new HashMap<>();
+    /** The decision that closed a session last, until it is taken. */
+    private @Nullable Decision closed;
+
     private long lastStepZxid;
 
     /** @param step how many znodes one entry deletes */
@@ -44,7 +45,12 @@ final class StepwiseSessionCloser {
     /** {@return the decision that closed the session, or null before that} */
     @Nullable
     Decision outcome(long sessionId) {
-        return outcomes.remove(sessionId);
+        Decision decision = closed;
+        if (decision == null || decision.sessionId() != sessionId) {
+            return null;
+        }
+        closed = null;
+        return decision;
     }
 
     /** Takes the next step, if the last one is applied. */
@@ -61,7 +67,7 @@ final class StepwiseSessionCloser {
         if (!txn.beginsEnd()) {
             ending.remove(sessionId);
             if (cxid != 0) {
-                outcomes.put(sessionId, decision);
+                closed = decision;
             }
         }
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.ErrorCode;
 import io.pinfold.server.consensus.Role;
 import io.pinfold.wire.Request;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,28 @@ class ReconfigOutcomeTest {
             run(seed);
         }
         assertTrue(done > SEEDS && refused > 0 && unknown > 0, done + " done, " + refused + " refused, " + unknown);
+    }
+
+    /** Each process numbers its requests from 1. */
+    @Test
+    void answerDoesNotReachTheNextProcessOfTheMemberThatAsked() throws IOException {
+        EngineTeam team = new EngineTeam(3, POLICY);
+        EngineClient operator = team.mate(2).session();
+        team.mate(2).turn(() -> operator.send(new Request.Reconfig("server.4=m4:2881:3888", null, null, -1)));
+        team.run(100); // the leader waits for member 4
+        team.kill(2);
+        team.start(2);
+        team.run(200);
+        EngineClient user = team.mate(2).session();
+        team.blocked.add("2>1");
+        team.mate(2).turn(() -> user.send(new Request.Delete("/absent", -1)));
+
+        team.add(4);
+        team.run(100);
+        team.blocked.clear();
+        team.run(100);
+
+        assertEquals(List.of("1 " + ErrorCode.NO_NODE.number()), user.received());
     }
 
     private void run(int seed) {
