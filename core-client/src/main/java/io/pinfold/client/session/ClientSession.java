@@ -406,7 +406,6 @@ public final class ClientSession {
         heartbeat.detached();
         readOnly.end();
         credentials.detached();
-        renewals.clear();
         allowedExtraRead = false;
     }
 
@@ -570,7 +569,6 @@ public final class ClientSession {
             throw new MalformedFrameException("A reply to a renewal of watches that was not sent");
         }
         if (err == 0) {
-            renewals.succeeded();
             watches.renewed(batch);
         } else if (err == ErrorCode.NO_ROOM.number()) {
             renewals.retry(batch, nowNanos);
@@ -621,7 +619,7 @@ public final class ClientSession {
         events.expired(reason);
         pending.loseSent(Loss.SESSION);
         pending.loseUnsent(Loss.SESSION);
-        renewals.expired();
+        renewals.clear();
         watches.endOneShots();
         if (closing) {
             end(Loss.CLOSED, "the client was closed");

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches of watches that the current connection has not set again yet: those under way, and those that the server
+ * The batches of watches that the latest connection has not set again: those under way, and those that the server
  * refused at its limit of watches. The latter are sent again unchanged, so that the server still reports what the client missed.
  * Confined to the client's loop.
  */
@@ -17,18 +17,18 @@ final class WatchRenewals {
     private long retryAtNanos;
     /** The client's latest zxid when it last had all its watches; the events that it missed are newer. */
     private long sinceZxid;
-    /** Whether some watches are not set yet, because the server was at its limit. */
-    private boolean isIncomplete;
 
     /**
-     * {@return the zxid after which the server must look for missed events}
+     * Begins with a new connection. If the last one left batches, its replies say nothing about the events of those.
      *
      * @param lastZxid the latest zxid that the client has seen
+     * @return the zxid after which the server must look for missed events
      */
     long begin(long lastZxid) {
-        if (!isIncomplete) {
+        if (sent.isEmpty() && refused.isEmpty()) {
             sinceZxid = lastZxid;
         }
+        clear();
         return sinceZxid;
     }
 
@@ -42,14 +42,8 @@ final class WatchRenewals {
         return sent.poll();
     }
 
-    /** The server has set the watches of a batch. */
-    void succeeded() {
-        isIncomplete &= !sent.isEmpty() || !refused.isEmpty();
-    }
-
     /** The server refused a batch, because it is at its limit of watches. */
     void retry(WatchBatch batch, long nowNanos) {
-        isIncomplete = true;
         refused.add(batch);
         retryAtNanos = nowNanos + PAUSE_NANOS;
     }
@@ -69,14 +63,9 @@ final class WatchRenewals {
         return refused.isEmpty() ? Heartbeat.NEVER : retryAtNanos;
     }
 
-    /** The connection is closed. */
+    /** Forgets the batches, as when the session has ended, and its one-shot watches with it. */
     void clear() {
         sent.clear();
         refused.clear();
-    }
-
-    /** The session has ended, and its one-shot watches with it. */
-    void expired() {
-        isIncomplete = false;
     }
 }

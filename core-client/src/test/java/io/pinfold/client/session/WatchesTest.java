@@ -219,6 +219,20 @@ class WatchesTest {
     }
 
     @Test
+    void nextServerReportsWhatWasMissedIfTheConnectionBreaksBetweenTwoBatches() {
+        for (String name : List.of("a", "b")) {
+            watch(Kind.DATA, "/" + name.repeat(40_000), one, 0);
+        }
+        reattach();
+        List<Request> batches = List.of(harness.nextRequest(-8), harness.nextRequest(-8));
+        harness.reply(-8, 500, 0, out -> {});
+
+        reattach();
+
+        assertTrue(batches.equals(List.of(harness.nextRequest(-8), harness.nextRequest(-8))), "from the same zxid");
+    }
+
+    @Test
     void watchIsRemovedFromTheServerOnlyWhenNoOtherTargetNeedsIt() {
         watch(Kind.PERSISTENT, "/p", one, 0);
         watch(Kind.PERSISTENT, "/p", two, 0);
