@@ -306,7 +306,7 @@ public final class PendingAcquire<T> {
             Duration left = limit.minus(waited);
             // The connection may be lost in the meantime.
             endAfter(left.compareTo(TIME_TO_CONNECT) < 0 ? left : TIME_TO_CONNECT, this::awaitServer);
-        } else if (isAnswered) {
+        } else if (isAnswered && refusal == null) {
             giveUp();
         } else {
             failWithoutServer(waited);

@@ -78,6 +78,16 @@ class FullDiskTest {
                         .tryAcquire(Duration.ofSeconds(1)));
     }
 
+    @SimulatedTest
+    void freeLockWhoseDirectoryExistsDoesNotLookTaken(SimulatedEnsemble ensemble, PinfoldClient client) {
+        client.create("/lock", new byte[0]);
+        setDisksFull(ensemble, true);
+
+        assertThrows(
+                QuotaExceededException.class,
+                () -> DistributedLock.at(client, "/lock").tryAcquire(Duration.ofSeconds(1)));
+    }
+
     private static void setDisksFull(SimulatedEnsemble ensemble, boolean full) {
         for (int member = 1; member <= ensemble.size(); member++) {
             ensemble.faults().setDiskFull(member, full);
