@@ -513,7 +513,7 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
      * that was sent before fails as usual, with what is known of its effect. Callbacks run as those of
      * {@link #async()}.
      *
-     * @param session a session of this client
+     * @param session a session of this client. Before the first connection, {@link #session()} has the id 0: calls that are made until then run in the first session, and later ones fail
      * @throws BadArgumentsException if the session was not opened by this library
      */
     public AsyncClient bound(Session session) {
