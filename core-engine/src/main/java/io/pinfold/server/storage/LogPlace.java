@@ -95,7 +95,6 @@ final class LogPlace {
     /** Brings all log files of the data directory to their place. */
     void bringLog() throws IOException {
         Set<Path> former = check();
-        former.remove(wanted);
         if (!isDataDirectory()) {
             claim();
         }
@@ -105,7 +104,9 @@ final class LogPlace {
             moved += bring(entry) ? 1 : 0;
         }
         for (Path directory : former) {
-            Files.deleteIfExists(directory.resolve(OWNER));
+            if (!isWanted(directory)) {
+                Files.deleteIfExists(directory.resolve(OWNER));
+            }
         }
         if (moved > 0) {
             LOG.info("log-moved dir={} to={} files={}", data, wanted, moved);
@@ -143,8 +144,31 @@ final class LogPlace {
         }
     }
 
+    /** {@return whether a directory is the place of the log, by whatever path} */
+    private boolean isWanted(Path directory) throws IOException {
+        return Files.exists(directory) && Files.isSameFile(directory, wanted);
+    }
+
+    /** The data directory may only seem empty, because its volume is not mounted. Its new log must not overwrite the old one. */
+    private void setAsideFormerLog() throws IOException {
+        List<Path> files = entries(wanted);
+        if (files.isEmpty() || !entries(data).isEmpty()) {
+            return;
+        }
+        Path aside = Files.createTempDirectory(wanted, "former-");
+        for (Path file : files) {
+            Files.move(file, aside.resolve(file.getFileName()));
+        }
+        FileDisk.force(aside);
+        LOG.warn(
+                "log-set-aside dir={} reason=data directory {} is empty; delete these files, or if its volume is missing, stop the server, mount it, and move them there",
+                aside,
+                data);
+    }
+
     private void claim() throws IOException {
         deleteUnfinished(wanted);
+        setAsideFormerLog();
         Path staged = wanted.resolve(OWNER + FileNames.STAGED);
         PrivateFiles.write(staged, data + "\n");
         FileDisk.force(staged);
@@ -168,7 +192,8 @@ final class LogPlace {
             }
             return false;
         }
-        if (Files.exists(now)) {
+        boolean isElsewhere = Files.exists(now) && !isWanted(Objects.requireNonNull(now.getParent()));
+        if (isElsewhere) {
             copy(now, place);
         }
         if (!Files.exists(place)) {
@@ -177,7 +202,7 @@ final class LogPlace {
         }
         link(name); // also if the disk with the log has another path now
         FileDisk.force(data);
-        if (!now.equals(entry)) {
+        if (isElsewhere && !now.equals(entry)) {
             Files.deleteIfExists(now);
         }
         return true;

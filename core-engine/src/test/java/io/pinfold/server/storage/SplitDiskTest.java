@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -172,6 +173,31 @@ class SplitDiskTest {
             }
         }
         append(logs, 1, 10);
+    }
+
+    @Test
+    void logSurvivesAStartWithoutTheVolumeOfTheData() throws IOException {
+        append(logs, 1, MANY);
+        Path volume = Files.move(data, top.resolve("volume"));
+        append(logs, 1, 10);
+
+        Files.move(data, top.resolve("mount-point"));
+        Files.move(volume, data);
+        try (DirectoryStream<Path> former = Files.newDirectoryStream(logs, "former-*")) {
+            for (Path file : logFiles(former.iterator().next())) {
+                Files.move(file, data.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+
+        append(logs, MANY + 1, MANY + 1);
+    }
+
+    @Test
+    void logDirectoryMayMoveAndLeaveALink() throws IOException {
+        append(logs, 1, MANY);
+        Files.createSymbolicLink(logs, Files.move(logs, top.resolve("bigger")));
+
+        append(logs, MANY + 1, 2 * MANY);
     }
 
     /** Opens the directory, appends and checks that everything is there, also after the next start. */
