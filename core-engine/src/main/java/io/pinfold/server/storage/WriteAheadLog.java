@@ -61,6 +61,11 @@ final class WriteAheadLog {
         this.lastZxid = current.lastZxid();
         this.forcedZxid = lastZxid;
         this.sealedZxid = lastZxid;
+        if (!recovery.closed.isEmpty()) {
+            // A crash may have come before it learned that its successor is used.
+            SegmentScan before = files.scan(recovery.closed.get(recovery.closed.size() - 1));
+            this.rolledFrom = before.rolled() ? null : files.resume(before);
+        }
     }
 
     long lastZxid() {
@@ -175,6 +180,9 @@ final class WriteAheadLog {
         LogCursor cursor = cursors.get(peer);
         if (cursor == null || cursor.zxid() != afterZxid || !cursor.isIn(headers)) {
             endRead(peer);
+            if (hasGap(headers, afterZxid)) {
+                return null;
+            }
             cursor = LogCursor.at(files, headers, afterZxid);
             cursors.put(peer, cursor);
         }
@@ -191,6 +199,24 @@ final class WriteAheadLog {
                     FileNames.zxid(slice.previousZxid()));
         }
         return unreadable ? null : slice;
+    }
+
+    /**
+     * {@return whether a file ends before the next one begins} A crash can leave the files that a received snapshot has replaced. Their last
+     * entries may never have been committed, and a peer would apply them.
+     */
+    private boolean hasGap(List<SegmentHeader> headers, long afterZxid) throws IOException {
+        for (int i = 0; i + 1 < headers.size(); i++) {
+            long end = SegmentHeader.limit(headers, i);
+            if (end > Math.max(afterZxid, headers.get(i).previousZxid())) {
+                try (LogCursor last = LogCursor.at(files, List.of(headers.get(i)), end)) {
+                    if (last.zxid() != end) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
     }
 
     /** A peer needs no more for now. */

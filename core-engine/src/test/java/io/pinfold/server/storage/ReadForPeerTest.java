@@ -64,6 +64,33 @@ class ReadForPeerTest {
         }
     }
 
+    /** The old log may end with entries that were never committed. */
+    @Test
+    void logThatAReceivedSnapshotReplacedIsNotReadAfterACrash() throws IOException {
+        MemoryDisk received = new MemoryDisk();
+        byte[] replaced;
+        try (Storage storage = Storage.open(received, OPTIONS)) {
+            Entries.appendForced(storage, 1, 20);
+            replaced = received.bytes(FileNames.log(1)).clone();
+            SnapshotWriter snapshot = storage.receiveSnapshot(50, 7);
+            snapshot.write(STATE, 0, STATE.length);
+            storage.install(snapshot, 7);
+            Entries.appendForced(storage, 51, 60);
+        }
+        received.put(FileNames.log(1), replaced); // a crash came before it was deleted
+
+        try (Storage storage = Storage.open(received, OPTIONS)) {
+            run(
+                    new DiskQueue(storage, answers),
+                    new DiskCommand.ReadLog(2, 0, 1 << 20),
+                    new DiskCommand.ReadLog(3, 50, 1 << 20));
+        }
+
+        assertEquals(
+                List.of("log gone", "log after 50"),
+                answers.told.stream().filter(told -> told.startsWith("log")).toList());
+    }
+
     @Test
     void unreadableSectorFailsOnlyOneRead() throws IOException {
         try (Storage storage = Storage.open(disk, OPTIONS)) {

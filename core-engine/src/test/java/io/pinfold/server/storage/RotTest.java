@@ -183,6 +183,21 @@ class RotTest {
     }
 
     @Test
+    void missingLogFileThatBeganAfterACrashIsRefused() throws IOException {
+        MemoryDisk disk = written(1);
+        Storage crashing = Storage.open(disk, SMALL);
+        crashing.append(Entries.range(2, 2));
+        crashing.abandon();
+        try (Storage storage = Storage.open(disk, SMALL)) {
+            Entries.appendForced(storage, storage.lastZxid() + 1, 10);
+        }
+
+        disk.remove(FileNames.log(2));
+
+        assertTrue(refusal(disk).contains(FileNames.log(2)));
+    }
+
+    @Test
     void renamedLogFileIsReported() throws IOException {
         MemoryDisk disk = written(1000);
         MemoryDisk swapped = disk.copy();
