@@ -32,6 +32,18 @@ class HandshakeTest {
         assertEquals(List.of(), harness.news);
     }
 
+    @Test
+    void nextServerIsAskedForTheNegotiatedTimeout() {
+        SessionHarness harness = new SessionHarness(2);
+        harness.start();
+        harness.attach(SESSION, 2 * TIMEOUT_MILLIS);
+
+        harness.breakConnection();
+        harness.connect();
+
+        assertEquals(2 * TIMEOUT_MILLIS, harness.handshake.timeoutMillis());
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void answersOf37And36BytesAreBothUnderstood(boolean withFlag) {
