@@ -91,6 +91,9 @@ final class ConfigFile {
     Map<String, String> add(Properties system) {
         Map<String, String> unused = new TreeMap<>();
         for (String name : new TreeSet<>(system.stringPropertyNames())) {
+            if (name.startsWith("pinfold.") && UnsupportedKeys.isProtection(name) && !entries.containsKey(name)) {
+                throw new ConfigException("-D" + name + " has no effect; write -D" + PROPERTY_PREFIX + name);
+            }
             Setting<?> bare = Setting.of(name);
             if (!name.startsWith(PROPERTY_PREFIX) && (bare == null || bare.source != Setting.Source.BARE)) {
                 continue;

@@ -455,20 +455,28 @@ public final class Ensemble implements AutoCloseable {
      * reach it all the time.
      *
      * @param member its number
-     * @throws IllegalStateException if it does not run
+     * @throws IllegalStateException if it does not run, or stands still
      */
     public void isolate(int member) {
-        server(member).isolate(true);
+        awake(member).isolate(true);
     }
 
     /**
      * Ends what {@link #isolate} began.
      *
      * @param member its number
-     * @throws IllegalStateException if it does not run
+     * @throws IllegalStateException if it does not run, or stands still
      */
     public void heal(int member) {
-        server(member).isolate(false);
+        awake(member).isolate(false);
+    }
+
+    private PinfoldServer awake(int member) {
+        PinfoldServer server = server(member);
+        if (!awake().contains(server)) {
+            throw new IllegalStateException("Member " + member + " stands still; resume it first");
+        }
+        return server;
     }
 
     /**

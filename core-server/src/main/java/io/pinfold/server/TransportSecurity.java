@@ -216,7 +216,7 @@ public final class TransportSecurity {
      *
      * @param file a file with {@code user:password} in each line, which others than its owner and group can neither read nor
      *     write; empty lines and those that begin with # do not count
-     * @throws ConfigException if the file cannot be read, others have access to it, or a line has no colon
+     * @throws ConfigException if the file cannot be read, others have access to it, or a line has no colon or no password
      */
     public TransportSecurity withSaslUsersFile(Path file) {
         Map<String, String> users = new TreeMap<>();
@@ -230,7 +230,17 @@ public final class TransportSecurity {
             }
             users.put(line.substring(0, colon), line.substring(colon + 1));
         }
-        return with(SASL_USERS, users);
+        return withUsers(users, file.toString());
+    }
+
+    /** An empty password is usually a variable of a template that was not set. */
+    private TransportSecurity withUsers(Map<String, String> users, String source) {
+        users.forEach((user, password) -> {
+            if (password.isBlank()) {
+                throw new ConfigException(source + " has no password for the user " + user);
+            }
+        });
+        return with(SASL_USERS, Map.copyOf(users));
     }
 
     /**
@@ -267,7 +277,7 @@ public final class TransportSecurity {
     /** The same with what ZooKeeper's {@code jaas.conf} has; users of a file of their own are the only ones. */
     TransportSecurity withJaas(@Nullable KerberosService kerberos, Map<String, String> users) {
         TransportSecurity security = with(KERBEROS, kerberos);
-        return values.has(SASL_USERS) ? security : security.with(SASL_USERS, Map.copyOf(users));
+        return values.has(SASL_USERS) ? security : security.withUsers(users, "java.security.auth.login.config");
     }
 
     LoginOptions logins() {

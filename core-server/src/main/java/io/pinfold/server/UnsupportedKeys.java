@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of a {@code zoo.cfg} that are no settings here: each gets a line at the start, or stops it. Confined to the thread that loads. */
@@ -56,7 +57,11 @@ final class UnsupportedKeys {
             return;
         }
         Meaning meaning = ZooKeeperKeys.of(key);
-        if (meaning != null && meaning.refusal() != Refusal.NEVER && !OFF.contains(value.toLowerCase(Locale.ROOT))) {
+        if (meaning != null && isMisspelledProtection(key)) {
+            throw unknown(key);
+        } else if (meaning != null
+                && meaning.refusal() != Refusal.NEVER
+                && !OFF.contains(value.toLowerCase(Locale.ROOT))) {
             rules.put(key, new Rule(value, meaning));
         } else if (meaning != null) {
             ignore(key, meaning.reason());
@@ -66,21 +71,40 @@ final class UnsupportedKeys {
                     "in a file, ZooKeeper has no keys that begin with zookeeper; write "
                             + key.substring(PROPERTY_PREFIX.length()));
         } else {
-            Set<String> settings = Setting.keys();
-            settings.addAll(List.of("ssl.keyStore.location", "ssl.clientAuth"));
-            throw new ConfigException(key + " is unknown"
-                    + ZooKeeperKeys.nearest(key, settings)
-                            .map(near -> "; did you mean " + near + "?")
-                            .orElse(""));
+            throw unknown(key);
         }
+    }
+
+    private static boolean isMisspelledProtection(String key) {
+        return Stream.of("ssl.", "admin.", "quorum.auth.").anyMatch(key::startsWith)
+                && ZooKeeperKeys.isMisspelled(key, settings());
+    }
+
+    private static Set<String> settings() {
+        Set<String> settings = Setting.keys();
+        settings.addAll(List.of(
+                "ssl.keyStore.location", "ssl.clientAuth", "pinfold.ssl.crlFile", "pinfold.ssl.quorum.crlFile"));
+        return settings;
+    }
+
+    private static ConfigException unknown(String key) {
+        String hint = settings().contains("pinfold." + key)
+                ? "pinfold." + key
+                : ZooKeeperKeys.nearest(key, settings()).orElse(null);
+        return new ConfigException(key + " is unknown" + (hint == null ? "" : "; did you mean " + hint + "?"));
+    }
+
+    /** {@return whether a key of this server restricts access} */
+    static boolean isProtection(String key) {
+        return key.startsWith("pinfold.ssl.")
+                || PROTECTIONS.stream().anyMatch(protection -> protection.key.equals(key));
     }
 
     /** Whoever wrote a rule about access is told at once that it does not count. */
     private boolean isIgnoredWithPrefix(String key) {
         Meaning meaning = ZooKeeperKeys.of(key);
-        boolean restricts = PROTECTIONS.stream().anyMatch(protection -> protection.key.equals(key))
-                || key.startsWith("ssl")
-                || meaning != null && meaning.refusal() != Refusal.NEVER;
+        boolean restricts =
+                isProtection(key) || key.startsWith("ssl") || meaning != null && meaning.refusal() != Refusal.NEVER;
         return !restricts && (meaning != null || Setting.of(key) != null);
     }
 

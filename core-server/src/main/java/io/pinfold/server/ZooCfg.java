@@ -260,6 +260,13 @@ final class ZooCfg {
                 .orElseThrow(
                         () -> new ConfigException("admin.forceHttps=true needs a certificate; set sslQuorum=true with"
                                 + " ssl.quorum.keyStore.location, or secureClientPort with ssl.keyStore.location"));
+        TlsConfig clients = security.clients() == null ? security.onPlainPort() : security.clients();
+        if (tls.revoked() == null
+                && clients != null
+                && clients.revoked() != null
+                && Objects.equals(tls.trust(), clients.trust())) {
+            tls = tls.withRevoked(clients.revoked()); // the authority is shared, so clients can come here, too
+        }
         return config.withAdminTls(tls.withClients(
                 needsCertificate ? TlsConfig.PeerCertificate.NEEDED : TlsConfig.PeerCertificate.NOT_ASKED));
     }

@@ -45,6 +45,16 @@ class EnsembleTest {
     }
 
     @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void pausedMemberCannotBeIsolated() throws Exception {
+        try (Ensemble ensemble = Ensemble.start(2)) {
+            ensemble.pause(1);
+
+            assertThrows(IllegalStateException.class, () -> ensemble.isolate(1));
+        }
+    }
+
+    @Test
     void singleMemberWaitsForNoOthers() throws Exception {
         UnaryOperator<ServerConfig> waitsForMinutes = config -> config.withElectionTimeout(Duration.ofMinutes(1));
 

@@ -290,6 +290,62 @@ class TransportSecurityTest {
     }
 
     @Test
+    void userWithoutAPasswordStopsTheStart() throws IOException {
+        Path users = privateFile("users", "admin:\n");
+
+        assertThrows(ConfigException.class, () -> TransportSecurity.defaults().withSaslUsersFile(users));
+        assertThrows(ConfigException.class, () -> TransportSecurity.defaults().withJaas(null, Map.of("admin", "")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ssl.crlFile=revoked.pem",
+                "admin.needclientauth=true",
+                "admin.forceHtps=true",
+                "quorum.auth.enableSASL=true"
+            })
+    void misspelledProtectionStopsTheStart(String line) {
+        ConfigException refusal = assertThrows(ConfigException.class, () -> load("clientPort=0\n" + line));
+
+        assertTrue(refusal.getMessage().contains(" is unknown; did you mean "), refusal.getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pinfold.ssl.crlFile", "pinfold.peerSecretFile"})
+    void protectionAsAPropertyWithoutThePrefixStopsTheStart(String key) throws IOException {
+        Path file =
+                Files.writeString(directory.resolve("zoo.cfg"), "clientPort=0\ndataDir=" + directory.resolve("data"));
+        Properties system = new Properties();
+        system.setProperty(key, "file");
+
+        ConfigException refusal = assertThrows(ConfigException.class, () -> ServerConfig.load(file, system));
+
+        assertTrue(refusal.getMessage().endsWith("write -Dzookeeper." + key), refusal.getMessage());
+    }
+
+    @Test
+    void portForOperatorsRefusesWhatTheSharedAuthorityRevokedForClients() throws IOException {
+        Path file = Files.writeString(directory.resolve("zoo.cfg"), "dataDir=" + directory.resolve("data") + """
+
+                secureClientPort=0
+                ssl.keyStore.location=server.pem
+                ssl.trustStore.location=ca.pem
+                pinfold.ssl.crlFile=revoked.pem
+                sslQuorum=true
+                ssl.quorum.keyStore.location=member.pem
+                ssl.quorum.trustStore.location=ca.pem
+                admin.serverPort=0
+                admin.forceHttps=true
+                admin.needClientAuth=true
+                """);
+
+        assertEquals(
+                Path.of("revoked.pem"),
+                requireNonNull(ServerConfig.load(file).adminTls()).revoked());
+    }
+
+    @Test
     void peerAddressThatIsNotKnownYetIsNotTakenForLoopback() {
         InetSocketAddress unknown = InetSocketAddress.createUnresolved("later.example", 2888);
         TransportSecurity security = TransportSecurity.defaults();

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +82,19 @@ public final class ZooKeeperKeys {
             }
         }
         return Optional.ofNullable(best);
+    }
+
+    /**
+     * {@return whether a key is almost a known one} A family such as {@code admin.} would take it for a key without effect.
+     *
+     * @param used the keys that have an effect
+     */
+    public static boolean isMisspelled(String key, Set<String> used) {
+        return !ALL.containsKey(key)
+                && Stream.concat(used.stream(), ALL.keySet().stream())
+                        .filter(known -> !known.endsWith("."))
+                        .map(known -> known.replaceFirst("^pinfold\\.", "").toLowerCase(Locale.ROOT))
+                        .anyMatch(known -> distance(key.toLowerCase(Locale.ROOT), known) <= 2);
     }
 
     /** Edits (insert, delete, replace, swap of neighbours) that turn one word into the other. */

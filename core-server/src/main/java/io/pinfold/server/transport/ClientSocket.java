@@ -111,6 +111,9 @@ final class ClientSocket {
         EventLoop loop = channel.eventLoop();
         context.deregister()
                 .addListener(gone -> loop.register(channel).addListener(back -> {
+                    if (!channel.isOpen()) {
+                        return; // the other side has reset the connection
+                    }
                     channel.pipeline()
                             .addBefore(context.name(), null, new WriteTimeoutHandler(OPERATOR_SECONDS))
                             .addBefore(context.name(), null, new ChunkedWriteHandler());

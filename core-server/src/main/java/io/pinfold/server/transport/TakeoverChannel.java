@@ -91,7 +91,11 @@ public final class TakeoverChannel implements TakeoverNetwork {
         if (!connected.isSuccess()) {
             throw new IOException(String.valueOf(connected.cause().getMessage()), connected.cause());
         }
-        OutgoingCall call = new OutgoingCall(connected.channel().pipeline().get(Lines.class), connected.channel());
+        Lines lines = connected.channel().pipeline().get(Lines.class);
+        if (lines == null) {
+            throw new IOException("it closed the connection");
+        }
+        OutgoingCall call = new OutgoingCall(lines, connected.channel());
         boolean isReady = false;
         try {
             call.await(SILENCE_MILLIS);
