@@ -224,6 +224,11 @@ final class PendingCall<T> extends CallbackFuture<T> implements Call, Runnable {
 
     @Override
     public void beforeSending() {
+        // A session of a read-only server ends with its connection, and the waiting calls stay for the next one.
+        if (owner != null && owner.known() == SessionState.EXPIRED && !isSettled()) {
+            lost(Loss.SESSION, Progress.NOT_SENT);
+            return;
+        }
         wasSent = true; // set before isSettled is read: a caller that cancels sees either this or an unsent call
         underWay = true;
     }

@@ -307,6 +307,10 @@ final class EphemeralNodeMaintainer {
         if (!dirty || writing || stat == null || closed || session.id() != stat.ephemeralOwner()) {
             return;
         }
+        if (session.state() != SessionState.CONNECTED) {
+            later(() -> readAndWatch(true)); // by the end of the outage, another client's znode may have the path
+            return;
+        }
         byte[] sent = data.wanted();
         CompletableFuture<Stat> write = send(session, sent, stat.version());
         if (write == null) {

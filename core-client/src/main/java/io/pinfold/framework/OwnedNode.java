@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * deletes it. For information about a process, such as its membership or address.
  *
  * <p><b>Guarantees.</b> The znode belongs to this client and contains the latest data. A znode of another client at the
- * same path is never changed or deleted. The builder determines whether the first attempt waits for its deletion or is
+ * same path is left alone, unless somebody replaces this one while an update or the deletion is on its way; a deletion
+ * is on its way for a whole outage. The builder determines whether the first attempt waits for its deletion or is
  * refused; later attempts wait. If an earlier session of this client left a znode, this object waits until the server
  * deletes it. After a creation with a lost reply it finds its znode again.
  *

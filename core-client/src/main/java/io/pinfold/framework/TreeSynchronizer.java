@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,17 +48,22 @@ final class TreeSynchronizer {
     private static final int PAUSE_DOUBLINGS_MAX = 5;
     private static final int REREAD_DOUBLINGS_MAX = 8;
 
+    private static final long NONE = Long.MAX_VALUE;
+
     /** The read of one znode, or of a whole subtree. */
     private static final class Visit {
         final String path;
         boolean deep;
-        /** The znode has changed since the read was sent. */
-        boolean again;
-
         boolean againDeep;
         int setbacks;
+        /** The number of the earliest cause of this read. */
+        final long cause;
 
-        Visit(String path, boolean deep) {
+        /** The same for the next read, if the znode has changed since this one was sent. */
+        long againCause = NONE;
+
+        Visit(String path, boolean deep, long cause) {
+            this.cause = cause;
             this.path = path;
             this.deep = deep;
         }
@@ -71,6 +77,9 @@ final class TreeSynchronizer {
     private final Map<String, Visit> visits = new HashMap<>();
     private final Deque<Visit> waiting = new ArrayDeque<>();
     private int underWay;
+    /** Counts the events and other causes of reads. */
+    private long causes;
+
     private boolean stopped;
 
     private @Nullable PersistentSortedMap<Node> nodes;
@@ -123,6 +132,12 @@ final class TreeSynchronizer {
         return visits.isEmpty();
     }
 
+    /** {@return a condition: all reads are answered that the events until now have caused} A busy tree may never be idle. */
+    BooleanSupplier readUpToNow() {
+        long last = causes;
+        return () -> visits.values().stream().allMatch(visit -> Math.min(visit.cause, visit.againCause) > last);
+    }
+
     /** Sends no further requests. */
     void stop() {
         stopped = true;
@@ -165,13 +180,18 @@ final class TreeSynchronizer {
     // Reads.
 
     private void visit(String path, boolean deep) {
+        visit(path, deep, ++causes);
+    }
+
+    private void visit(String path, boolean deep, long cause) {
         Visit known = visits.get(path);
         if (known != null) {
-            known.again = true;
+            known.againCause = Math.min(known.againCause, cause);
             known.againDeep |= deep;
             return;
         }
-        Visit visit = new Visit(path, deep || unreadable.containsKey(path)); // its descendants may have changed as well
+        // The descendants of an unreadable znode may have changed as well.
+        Visit visit = new Visit(path, deep || unreadable.containsKey(path), cause);
         visits.put(path, visit);
         waiting.add(visit);
         pump();
@@ -246,7 +266,7 @@ final class TreeSynchronizer {
         for (String name : listing.names()) {
             String child = ZnodePath.child(visit.path, name);
             if (options.covers(child)) {
-                visit(child, true);
+                visit(child, true, visit.cause);
             }
         }
         succeeded(visit);
@@ -338,8 +358,8 @@ final class TreeSynchronizer {
     private void done(Visit visit) {
         underWay--;
         visits.remove(visit.path);
-        if (visit.again && !stopped) {
-            visit(visit.path, visit.againDeep);
+        if (visit.againCause != NONE && !stopped) {
+            visit(visit.path, visit.againDeep, visit.againCause);
         }
         pump();
         if (visits.isEmpty() && !stopped) {

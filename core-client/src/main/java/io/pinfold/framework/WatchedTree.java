@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +50,9 @@ import org.slf4j.LoggerFactory;
  * the tree is read again after the next lost connection.
  *
  * <p>Znodes that the client may not read are omitted, with a warning in the log. If it could read them before, their last
- * state stays, and the snapshot is stale. They are read again every 50 ms to 13 s. The server must support recursive
- * watches (Pinfold; Apache ZooKeeper 3.6 and later).
+ * state stays, and the snapshot is stale. They are read again every 50 ms to 13 s. A znode that is unreadable from its
+ * creation causes no event, and neither does a later permission: it appears with its next change, or after a lost
+ * connection. The server must support recursive watches (Pinfold; Apache ZooKeeper 3.6 and later).
  *
  * <p>Thread-safe: callers read volatile fields; the rest is confined to {@code executor}.
  */
@@ -211,7 +213,8 @@ public final class WatchedTree implements AutoCloseable {
         return async.sync(options.root())
                 .thenCompose(synced -> {
                     // The events of all committed changes have arrived; the reads for them may still be under way.
-                    Awaiting awaiting = new Awaiting(now -> true, new CompletableFuture<>());
+                    BooleanSupplier isRead = synchronizer.readUpToNow();
+                    Awaiting awaiting = new Awaiting(now -> isRead.getAsBoolean(), new CompletableFuture<>());
                     if (sync == Sync.LIVE && synchronizer.isIdle()) {
                         awaiting.completeIfFulfilled(snapshot);
                     } else {

@@ -62,6 +62,21 @@ class OwnedNodeTest {
     }
 
     @Test
+    void updateDuringAnOutageLeavesTheZnodeOfAnotherClientAlone() {
+        OwnedNode node = node("here");
+        client.disconnect();
+        server.delete(PATH);
+        server.create(PATH, "theirs", 99);
+
+        node.update(new byte[] {1});
+        client.time.settle();
+        client.reconnect(0);
+        rest();
+
+        assertEquals("theirs", server.text(PATH));
+    }
+
+    @Test
     void creationWaitsForTheDeletionOfAnEarlierSessionsNode() {
         OwnedNode node = node("here");
         client.disconnect();

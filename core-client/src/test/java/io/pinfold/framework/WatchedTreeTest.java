@@ -47,6 +47,24 @@ class WatchedTreeTest {
     }
 
     @Test
+    void upToDateWaitsForReadsThatTakeLongerThanASecond() {
+        server.create("/c", "old", 0);
+        WatchedTree tree = tree();
+        server.set("/c", "new");
+
+        CompletableFuture<TreeSnapshot> upToDate = tree.upToDate();
+        client.time.settle();
+        client.serve(); // the sync
+        while (client.canDeliver()) {
+            client.deliver();
+        }
+        client.time.advance(Duration.ofSeconds(2));
+        client.flow();
+
+        assertEquals(1, upToDate.join().get("/c").orElseThrow().version());
+    }
+
+    @Test
     void omittedPathsAndTheirDescendantsAreNotKept() {
         server.create("/c", "top", 0);
         server.create("/c/a", "1", 0);

@@ -3,12 +3,14 @@ package io.pinfold.testing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.ErrorCode;
 import io.pinfold.ServerException;
+import io.pinfold.SessionExpiredException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
@@ -18,6 +20,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.CreateMode;
@@ -71,6 +75,33 @@ class ReadOnlyModeTest {
             }
             reader.setData("/a", "y".getBytes(UTF_8), -1);
             reader.close();
+        }
+    }
+
+    @Test
+    void callThatIsBoundToAReadOnlySessionFailsInTheNextOne() throws Exception {
+        try (Ensemble ensemble = Ensemble.builder(2)
+                .config(config -> config.withTickTime(Duration.ofMillis(200))
+                        .withPolicy(ServicePolicy.defaults().withReadOnlyMode(true)))
+                .start()) {
+            ensemble.kill(2);
+            try (PinfoldClient client = PinfoldClient.builder(ensemble.connectString(1))
+                    .readOnly(true)
+                    .operationTimeout(LONG)
+                    .build()) {
+                client.exists("/");
+                Session local = client.session();
+                ensemble.kill(1);
+                Awaitility.await().atMost(LONG).until(() -> local.state() != SessionState.READ_ONLY);
+
+                CompletableFuture<?> write = client.bound(local).set("/", new byte[1], -1);
+                ensemble.restart(2);
+                ensemble.restart(1);
+
+                assertInstanceOf(
+                        SessionExpiredException.class,
+                        assertThrows(CompletionException.class, write::join).getCause());
+            }
         }
     }
 
