@@ -36,6 +36,24 @@ final class LogCursor implements AutoCloseable {
         }
     }
 
+    /**
+     * {@return whether a file ends before the next one begins} A crash can leave the files that a received snapshot has replaced. Their last
+     * entries may never have been committed, so no reader may get them.
+     */
+    static boolean hasGap(SegmentFiles files, List<SegmentHeader> headers, long afterZxid) throws IOException {
+        for (int i = 0; i + 1 < headers.size(); i++) {
+            long end = SegmentHeader.limit(headers, i);
+            if (end > Math.max(afterZxid, headers.get(i).previousZxid())) {
+                try (LogCursor last = at(files, List.of(headers.get(i)), end)) {
+                    if (last.zxid() != end) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
     private void skipTo(long zxid) throws IOException {
         reader.jumpTo(zxid);
         while (nextUpTo(zxid) != null) {

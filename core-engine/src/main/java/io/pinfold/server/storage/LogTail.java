@@ -18,7 +18,7 @@ public final class LogTail implements AutoCloseable {
     }
 
     /**
-     * {@return the next entries; empty if there are none yet}
+     * {@return the next entries; empty if there are none yet, or a snapshot has replaced them}
      *
      * @param committedZxid the last entry to hand over, which is in the log, so that nothing before it can change
      * @param maxBytes where to stop for now
@@ -29,6 +29,9 @@ public final class LogTail implements AutoCloseable {
             return List.of();
         }
         findNewFiles();
+        if (LogCursor.hasGap(files, headers, cursor.zxid())) {
+            return List.of();
+        }
         List<LogEntry> entries = cursor.next(headers, committedZxid, maxBytes).entries();
         if (entries.isEmpty()) { // what was read ahead may have been half of a record
             long zxid = cursor.zxid();

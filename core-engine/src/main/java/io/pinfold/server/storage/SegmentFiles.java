@@ -75,9 +75,9 @@ final class SegmentFiles {
             }
             try (RecordReader reader = reader(headers.get(i))) {
                 while (reader.zxid() < limit) {
-                    LogEntry entry = reader.next();
                     // The caller's end need not be an entry, but the place where another file continues must be one.
-                    if (entry == null || entry.zxid() > limit && limit == lastValid) {
+                    LogEntry entry = limit == lastValid && reader.peekZxid() > limit ? null : reader.next();
+                    if (entry == null) {
                         return new Damage(reader, reader.damagedZxid(), limit);
                     }
                     if (entry.zxid() > afterZxid && entry.zxid() <= limit) {

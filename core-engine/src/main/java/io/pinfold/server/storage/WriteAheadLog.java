@@ -180,7 +180,7 @@ final class WriteAheadLog {
         LogCursor cursor = cursors.get(peer);
         if (cursor == null || cursor.zxid() != afterZxid || !cursor.isIn(headers)) {
             endRead(peer);
-            if (hasGap(headers, afterZxid)) {
+            if (LogCursor.hasGap(files, headers, afterZxid)) {
                 return null;
             }
             cursor = LogCursor.at(files, headers, afterZxid);
@@ -199,24 +199,6 @@ final class WriteAheadLog {
                     FileNames.zxid(slice.previousZxid()));
         }
         return unreadable ? null : slice;
-    }
-
-    /**
-     * {@return whether a file ends before the next one begins} A crash can leave the files that a received snapshot has replaced. Their last
-     * entries may never have been committed, and a peer would apply them.
-     */
-    private boolean hasGap(List<SegmentHeader> headers, long afterZxid) throws IOException {
-        for (int i = 0; i + 1 < headers.size(); i++) {
-            long end = SegmentHeader.limit(headers, i);
-            if (end > Math.max(afterZxid, headers.get(i).previousZxid())) {
-                try (LogCursor last = LogCursor.at(files, List.of(headers.get(i)), end)) {
-                    if (last.zxid() != end) {
-                        return true;
-                    }
-                }
-            }
-        }
-        return false;
     }
 
     /** A peer needs no more for now. */

@@ -6,9 +6,11 @@ import static io.pinfold.server.storage.Entries.range;
 import static io.pinfold.server.storage.Entries.shown;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +29,20 @@ class LogTailTest {
             all.addAll(next);
         }
         return all;
+    }
+
+    @Test
+    void uncommittedEndOfALogThatASnapshotReplacedIsNotRead() throws IOException {
+        try (Storage storage = Storage.open(new FileDisk(dir), Entries.SMALL.hasPeers(true))) {
+            appendForced(storage, 1, 5);
+            try (LogTail tail = ReadOnlyStorage.open(dir).tail(0)) {
+                assertEquals(shown(range(1, 3)), shown(readUpTo(3, tail)));
+                storage.install(storage.receiveSnapshot(50, 7), 7);
+                appendForced(storage, 51, 52);
+
+                assertThrows(NoSuchFileException.class, () -> tail.next(52, SEVERAL));
+            }
+        }
     }
 
     @Test

@@ -190,6 +190,21 @@ class LostRangeTest {
         assertEquals(before, find(flipped(disk, newestLog(disk), 30)));
     }
 
+    @Test
+    void logContinuesAfterWhatWasReplayedIfTheSnapshotThatReplacedItIsDamaged() throws IOException {
+        MemoryDisk disk = written(3);
+        byte[] replaced;
+        try (Storage storage = Storage.open(disk, PEERS)) {
+            appendForced(storage, 30, 30); // never committed
+            replaced = disk.bytes(LOG).clone();
+            storage.install(storage.receiveSnapshot(20, 7), 7);
+            appendForced(storage, 40, 41);
+        }
+        disk.put(LOG, replaced); // a crash came before it was deleted
+
+        assertEquals(3, find(flipped(disk, FileNames.snapshot(20), 20)).lastZxid);
+    }
+
     private static String newestLog(MemoryDisk disk) throws IOException {
         return FileNames.log(Collections.max(FileNames.numbers(disk.list(), FileNames.LOG)));
     }
