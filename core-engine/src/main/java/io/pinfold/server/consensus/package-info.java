@@ -169,7 +169,7 @@
  *   <li><em>Damaged or older data directory:</em> the member remembers, or the leader reminds it of, the last zxid that
  *       it acknowledged. Until its log is complete it is no candidate, and votes only for members that have the missing
  *       part ({@code ReplicatedLog.lostZxid}). The package {@code storage} describes the damage. An older copy
- *       looks intact, so until the reminder it can elect a member that lags as far behind, even a removed one.
+ *       looks intact, so until the reminder reaches its process it can elect a member that lags as far behind, even a removed one.
  * </ul>
  *
  * <p>If the leader's disk is lost just after it committed a new incarnation and before any other member learned of

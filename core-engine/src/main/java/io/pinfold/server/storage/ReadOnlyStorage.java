@@ -74,6 +74,9 @@ public final class ReadOnlyStorage {
             if (zxid >= floor && zxid <= lastZxid) {
                 try (SnapshotReader snapshot = snapshot(zxid)) {
                     if (snapshot.isReceived()) {
+                        if (!isContinued(snapshot)) {
+                            continue; // a crash interrupted its installation, and the log is still the old one
+                        }
                         bases.clear(); // the log has a gap before it
                     }
                     bases.add(zxid);
@@ -81,6 +84,12 @@ public final class ReadOnlyStorage {
                     // an older one and the log will do
                 }
             }
+        }
+    }
+
+    private boolean isContinued(SnapshotReader snapshot) throws IOException {
+        try (LogCursor place = LogCursor.at(files, headers, snapshot.zxid())) {
+            return place.zxid() == snapshot.zxid() && place.chain() == snapshot.chain();
         }
     }
 

@@ -41,18 +41,7 @@ class SessionsTest {
     @Test
     void lowerMaximumDoesNotShortenAnExistingSession() {
         Client client = harness.session(EngineHarness.MAX_SESSION);
-        EngineOptions lower = new EngineOptions(
-                1,
-                new byte[32],
-                EngineHarness.TICK,
-                EngineHarness.MIN_SESSION,
-                7000,
-                1000,
-                10,
-                1 << 20,
-                1 << 24,
-                100,
-                0);
+        EngineOptions lower = options(new byte[32], 7000);
         EngineHarness restarted = new EngineHarness(harness.tree, (harness.tree.lastZxid() >>> 32) + 1, lower);
 
         Client again = restarted.connect();
@@ -167,18 +156,9 @@ class SessionsTest {
     @Test
     void passwordsCannotBeDerivedFromTheSessionId() {
         Client first = harness.session();
-        EngineOptions otherKey = new EngineOptions(
-                1,
+        EngineOptions otherKey = options(
                 "another key of thirty-two bytes!".getBytes(java.nio.charset.StandardCharsets.US_ASCII),
-                EngineHarness.TICK,
-                EngineHarness.MIN_SESSION,
-                EngineHarness.MAX_SESSION,
-                1000,
-                10,
-                1 << 20,
-                1 << 24,
-                100,
-                0);
+                EngineHarness.MAX_SESSION);
         Client same = new EngineHarness(new io.pinfold.server.tree.DataTree(), 1, otherKey).session();
 
         assertEquals(first.sessionId, same.sessionId);
@@ -430,5 +410,20 @@ class SessionsTest {
 
         assertEquals(List.of(), late.received());
         assertFalse(late.closedBecause.isEmpty());
+    }
+
+    private static EngineOptions options(byte[] key, int maxSessionMillis) {
+        return new EngineOptions(
+                1,
+                key,
+                EngineHarness.TICK,
+                EngineHarness.MIN_SESSION,
+                maxSessionMillis,
+                1000,
+                10,
+                1 << 20,
+                1 << 24,
+                100,
+                0);
     }
 }

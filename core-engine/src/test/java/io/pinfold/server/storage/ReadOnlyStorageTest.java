@@ -1,11 +1,13 @@
 package io.pinfold.server.storage;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +22,17 @@ class ReadOnlyStorageTest {
         try (Storage storage = Storage.open(new FileDisk(dir), Entries.SMALL.force(false))) {
             Entries.appendForced(storage, 1, 3);
         }
+    }
+
+    @Test
+    void receivedSnapshotIsNoBaseBeforeTheLogContinuesIt(@TempDir Path member) throws IOException {
+        Storage storage = Storage.open(new FileDisk(member), Entries.SMALL.hasPeers(true));
+        Entries.appendForced(storage, 1, 2);
+        Entries.appendForced(storage, 21, 22); // never committed
+        storage.receiveSnapshot(5, 7).commit();
+        storage.abandon();
+
+        assertEquals(List.of(0L), ReadOnlyStorage.open(member).bases());
     }
 
     @Test
