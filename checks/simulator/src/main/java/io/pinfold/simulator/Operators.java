@@ -99,7 +99,10 @@ final class Operators {
             case REMOVE -> remove(member);
             case NEW_DISK -> whenReady(() -> replaceDisk(member, task.forMillis() * MILLI));
             case COPY_DISK -> commands.copyDirectory(member);
-            case OLD_COPY -> whenReady(() -> restoreCopy(member));
+            case OLD_COPY -> {
+                steps.add(() -> areAllReady() && isNoneBehind(member));
+                act(() -> restoreCopy(member));
+            }
             case DAMAGED_DISK -> whenReady(() -> damageDisk(member, task.detail()));
             case OLD_FILE -> whenReady(() -> restart(member, founders));
             case WRONG_NUMBER -> whenReady(() -> mistakeNumbers(member, task.other()));
@@ -262,6 +265,12 @@ final class Operators {
     /** {@return whether no other voter has damage that it may not have noticed yet} Of three voters, only one may lose its disk. */
     private boolean areOthersIntact(int member) {
         return view.voters().stream().noneMatch(voter -> voter != member && view.isDamaged(voter));
+    }
+
+    /** With a voter that lacks what the copy lacks, the member could form a majority, and neither could know. */
+    private boolean isNoneBehind(int member) {
+        return !isVoter(member)
+                || view.voters().stream().allMatch(voter -> view.forcedZxid(voter) >= view.forcedZxid(member));
     }
 
     private void restoreCopy(int member) {

@@ -44,6 +44,16 @@ public final class ClusterView {
     }
 
     /**
+     * {@return the zxid up to which the log of a member is on its disk; 0 if it does not run}
+     *
+     * @param member its number
+     */
+    public long forcedZxid(int member) {
+        SimMember life = cluster.host(member).life();
+        return life == null ? 0 : life.forcedZxid();
+    }
+
+    /**
      * {@return whether a member with an empty directory waits, because the members that know it are not in its configuration file}
      *
      * @param member its number

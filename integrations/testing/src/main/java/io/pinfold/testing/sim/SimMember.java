@@ -31,6 +31,7 @@ public final class SimMember implements Effects {
     private final SimCluster simCluster;
     private final Engine engine;
     private final DataTree tree;
+    private final Storage storage;
     private final MemberDisk disk;
     private final MemberReporter reporter;
     private final KnownMembers known;
@@ -50,6 +51,7 @@ public final class SimMember implements Effects {
         this.bornNanos = simCluster.nowNanos();
         this.known = new KnownMembers(machine.configured());
         this.tree = start.tree();
+        this.storage = storage;
         this.disk = new MemberDisk(machine, this, storage);
         EngineOptions options = new EngineOptions(
                 id,
@@ -75,6 +77,10 @@ public final class SimMember implements Effects {
     /** {@return what decides} */
     public Engine engine() {
         return engine;
+    }
+
+    long forcedZxid() {
+        return storage.forcedZxid();
     }
 
     List<SimClientConnection> lines() {
