@@ -63,6 +63,7 @@ public interface Delivery<T> extends Lease {
      * @throws io.pinfold.LeaseLostException if the claim was lost or has ended; this delivery does not remove the item
      * @throws io.pinfold.OutcomeUnknownException if the session ended, or the thread was interrupted, before the
      *     outcome was known
+     * @throws io.pinfold.OperationTimeoutException if the thread was interrupted before the call; the claim stays
      */
     default void ack() {
         ackWith();

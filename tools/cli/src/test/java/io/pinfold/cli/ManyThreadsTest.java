@@ -168,7 +168,9 @@ class ManyThreadsTest extends CommandScene {
                 randomness -> {
                     Optional<Delivery<String>> delivery = queue.take(moment(randomness));
                     if (delivery.isPresent()) {
-                        delivery.get().ack();
+                        try (Delivery<String> taken = delivery.get()) {
+                            taken.ack(); // sends nothing if the thread is interrupted already
+                        }
                     }
                 });
     }
