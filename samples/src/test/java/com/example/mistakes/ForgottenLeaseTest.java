@@ -17,6 +17,9 @@ import io.pinfold.locks.JobGuard;
 import io.pinfold.locks.LockSet;
 import io.pinfold.mistakes.LeaseTracker;
 import io.pinfold.testing.kit.SimulatedEnsemble;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,11 +48,22 @@ class ForgottenLeaseTest {
         logger.detachAppender(log);
     }
 
+    /** Java 17 ignores {@code System.gc()} while another thread is in critical native code, such as that which reads jars. */
+    private static void collectGarbage() throws InterruptedException {
+        ReferenceQueue<Object> collected = new ReferenceQueue<>();
+        Reference<Object> witness = new WeakReference<>(new Object(), collected);
+        do {
+            System.gc();
+        } while (collected.remove(100) == null);
+        Reference.reachabilityFence(witness);
+    }
+
     /** {@return the events and paths of the warnings that name a line of this test} */
     private List<String> warnings(SimulatedEnsemble ensemble) throws InterruptedException {
-        System.gc();
+        collectGarbage();
         ensemble.advance(PROMISED);
-        System.gc(); // returns when the references of the first one are enqueued
+        collectGarbage();
+        collectGarbage(); // Java enqueues all references of one collection before those of the next
         ensemble.advance(PROMISED);
         return List.copyOf(log.list).stream()
                 .map(ILoggingEvent::getFormattedMessage)
