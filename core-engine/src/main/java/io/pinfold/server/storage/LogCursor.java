@@ -3,6 +3,7 @@ package io.pinfold.server.storage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,13 @@ final class LogCursor implements AutoCloseable {
         }
     }
 
+    /** {@return the chain value after an entry, if the log has it} */
+    static OptionalLong chainAt(SegmentFiles files, List<SegmentHeader> headers, long zxid) throws IOException {
+        try (LogCursor place = at(files, headers, zxid)) {
+            return place.zxid() == zxid ? OptionalLong.of(place.reader.chain()) : OptionalLong.empty();
+        }
+    }
+
     /**
      * {@return whether a file ends before the next one begins} A crash can leave the files that a received snapshot has replaced. Their last
      * entries may never have been committed, so no reader may get them.
@@ -44,10 +52,8 @@ final class LogCursor implements AutoCloseable {
         for (int i = 0; i + 1 < headers.size(); i++) {
             long end = SegmentHeader.limit(headers, i);
             if (end > Math.max(afterZxid, headers.get(i).previousZxid())) {
-                try (LogCursor last = at(files, List.of(headers.get(i)), end)) {
-                    if (last.zxid() != end) {
-                        return true;
-                    }
+                if (chainAt(files, List.of(headers.get(i)), end).isEmpty()) {
+                    return true;
                 }
             }
         }
@@ -70,11 +76,6 @@ final class LogCursor implements AutoCloseable {
     /** {@return the entry behind which the next slice goes on} */
     long zxid() {
         return reader.zxid();
-    }
-
-    /** {@return the chain value after that entry} */
-    long chain() {
-        return reader.chain();
     }
 
     /** {@return whether the file that is read is still one of these} */

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * The snapshots and the log of a data directory that a server may be writing meanwhile. It neither locks nor repairs anything. The log
@@ -74,7 +75,7 @@ public final class ReadOnlyStorage {
             if (zxid >= floor && zxid <= lastZxid) {
                 try (SnapshotReader snapshot = snapshot(zxid)) {
                     if (snapshot.isReceived()) {
-                        if (!isContinued(snapshot)) {
+                        if (!LogCursor.chainAt(files, headers, zxid).equals(OptionalLong.of(snapshot.chain()))) {
                             continue; // a crash interrupted its installation, and the log is still the old one
                         }
                         bases.clear(); // the log has a gap before it
@@ -84,12 +85,6 @@ public final class ReadOnlyStorage {
                     // an older one and the log will do
                 }
             }
-        }
-    }
-
-    private boolean isContinued(SnapshotReader snapshot) throws IOException {
-        try (LogCursor place = LogCursor.at(files, headers, snapshot.zxid())) {
-            return place.zxid() == snapshot.zxid() && place.chain() == snapshot.chain();
         }
     }
 

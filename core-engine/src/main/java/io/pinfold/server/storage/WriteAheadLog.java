@@ -217,7 +217,9 @@ final class WriteAheadLog {
 
     /** {@return whether an entry with this chain value is in the log, or the log goes on behind it} */
     boolean holds(long zxid, long chain) throws IOException {
-        return zxid <= lastZxid && zxid >= floorZxid() && readChain(zxid).equals(OptionalLong.of(chain));
+        return zxid <= lastZxid
+                && zxid >= floorZxid()
+                && LogCursor.chainAt(files, headers(), zxid).equals(OptionalLong.of(chain));
     }
 
     /** {@return the disk space that the log files take when they are full} */
@@ -272,15 +274,9 @@ final class WriteAheadLog {
         if (mark != null && mark.zxid == zxid) {
             return mark.chain;
         }
-        return readChain(zxid)
+        return LogCursor.chainAt(files, headers(), zxid)
                 .orElseThrow(() -> new StorageException("transaction " + FileNames.zxid(zxid) + " is not in the log in "
                         + files.directory.location() + ", or cannot be read"));
-    }
-
-    private OptionalLong readChain(long zxid) throws IOException {
-        try (LogCursor place = LogCursor.at(files, headers(), zxid)) {
-            return place.zxid() == zxid ? OptionalLong.of(place.chain()) : OptionalLong.empty();
-        }
     }
 
     /** Deletes files of which nothing is needed after this zxid. */
