@@ -30,6 +30,8 @@ module io.pinfold.engine {
             io.pinfold.migration,
             io.pinfold.server,
             io.pinfold.testing;
+    exports io.pinfold.server.rehearsal to
+            io.pinfold.server;
     exports io.pinfold.server.storage to
             io.pinfold.migration,
             io.pinfold.server,

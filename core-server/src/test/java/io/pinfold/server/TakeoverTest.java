@@ -27,7 +27,6 @@ import io.pinfold.server.storage.StorageOptions;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.TreeListener;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,7 +84,7 @@ class TakeoverTest {
 
     private static long copyInto(Storage storage, ClusterMembership members, int entries) throws IOException {
         DataTree tree = ZooKeeperCopy.fresh().toDataTree(members.toPayload());
-        tree.apply(new TxnRecord(1, 0, SESSION, 0, new Txn.CreateSession(60_000)), TreeListener.NONE);
+        tree.apply(new Txn(1, 0, SESSION, 0, new Txn.CreateSession(60_000)), TreeListener.NONE);
         if (entries == 0) {
             tree.skip(LAST);
         }

@@ -5,7 +5,7 @@ import io.pinfold.ErrorCode;
 import io.pinfold.OpResult;
 import io.pinfold.server.engine.PendingRequest.Kind;
 import io.pinfold.server.tree.DataTree;
-import io.pinfold.server.tree.TxnRecord;
+import io.pinfold.server.tree.Txn;
 import io.pinfold.wire.ConnectRequest;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.MalformedFrameException;
@@ -289,7 +289,7 @@ final class ClientRequestProcessor {
      * @param before the entry that was applied before this one
      * @param txn {@code null} for an entry that is no transaction
      */
-    void applied(long zxid, long before, @Nullable TxnRecord txn, List<OpResult> results) {
+    void applied(long zxid, long before, @Nullable Txn txn, List<OpResult> results) {
         gaps.applied(zxid, before);
         if (txn != null) {
             audit.ended(txn.sessionId(), txn.endedEphemerals());

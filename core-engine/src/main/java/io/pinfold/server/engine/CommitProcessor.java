@@ -4,7 +4,7 @@ import io.pinfold.ErrorCode;
 import io.pinfold.OpResult;
 import io.pinfold.server.engine.PendingRequest.Kind;
 import io.pinfold.server.tree.DataTree;
-import io.pinfold.server.tree.TxnRecord;
+import io.pinfold.server.tree.Txn;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -168,7 +168,7 @@ final class CommitProcessor {
      * @param before the entry that was applied before this one
      * @param txn {@code null} for an entry that is no transaction
      */
-    void applied(long zxid, long before, @Nullable TxnRecord txn, List<OpResult> results) {
+    void applied(long zxid, long before, @Nullable Txn txn, List<OpResult> results) {
         boolean found = false;
         for (PendingRequest first = outstanding.poll(zxid); first != null; first = outstanding.poll(zxid)) {
             Decision decision = first.decision;
@@ -192,7 +192,7 @@ final class CommitProcessor {
      * Finds the request of a transaction when the leader's decision was lost on the way, or closes the connection if its session goes on at
      * another member: its requests must not take effect any more.
      */
-    private void match(TxnRecord txn, List<OpResult> results) {
+    private void match(Txn txn, List<OpResult> results) {
         Connection connection = connections.ofSession(txn.sessionId());
         if (connection == null || txn.zxid() <= connection.attachedZxid) {
             return;

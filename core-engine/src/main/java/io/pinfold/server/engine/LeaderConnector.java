@@ -7,7 +7,7 @@ import io.pinfold.server.consensus.Replica;
 import io.pinfold.server.consensus.Role;
 import io.pinfold.server.engine.PendingRequest.Kind;
 import io.pinfold.server.tree.DataTree;
-import io.pinfold.server.tree.TxnRecord;
+import io.pinfold.server.tree.Txn;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
@@ -86,18 +86,18 @@ final class LeaderConnector {
 
     /** {@return the transaction with this zxid if this member prepared it, or null} */
     @Nullable
-    TxnRecord prepared(long zxid) {
+    Txn prepared(long zxid) {
         return leader == null ? null : leader.takeProposed(zxid);
     }
 
-    void applied(long zxid, @Nullable TxnRecord txn) {
+    void applied(long zxid, @Nullable Txn txn) {
         if (leader != null) {
             leader.applied(zxid, txn);
         }
     }
 
     /** A transaction is applied. Those of other members show how their clocks differ from this one. */
-    void dated(TxnRecord txn, long before) {
+    void dated(Txn txn, long before) {
         if (leader == null && txn.zxid() > recoveredZxid) {
             observeClock(before, txn.timeMillis(), false);
         }

@@ -4,8 +4,8 @@ import io.pinfold.ErrorCode;
 import io.pinfold.server.consensus.Replica;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.PrepareResult;
+import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.TxnPreparer;
-import io.pinfold.server.tree.TxnRecord;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ final class LeaderSessions {
     private final TxnPreparer preparer;
     private final DecisionSender decisions;
     private final Latencies latencies;
-    private final Function<TxnRecord, Decision> proposer;
+    private final Function<Txn, Decision> proposer;
     private final SessionTracker tracker;
     private final StepwiseSessionCloser closer;
     private final long begunNanos;
@@ -38,7 +38,7 @@ final class LeaderSessions {
             TxnPreparer preparer,
             DecisionSender decisions,
             Latencies latencies,
-            Function<TxnRecord, Decision> proposer,
+            Function<Txn, Decision> proposer,
             long now) {
         this.self = options.memberId();
         this.replica = replica;

@@ -6,9 +6,9 @@ import io.pinfold.server.engine.PendingRequest.Kind;
 import io.pinfold.server.tree.Caller;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.PrepareResult;
+import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.TxnCodec;
 import io.pinfold.server.tree.TxnPreparer;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.wire.Request;
 import java.util.ArrayDeque;
@@ -44,7 +44,7 @@ final class LocalLeader implements LeaderEndpoint {
     /** Requests of sessions that may move to other connections. */
     private final ArrayDeque<ForwardedRequest> moving = new ArrayDeque<>();
     /** Proposed transactions that are not applied yet, so that they need not be decoded. */
-    private final ArrayDeque<TxnRecord> underWay = new ArrayDeque<>();
+    private final ArrayDeque<Txn> underWay = new ArrayDeque<>();
 
     /** The token of the next confirmation. */
     private long round = 1;
@@ -223,7 +223,7 @@ final class LocalLeader implements LeaderEndpoint {
     private Decision createSession(ForwardedRequest forwarded) {
         PrepareResult result = preparer.prepareCreateSession(
                 forwarded.timeoutMillis(), forwarded.member(), replica.random(), wallMillis);
-        TxnRecord txn = Objects.requireNonNull(result.txn());
+        Txn txn = Objects.requireNonNull(result.txn());
         sessions.open(txn.sessionId(), forwarded, now);
         return propose(txn);
     }
@@ -271,7 +271,7 @@ final class LocalLeader implements LeaderEndpoint {
             effects.requestFailed("session=0x" + Long.toHexString(forwarded.sessionId()), e);
             return answer(forwarded, ErrorCode.SYSTEM_ERROR);
         }
-        TxnRecord txn = result.txn();
+        Txn txn = result.txn();
         if (txn != null) {
             return propose(txn);
         }
@@ -284,7 +284,7 @@ final class LocalLeader implements LeaderEndpoint {
         return refusal == ErrorCode.OK ? null : answer(forwarded, refusal);
     }
 
-    private Decision propose(TxnRecord txn) {
+    private Decision propose(Txn txn) {
         byte[] payload = TxnCodec.encode(txn);
         long zxid = replica.propose(payload);
         if (zxid != txn.zxid()) {
@@ -315,12 +315,12 @@ final class LocalLeader implements LeaderEndpoint {
 
     /** {@return the transaction with this zxid if this leader proposed it, or null} Forgets it. */
     @Nullable
-    TxnRecord takeProposed(long zxid) {
-        TxnRecord first = underWay.peekFirst();
+    Txn takeProposed(long zxid) {
+        Txn first = underWay.peekFirst();
         return first != null && first.zxid() == zxid ? underWay.pollFirst() : null;
     }
 
-    void applied(long zxid, @Nullable TxnRecord txn) {
+    void applied(long zxid, @Nullable Txn txn) {
         preparer.applied(zxid);
         if (txn != null && txn.closesSession()) {
             sessions.closed(txn.sessionId());
@@ -389,7 +389,7 @@ final class LocalLeader implements LeaderEndpoint {
 
     private boolean remove(Znode node) {
         preparer.skipTo(replica.lastZxid());
-        TxnRecord removal = preparer.prepareRemoval(node, wallMillis);
+        Txn removal = preparer.prepareRemoval(node, wallMillis);
         if (removal != null) {
             propose(removal);
         }

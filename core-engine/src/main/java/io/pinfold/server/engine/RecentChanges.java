@@ -1,7 +1,7 @@
 package io.pinfold.server.engine;
 
 import io.pinfold.Acl;
-import io.pinfold.server.tree.TxnRecord;
+import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.Znode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ public final class RecentChanges {
     private boolean isSessionOver;
 
     /** Says whose the changes are that follow. */
-    void applying(TxnRecord txn) {
+    void applying(Txn txn) {
         zxid = txn.zxid();
         sessionId = txn.sessionId();
         timeMillis = txn.timeMillis();

@@ -7,8 +7,8 @@ import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.LogEntry;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.SnapshotRestore;
+import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.TxnCodec;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.wire.MalformedFrameException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ final class StateMachine {
     void apply(LogEntry entry, long now) {
         long zxid = entry.zxid();
         long before = tree.lastZxid();
-        TxnRecord txn = null;
+        Txn txn = null;
         List<OpResult> results = List.of();
         long begun = latencies.tick();
         processor.watches().applying(zxid);
@@ -72,8 +72,8 @@ final class StateMachine {
         processor.applied(zxid, before, txn, results);
     }
 
-    private TxnRecord transaction(LogEntry entry) {
-        TxnRecord prepared = connector.prepared(entry.zxid());
+    private Txn transaction(LogEntry entry) {
+        Txn prepared = connector.prepared(entry.zxid());
         if (prepared != null) {
             return prepared;
         }

@@ -1,8 +1,8 @@
 package io.pinfold.server.engine;
 
 import io.pinfold.server.tree.DataTree;
+import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.TxnPreparer;
-import io.pinfold.server.tree.TxnRecord;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -54,14 +54,14 @@ final class StepwiseSessionCloser {
     }
 
     /** Takes the next step, if the last one is applied. */
-    void next(long appliedZxid, long wallMillis, Function<TxnRecord, Decision> propose) {
+    void next(long appliedZxid, long wallMillis, Function<Txn, Decision> propose) {
         if (ending.isEmpty() || lastStepZxid > appliedZxid) {
             return;
         }
         Map.Entry<Long, Integer> first = ending.entrySet().iterator().next();
         long sessionId = first.getKey();
         int cxid = first.getValue();
-        TxnRecord txn = preparer.prepareStepOfEnd(sessionId, cxid, step, wallMillis);
+        Txn txn = preparer.prepareStepOfEnd(sessionId, cxid, step, wallMillis);
         Decision decision = propose.apply(txn);
         lastStepZxid = decision.zxid();
         if (!txn.beginsEnd()) {

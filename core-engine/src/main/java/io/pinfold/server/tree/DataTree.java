@@ -119,15 +119,15 @@ public final class DataTree {
      *
      * @return one result per operation; none for changes of sessions
      */
-    public List<OpResult> apply(TxnRecord txn, TreeListener listener) {
+    public List<OpResult> apply(Txn txn, TreeListener listener) {
         if (txn.zxid() <= lastZxid) {
             throw broken(txn, "comes behind zxid 0x" + Long.toHexString(lastZxid));
         }
-        Txn body = txn.body();
+        Txn.Body body = txn.body();
         List<OpResult> results;
         if (body instanceof Txn.Multi multi) {
             results = new ArrayList<>(multi.ops().size());
-            for (Txn op : multi.ops()) {
+            for (Txn.Body op : multi.ops()) {
                 results.add(applyOperation(op, txn, results.size(), listener));
             }
             if (txn.beginsEnd()) {
@@ -211,7 +211,7 @@ public final class DataTree {
         captureGeneration = other.captureGeneration;
     }
 
-    private OpResult applyOperation(Txn op, TxnRecord txn, int ordinal, TreeListener listener) {
+    private OpResult applyOperation(Txn.Body op, Txn txn, int ordinal, TreeListener listener) {
         if (op instanceof Txn.SetData set) {
             return setData(set, txn, listener);
         }
@@ -231,7 +231,7 @@ public final class DataTree {
         throw broken(txn, "holds " + op.getClass().getSimpleName() + " where an operation belongs");
     }
 
-    private OpResult create(Txn.Create op, TxnRecord txn, int ordinal, TreeListener listener) {
+    private OpResult create(Txn.Create op, Txn txn, int ordinal, TreeListener listener) {
         String path = op.path();
         Znode parent = require(ZnodePath.parent(path), txn);
         long owner = op.kind() == NodeKind.EPHEMERAL ? txn.sessionId() : 0;
@@ -254,7 +254,7 @@ public final class DataTree {
         return new OpResult.Created(path, node.stat());
     }
 
-    private void delete(String path, TxnRecord txn, TreeListener listener) {
+    private void delete(String path, Txn txn, TreeListener listener) {
         Znode node = require(path, txn);
         Znode parent = node.parent;
         if (parent == null || node.childCount() > 0) {
@@ -276,7 +276,7 @@ public final class DataTree {
         listener.deleted(path, node, parent);
     }
 
-    private OpResult setData(Txn.SetData op, TxnRecord txn, TreeListener listener) {
+    private OpResult setData(Txn.SetData op, Txn txn, TreeListener listener) {
         Znode node = require(op.path(), txn);
         beforeChange(node);
         int lengthBefore = node.dataLength();
@@ -290,7 +290,7 @@ public final class DataTree {
         return new OpResult.DataSet(node.stat());
     }
 
-    private OpResult setAcl(Txn.SetAcl op, TxnRecord txn, TreeListener listener) {
+    private OpResult setAcl(Txn.SetAcl op, Txn txn, TreeListener listener) {
         Znode node = require(op.path(), txn);
         beforeChange(node);
         List<Acl> before = node.acl;
@@ -429,7 +429,7 @@ public final class DataTree {
         return SnapshotRecordFormat.digest(this, root);
     }
 
-    private Znode require(String path, TxnRecord txn) {
+    private Znode require(String path, Txn txn) {
         Znode node = get(path);
         if (node == null) {
             throw broken(txn, "needs " + path + ", which does not exist");
@@ -437,7 +437,7 @@ public final class DataTree {
         return node;
     }
 
-    private static IllegalStateException broken(TxnRecord txn, String problem) {
+    private static IllegalStateException broken(Txn txn, String problem) {
         return new IllegalStateException("The transaction with zxid 0x" + Long.toHexString(txn.zxid())
                 + " does not fit the tree: it " + problem);
     }

@@ -14,10 +14,8 @@ import org.jspecify.annotations.Nullable;
  *     a request is answered without an error in the header; else {@code null}
  */
 public record PrepareResult(
-        @Nullable TxnRecord txn,
-        ErrorCode refusal,
-        @Nullable List<OpResult> failedMulti) {
-    static PrepareResult of(TxnRecord txn) {
+        @Nullable Txn txn, ErrorCode refusal, @Nullable List<OpResult> failedMulti) {
+    static PrepareResult of(Txn txn) {
         return new PrepareResult(txn, ErrorCode.OK, null);
     }
 

@@ -5,9 +5,51 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction in the log: validated, and with absolute values instead of increments. Immutable; arrays must not be changed.
+ * A transaction in the log. Immutable; arrays must not be changed.
+ *
+ * @param zxid its place in the log
+ * @param timeMillis the leader's clock when the change was prepared, in milliseconds since 1970
+ * @param sessionId the session that asked for it, or that it is about; 0 for the server itself
+ * @param cxid the client's number for the request; 0 for the server itself, {@link #BEFORE_END} for what goes ahead of its session
+ * @param body what changes
  */
-public sealed interface Txn {
+public record Txn(long zxid, long timeMillis, long sessionId, int cxid, Body body) {
+    /**
+     * Marks deletions of ephemeral znodes whose session is over; the next entries delete the others and close it. The {@link TxnPreparer}
+     * refuses what a client numbers like that; leaders of earlier versions did not.
+     */
+    static final int BEFORE_END = Integer.MIN_VALUE;
+
+    /** {@return whether the session is closed, and owns no znodes any more} */
+    public boolean closesSession() {
+        return body instanceof CloseSession;
+    }
+
+    /** {@return whether the session is over from here on, although it still owns znodes} */
+    public boolean beginsEnd() {
+        return cxid == BEFORE_END
+                && body instanceof Multi multi
+                && multi.ops().stream().allMatch(Delete.class::isInstance);
+    }
+
+    /** {@return whether a session goes on at another member, unless a client asked for a transaction without changes} */
+    public boolean movesSession() {
+        return cxid == 0 && body instanceof Multi multi && multi.ops().isEmpty();
+    }
+
+    /** {@return the ephemeral znodes that go because their session ends} */
+    public List<String> endedEphemerals() {
+        if (body instanceof CloseSession close) {
+            return close.ephemerals();
+        }
+        return beginsEnd() && body instanceof Multi multi
+                ? multi.ops().stream().map(op -> ((Delete) op).path()).toList()
+                : List.of();
+    }
+
+    /** A change: validated, and with absolute values instead of increments. */
+    public sealed interface Body {}
+
     /**
      * A znode comes into being.
      *
@@ -15,8 +57,9 @@ public sealed interface Txn {
      * @param parentCreated the parent's number of ever created children, this one included
      * @param ttlMillis the time to live; 0 for every kind but {@link NodeKind#TTL}
      */
-    record Create(String path, byte @Nullable [] data, List<Acl> acl, NodeKind kind, long parentCreated, long ttlMillis)
-            implements Txn {
+    public record Create(
+            String path, byte @Nullable [] data, List<Acl> acl, NodeKind kind, long parentCreated, long ttlMillis)
+            implements Body {
         public Create {
             acl = List.copyOf(acl);
         }
@@ -28,45 +71,45 @@ public sealed interface Txn {
     }
 
     /** A znode goes. */
-    record Delete(String path) implements Txn {}
+    public record Delete(String path) implements Body {}
 
     /**
      * A znode's data is replaced.
      *
      * @param version the version after the change
      */
-    record SetData(String path, byte @Nullable [] data, int version) implements Txn {}
+    public record SetData(String path, byte @Nullable [] data, int version) implements Body {}
 
     /**
      * A znode's access control list is replaced.
      *
      * @param aversion the version of the list after the change
      */
-    record SetAcl(String path, List<Acl> acl, int aversion) implements Txn {
+    public record SetAcl(String path, List<Acl> acl, int aversion) implements Body {
         public SetAcl {
             acl = List.copyOf(acl);
         }
     }
 
     /** Changes nothing; holds the place of a passed check within a {@link Multi}. */
-    record Check(String path) implements Txn {}
+    public record Check(String path) implements Body {}
 
     /** Several changes under one zxid. Holds neither another {@code Multi} nor a change of sessions. */
-    record Multi(List<Txn> ops) implements Txn {
+    public record Multi(List<Body> ops) implements Body {
         public Multi {
             ops = List.copyOf(ops);
         }
     }
 
-    /** The session that the record names begins. */
-    record CreateSession(int timeoutMillis) implements Txn {}
+    /** The session that the transaction names begins. */
+    public record CreateSession(int timeoutMillis) implements Body {}
 
     /**
-     * The session that the record names ends.
+     * The session that the transaction names ends.
      *
      * @param ephemerals the paths of all of its ephemeral znodes, which go with it
      */
-    record CloseSession(List<String> ephemerals) implements Txn {
+    public record CloseSession(List<String> ephemerals) implements Body {
         public CloseSession {
             ephemerals = List.copyOf(ephemerals);
         }

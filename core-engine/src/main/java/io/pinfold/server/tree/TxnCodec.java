@@ -41,28 +41,28 @@ public final class TxnCodec {
     private TxnCodec() {}
 
     /** {@return the bytes of a transaction without its zxid} */
-    public static byte[] encode(TxnRecord record) {
+    public static byte[] encode(Txn record) {
         JuteWriter out = new JuteWriter(encodedSize(record.body()));
         write(out, record);
         return out.size() == out.array().length ? out.array() : out.toByteArray();
     }
 
     /** Appends the bytes of a transaction without its zxid. */
-    public static void write(JuteWriter out, TxnRecord record) {
+    public static void write(JuteWriter out, Txn record) {
         out.writeByte(FORMAT);
         out.writeLong(record.timeMillis());
         out.writeLong(record.sessionId());
         out.writeInt(record.cxid());
-        writeTxn(out, record.body());
+        writeBody(out, record.body());
     }
 
-    private static void writeTxn(JuteWriter out, Txn txn) {
-        if (txn instanceof Txn.SetData set) {
+    private static void writeBody(JuteWriter out, Txn.Body body) {
+        if (body instanceof Txn.SetData set) {
             out.writeByte(SET_DATA);
             out.writeString(set.path());
             out.writeBuffer(set.data());
             out.writeInt(set.version());
-        } else if (txn instanceof Txn.Create create) {
+        } else if (body instanceof Txn.Create create) {
             out.writeByte(CREATE);
             out.writeString(create.path());
             out.writeBuffer(create.data());
@@ -72,36 +72,36 @@ public final class TxnCodec {
             if (create.kind() == NodeKind.TTL) {
                 out.writeLong(create.ttlMillis());
             }
-        } else if (txn instanceof Txn.Delete delete) {
+        } else if (body instanceof Txn.Delete delete) {
             out.writeByte(DELETE);
             out.writeString(delete.path());
-        } else if (txn instanceof Txn.SetAcl set) {
+        } else if (body instanceof Txn.SetAcl set) {
             out.writeByte(SET_ACL);
             out.writeString(set.path());
             ReplyFieldCodec.writeAcls(out, set.acl());
             out.writeInt(set.aversion());
-        } else if (txn instanceof Txn.Check check) {
+        } else if (body instanceof Txn.Check check) {
             out.writeByte(CHECK);
             out.writeString(check.path());
         } else {
-            writeWhole(out, txn);
+            writeWhole(out, body);
         }
     }
 
-    private static void writeWhole(JuteWriter out, Txn txn) {
-        if (txn instanceof Txn.Multi multi) {
+    private static void writeWhole(JuteWriter out, Txn.Body body) {
+        if (body instanceof Txn.Multi multi) {
             out.writeByte(MULTI);
             out.writeInt(multi.ops().size());
-            multi.ops().forEach(op -> writeTxn(out, op));
-        } else if (txn instanceof Txn.CreateSession create) {
+            multi.ops().forEach(op -> writeBody(out, op));
+        } else if (body instanceof Txn.CreateSession create) {
             out.writeByte(CREATE_SESSION);
             out.writeInt(create.timeoutMillis());
-        } else if (txn instanceof Txn.CloseSession close) {
+        } else if (body instanceof Txn.CloseSession close) {
             out.writeByte(CLOSE_SESSION);
             out.writeInt(close.ephemerals().size());
             close.ephemerals().forEach(out::writeString);
         } else {
-            throw new IllegalArgumentException("No form for " + txn);
+            throw new IllegalArgumentException("No form for " + body);
         }
     }
 
@@ -110,7 +110,7 @@ public final class TxnCodec {
      *
      * @throws MalformedFrameException if it did not make them
      */
-    public static TxnRecord decode(long zxid, byte[] payload) throws MalformedFrameException {
+    public static Txn decode(long zxid, byte[] payload) throws MalformedFrameException {
         JuteReader in = new JuteReader(payload);
         byte format = in.readByte();
         if (format != FORMAT) {
@@ -119,14 +119,14 @@ public final class TxnCodec {
         long timeMillis = in.readLong();
         long sessionId = in.readLong();
         int cxid = in.readInt();
-        Txn body = readTxn(in, true);
+        Txn.Body body = readBody(in, true);
         if (in.remaining() != 0) {
             throw new MalformedFrameException("The transaction has " + in.remaining() + " bytes behind its end");
         }
-        return new TxnRecord(zxid, timeMillis, sessionId, cxid, body);
+        return new Txn(zxid, timeMillis, sessionId, cxid, body);
     }
 
-    private static Txn readTxn(JuteReader in, boolean whole) throws MalformedFrameException {
+    private static Txn.Body readBody(JuteReader in, boolean whole) throws MalformedFrameException {
         byte type = in.readByte();
         if (!whole && type > CHECK) {
             throw new MalformedFrameException("A transaction of type " + type + " within another one");
@@ -144,7 +144,7 @@ public final class TxnCodec {
         };
     }
 
-    private static Txn readCreate(JuteReader in) throws MalformedFrameException {
+    private static Txn.Body readCreate(JuteReader in) throws MalformedFrameException {
         String path = readPath(in);
         byte[] data = in.readBuffer();
         List<Acl> acl = ReplyFieldCodec.readAcls(in);
@@ -152,11 +152,11 @@ public final class TxnCodec {
         return new Txn.Create(path, data, acl, kind, in.readLong(), kind == NodeKind.TTL ? in.readLong() : 0);
     }
 
-    private static List<Txn> readOperations(JuteReader in) throws MalformedFrameException {
+    private static List<Txn.Body> readOperations(JuteReader in) throws MalformedFrameException {
         int count = in.readCount(5);
-        List<Txn> ops = new ArrayList<>(count);
+        List<Txn.Body> ops = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            ops.add(readTxn(in, false));
+            ops.add(readBody(in, false));
         }
         return ops;
     }
@@ -188,17 +188,17 @@ public final class TxnCodec {
     }
 
     /** {@return how many bytes {@link #encode} makes of a record with this body} */
-    static int encodedSize(Txn body) {
+    static int encodedSize(Txn.Body body) {
         long size = HEADER_BYTES + size(body);
         return (int) Math.min(Integer.MAX_VALUE, size);
     }
 
     /** How many bytes one change takes, its type included. */
-    static long size(Txn txn) {
-        if (txn instanceof Txn.SetData set) {
+    static long size(Txn.Body body) {
+        if (body instanceof Txn.SetData set) {
             return 1 + size(set.path()) + size(set.data()) + 4;
         }
-        if (txn instanceof Txn.Create create) {
+        if (body instanceof Txn.Create create) {
             return 1
                     + size(create.path())
                     + size(create.data())
@@ -207,19 +207,19 @@ public final class TxnCodec {
                     + 8
                     + ttlSize(create.kind());
         }
-        if (txn instanceof Txn.Delete delete) {
+        if (body instanceof Txn.Delete delete) {
             return 1 + size(delete.path());
         }
-        if (txn instanceof Txn.SetAcl set) {
+        if (body instanceof Txn.SetAcl set) {
             return 1 + size(set.path()) + aclSize(set.acl()) + 4;
         }
-        if (txn instanceof Txn.Check check) {
+        if (body instanceof Txn.Check check) {
             return 1 + size(check.path());
         }
-        if (txn instanceof Txn.Multi multi) {
+        if (body instanceof Txn.Multi multi) {
             return 5 + sum(multi.ops(), op -> (int) size(op));
         }
-        if (txn instanceof Txn.CloseSession close) {
+        if (body instanceof Txn.CloseSession close) {
             return 5 + sum(close.ephemerals(), TxnCodec::size);
         }
         return 5;

@@ -77,7 +77,7 @@ public final class TxnPreparer {
         if (request instanceof Request.CloseSession) {
             return prepareCloseSession(caller.sessionId(), cxid, timeMillis);
         }
-        if (cxid == TxnRecord.BEFORE_END) {
+        if (cxid == Txn.BEFORE_END) {
             return PrepareResult.refused(ErrorCode.BAD_ARGUMENTS); // it would end the session
         }
         pending.begin();
@@ -93,19 +93,19 @@ public final class TxnPreparer {
         if (request instanceof Request.Multi multi) {
             return prepareMulti(multi, caller, cxid, timeMillis);
         }
-        Txn txn = request instanceof Request.Check ? null : rules.prepare(request, caller);
-        if (txn == null) {
+        Txn.Body body = request instanceof Request.Check ? null : rules.prepare(request, caller);
+        if (body == null) {
             return PrepareResult.refused(request instanceof Request.Check ? ErrorCode.UNIMPLEMENTED : rules.refusal());
         }
-        return PrepareResult.of(accept(txn, caller.sessionId(), cxid, timeMillis));
+        return PrepareResult.of(accept(body, caller.sessionId(), cxid, timeMillis));
     }
 
     private PrepareResult prepareMulti(Request.Multi multi, Caller caller, int cxid, long timeMillis) {
         List<Request> requests = multi.ops();
-        List<Txn> ops = new ArrayList<>(requests.size());
+        List<Txn.Body> ops = new ArrayList<>(requests.size());
         long size = TxnCodec.HEADER_BYTES;
         for (Request request : requests) {
-            Txn op = rules.prepare(request, caller);
+            Txn.Body op = rules.prepare(request, caller);
             if (op == null) {
                 return refuseMulti(ops.size(), rules.refusal(), requests.size());
             }
@@ -152,7 +152,7 @@ public final class TxnPreparer {
      *
      * @param timeMillis the clock, in milliseconds since 1970
      */
-    public TxnRecord prepareMove(long sessionId, long timeMillis) {
+    public Txn prepareMove(long sessionId, long timeMillis) {
         pending.begin();
         return accept(new Txn.Multi(List.of()), sessionId, 0, timeMillis);
     }
@@ -176,7 +176,7 @@ public final class TxnPreparer {
                 : PrepareResult.refused(ErrorCode.SESSION_EXPIRED);
     }
 
-    private TxnRecord close(long sessionId, int cxid, long timeMillis) {
+    private Txn close(long sessionId, int cxid, long timeMillis) {
         pending.begin();
         List<String> ephemerals = pending.ephemerals(sessionId, Integer.MAX_VALUE);
         ephemerals.forEach(pending::delete);
@@ -191,19 +191,19 @@ public final class TxnPreparer {
      * @param most how many znodes one step deletes
      * @param timeMillis the clock, in milliseconds since 1970
      */
-    public TxnRecord prepareStepOfEnd(long sessionId, int cxid, int most, long timeMillis) {
+    public Txn prepareStepOfEnd(long sessionId, int cxid, int most, long timeMillis) {
         List<String> first = pending.ephemerals(sessionId, most + 1);
         if (first.size() <= most) {
             return close(sessionId, cxid, timeMillis);
         }
         pending.begin();
-        List<Txn> deletions = new ArrayList<>(most);
+        List<Txn.Body> deletions = new ArrayList<>(most);
         for (String path : first.subList(0, most)) {
             pending.delete(path);
             deletions.add(new Txn.Delete(path));
         }
         pending.sessions().ends(sessionId, lastZxid + 1);
-        return accept(new Txn.Multi(deletions), sessionId, TxnRecord.BEFORE_END, timeMillis);
+        return accept(new Txn.Multi(deletions), sessionId, Txn.BEFORE_END, timeMillis);
     }
 
     /**
@@ -212,7 +212,7 @@ public final class TxnPreparer {
      * @param timeMillis the clock, in milliseconds since 1970
      * @return the transaction, or {@code null} if the znode stays
      */
-    public @Nullable TxnRecord prepareRemoval(Znode node, long timeMillis) {
+    public @Nullable Txn prepareRemoval(Znode node, long timeMillis) {
         pending.begin();
         String path = node.path();
         if (pending.view(path) != node || node.childCount() > 0) {
@@ -222,9 +222,9 @@ public final class TxnPreparer {
         return accept(new Txn.Delete(path), 0, 0, timeMillis);
     }
 
-    private TxnRecord accept(Txn txn, long sessionId, int cxid, long timeMillis) {
+    private Txn accept(Txn.Body body, long sessionId, int cxid, long timeMillis) {
         lastZxid++;
         pending.commit(lastZxid);
-        return new TxnRecord(lastZxid, timeMillis, sessionId, cxid, txn);
+        return new Txn(lastZxid, timeMillis, sessionId, cxid, body);
     }
 }

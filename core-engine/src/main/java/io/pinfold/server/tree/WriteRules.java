@@ -38,8 +38,7 @@ final class WriteRules {
         return refusal;
     }
 
-    @Nullable
-    Txn prepare(Request request, Caller caller) {
+    Txn.@Nullable Body prepare(Request request, Caller caller) {
         if (request instanceof Request.SetData set) {
             return setData(set, caller);
         }
@@ -65,7 +64,7 @@ final class WriteRules {
         return refused ? null : AclRules.stored(asked, caller.ids());
     }
 
-    private @Nullable Txn create(Request.Create request, Caller caller) {
+    private Txn.@Nullable Body create(Request.Create request, Caller caller) {
         ErrorCode wrongMode = CreateRules.checkMode(request, options.extendedTypes());
         if (wrongMode != ErrorCode.OK) {
             return refuse(wrongMode);
@@ -101,7 +100,7 @@ final class WriteRules {
         return createUnder(parent, created, path, acl, request, caller);
     }
 
-    private @Nullable Txn createUnder(
+    private Txn.@Nullable Body createUnder(
             NodeView parent, long created, String path, List<Acl> acl, Request.Create request, Caller caller) {
         if (ZnodePath.problem(path) != null) {
             return refuse(ErrorCode.BAD_ARGUMENTS);
@@ -128,13 +127,13 @@ final class WriteRules {
             return refuse(ErrorCode.NO_ROOM);
         }
         long ttlMillis = kind == NodeKind.TTL ? request.ttlMillis() : 0;
-        Txn txn = new Txn.Create(path, request.data(), acl, kind, created + 1, ttlMillis);
-        if (isTooLong(txn)) {
+        Txn.Body body = new Txn.Create(path, request.data(), acl, kind, created + 1, ttlMillis);
+        if (isTooLong(body)) {
             return refuse(ErrorCode.BAD_ARGUMENTS);
         }
         long owner = kind == NodeKind.EPHEMERAL ? caller.sessionId() : 0;
         pending.create(path, parent, created + 1, acl, kind, owner, dataLength);
-        return txn;
+        return body;
     }
 
     /**
@@ -146,7 +145,7 @@ final class WriteRules {
         return sessionId != 0 && bytes + CLOSE_SESSION_BYTES <= maxTxnBytes;
     }
 
-    private @Nullable Txn delete(Request.Delete request, Caller caller) {
+    private Txn.@Nullable Body delete(Request.Delete request, Caller caller) {
         if (isOver(caller)) {
             return refuse(ErrorCode.SESSION_EXPIRED);
         }
@@ -176,7 +175,7 @@ final class WriteRules {
         return new Txn.Delete(path);
     }
 
-    private @Nullable Txn setData(Request.SetData request, Caller caller) {
+    private Txn.@Nullable Body setData(Request.SetData request, Caller caller) {
         String path = request.path();
         NodeView node = permitted(path, Acl.WRITE, caller);
         if (node == null) {
@@ -200,7 +199,7 @@ final class WriteRules {
         return txn;
     }
 
-    private @Nullable Txn check(Request.Check request, Caller caller) {
+    private Txn.@Nullable Body check(Request.Check request, Caller caller) {
         NodeView node = permitted(request.path(), Acl.READ, caller);
         if (node == null) {
             return null;
@@ -210,7 +209,7 @@ final class WriteRules {
                 : new Txn.Check(request.path());
     }
 
-    private @Nullable Txn setAcl(Request.SetAcl request, Caller caller) {
+    private Txn.@Nullable Body setAcl(Request.SetAcl request, Caller caller) {
         if (isOver(caller)) {
             return refuse(ErrorCode.SESSION_EXPIRED);
         }
@@ -268,8 +267,8 @@ final class WriteRules {
         return caller.sessionId() != 0 && !pending.sessions().exists(caller.sessionId());
     }
 
-    private boolean isTooLong(Txn txn) {
-        return TxnCodec.HEADER_BYTES + TxnCodec.size(txn) > maxTxnBytes;
+    private boolean isTooLong(Txn.Body body) {
+        return TxnCodec.HEADER_BYTES + TxnCodec.size(body) > maxTxnBytes;
     }
 
     private static boolean differs(int expected, int actual) {
@@ -283,7 +282,7 @@ final class WriteRules {
         };
     }
 
-    private @Nullable Txn refuse(ErrorCode code) {
+    private Txn.@Nullable Body refuse(ErrorCode code) {
         refusal = code;
         return null;
     }

@@ -100,15 +100,15 @@ class FollowerStateTest {
     @Test
     void anotherLinkDuringAnElectionBeginsNoSecondOne() {
         SmallCluster five = SmallCluster.ledByFirst(5);
-        five.slow(2, true);
+        five.slow.add(2);
         five.crash(1);
-        five.pass(2, 1);
+        five.pass(1, 2);
         five.settle(); // member 2 has all votes except its own, which its disk still writes
         assertEquals(Role.CANDIDATE, five.member(2).replica.role());
 
         five.unlink(4, 5, false);
         five.link(4, 5);
-        five.pass(4, 200);
+        five.pass(200, 4);
 
         assertEquals(Role.FOLLOWER, five.member(4).replica.role());
     }

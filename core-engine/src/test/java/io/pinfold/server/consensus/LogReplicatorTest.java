@@ -36,14 +36,14 @@ class LogReplicatorTest {
 
     @Test
     void slowPeerCatchesUpWhileOthersWrite() {
-        cluster.block("3>1");
+        cluster.blocked.add("3>1");
 
         for (int i = 0; i < 40; i++) {
-            cluster.pass(1, HEARTBEAT);
-            cluster.work(1);
-            cluster.unblock("3>1"); // each reply arrives after the next heartbeat
+            cluster.pass(HEARTBEAT, 1);
+            cluster.member(1).work();
+            cluster.blocked.remove("3>1"); // each reply arrives after the next heartbeat
             cluster.deliver(List.of("3>1"));
-            cluster.block("3>1");
+            cluster.blocked.add("3>1");
             write();
         }
 
@@ -62,7 +62,7 @@ class LogReplicatorTest {
             long question = i;
             cluster.member(1).turn(() -> leader.readIndex(question));
             cluster.settle();
-            cluster.pass(1, HEARTBEAT / 5);
+            cluster.pass(HEARTBEAT / 5, 1);
         }
 
         assertEquals(leader.lastZxid(), cluster.member(3).replica.lastZxid());
@@ -78,10 +78,10 @@ class LogReplicatorTest {
         Replica leader = cluster.member(1).replica;
         leader.log.release(0); // as after a start with more log than memory
         cluster.link(1, 3);
-        cluster.pass(1, 300);
+        cluster.pass(300, 1);
         for (int i = 0; i < 10 && leader.role() != Role.LEADER; i++) {
-            cluster.work(1);
-            cluster.work(3);
+            cluster.member(1).work();
+            cluster.member(3).work();
             cluster.deliver(List.of());
         }
         assertEquals(Role.LEADER, leader.role());
@@ -104,17 +104,17 @@ class LogReplicatorTest {
     @Test
     void peerIsSyncedWhenItHasTheOldEntries() {
         Replica leader = cluster.member(1).replica;
-        cluster.work(1);
+        cluster.member(1).work();
         cluster.deliver(List.of("1>3"));
-        cluster.work(3);
+        cluster.member(3).work();
         cluster.deliver(List.of("3>1"));
-        cluster.block("3>1");
+        cluster.blocked.add("3>1");
         for (int i = 0; i < 10; i++) { // until as much is under way as may be
-            cluster.work(1);
+            cluster.member(1).work();
         }
         assertFalse(leader.isSynced(3));
 
-        cluster.unblock("3>1");
+        cluster.blocked.remove("3>1");
         cluster.settle();
 
         assertTrue(leader.isSynced(3));

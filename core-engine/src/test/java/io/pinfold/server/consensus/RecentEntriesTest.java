@@ -33,7 +33,7 @@ class RecentEntriesTest {
 
     @Test
     void leaderKeepsWhatASlowPeerLacks() {
-        cluster.block("1>3");
+        cluster.blocked.add("1>3");
         write();
         write();
 

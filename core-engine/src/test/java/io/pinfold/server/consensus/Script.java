@@ -52,11 +52,12 @@ final class Script {
             case "rot" -> ids(rest).forEach(id -> cluster.member(id).rot());
             case "link", "unlink", "hang-up", "block", "unblock", "deliver" -> network(words[0], rest);
             case "message" -> cluster.deliver(words[1], 1);
-            case "disk" -> everybodyOr(rest).forEach(cluster::work);
-            case "slow", "fast" -> ids(rest).forEach(id -> cluster.slow(id, words[0].equals("slow")));
+            case "disk" -> everybodyOr(rest).forEach(id -> cluster.member(id).work());
+            case "slow" -> cluster.slow.addAll(ids(rest));
+            case "fast" -> ids(rest).forEach(cluster.slow::remove);
             case "piece" -> ids(rest).forEach(cluster::workOnce);
             case "time" ->
-                everybodyOr(rest.subList(1, rest.size())).forEach(id -> cluster.pass(id, Long.parseLong(words[1])));
+                everybodyOr(rest.subList(1, rest.size())).forEach(id -> cluster.pass(Long.parseLong(words[1]), id));
             case "settle" -> cluster.settle();
             case "run" -> cluster.run(Long.parseLong(words[1]));
             case "state" ->
@@ -73,8 +74,8 @@ final class Script {
         }
         for (String wire : wires) {
             switch (verb) {
-                case "block" -> cluster.block(wire);
-                case "unblock" -> cluster.unblock(wire);
+                case "block" -> cluster.blocked.add(wire);
+                case "unblock" -> cluster.blocked.remove(wire);
                 case "link", "unlink", "hang-up" -> ends(verb, wire);
                 default -> {
                     // delivered already

@@ -15,15 +15,15 @@ class SlowMemberTest {
         for (int i = 0; i < times; i++) {
             cluster.propose(1, List.of("a"));
             cluster.deliver(List.of("1>2"));
-            cluster.work(1);
-            cluster.work(2);
+            cluster.member(1).work();
+            cluster.member(2).work();
             cluster.deliver(List.of("2>1", "2>3", "3>2")); // commits
             cluster.deliver(List.of("3>1"));
             cluster.deliver(List.of("1>3"));
-            cluster.work(3);
+            cluster.member(3).work();
             cluster.pass(1, 1);
-            cluster.pass(2, 1);
-            cluster.pass(3, 1);
+            cluster.pass(1, 2);
+            cluster.pass(1, 3);
         }
     }
 

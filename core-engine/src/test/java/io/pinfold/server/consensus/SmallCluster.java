@@ -3,36 +3,27 @@ package io.pinfold.server.consensus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.server.rehearsal.FaultyEnsemble;
 import io.pinfold.server.storage.LogEntry;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicas without threads, sockets and files, to which happens exactly what a test or a {@link Script} says. What they then ask for is
+ * Replicas to which happens exactly what a test or a {@link Script} says. What they then ask for is
  * told as lines of text.
  */
-final class SmallCluster {
+final class SmallCluster extends FaultyEnsemble<SmallMember> {
     private static final long MILLI = 1_000_000;
-    private static final int MOST_ROUNDS = 10_000;
 
     private final TreeMap<Integer, SmallDisk> disks = new TreeMap<>();
-    private final TreeMap<Integer, SmallMember> members = new TreeMap<>();
-    /** Messages under way, by {@code from>to}. */
-    private final TreeMap<String, ArrayDeque<Message>> wires = new TreeMap<>();
-    /** Members whose disks only work when a script names them. */
-    private final TreeSet<Integer> slow = new TreeSet<>();
-    /** Where messages get stuck. */
-    private final TreeSet<String> blocked = new TreeSet<>();
 
     /** Every entry that was ever committed, with the hash of the log up to it. */
     private final TreeMap<Long, String> committed = new TreeMap<>();
@@ -173,17 +164,17 @@ final class SmallCluster {
 
     void configure(List<Integer> voters, List<Integer> observers) {
         List<ClusterMember> all = new ArrayList<>();
-        voters.forEach(id -> all.add(member(id, false)));
-        observers.forEach(id -> all.add(member(id, true)));
+        voters.forEach(id -> all.add(listedAs(id, false)));
+        observers.forEach(id -> all.add(listedAs(id, true)));
         configured = ClusterMembership.of(all);
     }
 
     void list(List<Integer> voters) {
         listed = ClusterMembership.of(
-                voters.stream().map(id -> member(id, false)).toList());
+                voters.stream().map(id -> listedAs(id, false)).toList());
     }
 
-    private static ClusterMember member(int id, boolean observer) {
+    private static ClusterMember listedAs(int id, boolean observer) {
         return new ClusterMember(id, 0, observer, "m" + id, 1, 2, "");
     }
 
@@ -216,21 +207,9 @@ final class SmallCluster {
         if (configured.voters().size() == 1) {
             run(3000); // it waits for members that know it
         }
-        pass(configured.members().get(0).id(), 300);
+        pass(300, configured.members().get(0).id());
         settle();
         isSilent = false;
-    }
-
-    SmallMember member(int id) {
-        SmallMember member = members.get(id);
-        if (member == null) {
-            throw new AssertionError("Member " + id + " does not run");
-        }
-        return member;
-    }
-
-    List<Integer> running() {
-        return List.copyOf(members.keySet());
     }
 
     SmallDisk disk(int id) {
@@ -242,16 +221,6 @@ final class SmallCluster {
         SmallMember member = new SmallMember(id, disk, this);
         members.put(id, member);
         member.turn(() -> {});
-    }
-
-    void crash(int id) {
-        members.remove(id);
-        for (int other : running()) {
-            if (wires.remove(id + ">" + other) != null) {
-                wires.remove(other + ">" + id);
-                member(other).turn(() -> member(other).replica.onPeerDown(id, true));
-            }
-        }
     }
 
     void wipe(int id) {
@@ -285,88 +254,7 @@ final class SmallCluster {
         disk.damageAfter(Math.min(readable, disk.log.size()));
     }
 
-    // ---- the network ----
-
-    void linkAll() {
-        for (int a : running()) {
-            for (int b : running()) {
-                if (a < b && !wires.containsKey(a + ">" + b)) {
-                    link(a, b);
-                }
-            }
-        }
-    }
-
-    void link(int a, int b) {
-        wires.put(a + ">" + b, new ArrayDeque<>());
-        wires.put(b + ">" + a, new ArrayDeque<>());
-        PeerHello ofA = member(a).replica.hello();
-        PeerHello ofB = member(b).replica.hello();
-        member(a).turn(() -> member(a).replica.onPeerUp(b, ofB));
-        member(b).turn(() -> member(b).replica.onPeerUp(a, ofA));
-    }
-
-    void unlink(int a, int b, boolean closed) {
-        if (wires.remove(a + ">" + b) != null) {
-            wires.remove(b + ">" + a);
-            member(a).turn(() -> member(a).replica.onPeerDown(b, closed));
-            member(b).turn(() -> member(b).replica.onPeerDown(a, closed));
-        }
-    }
-
-    void block(String wire) {
-        blocked.add(wire);
-    }
-
-    void unblock(String wire) {
-        blocked.remove(wire);
-    }
-
-    void send(int from, int to, Message message) {
-        ArrayDeque<Message> wire = wires.get(from + ">" + to);
-        if (wire != null) {
-            wire.add(message);
-        }
-    }
-
-    /** {@return where a message can arrive} */
-    List<String> busyWires() {
-        return wires.keySet().stream()
-                .filter(wire -> !blocked.contains(wire) && !wires.get(wire).isEmpty())
-                .toList();
-    }
-
-    /** Lets what is under way now arrive. {@return whether anything was} */
-    boolean deliver(List<String> only) {
-        TreeMap<String, Integer> due = new TreeMap<>();
-        busyWires().stream()
-                .filter(wire -> only.isEmpty() || only.contains(wire))
-                .forEach(wire -> due.put(wire, wires.get(wire).size()));
-        due.forEach(this::deliver);
-        return !due.isEmpty();
-    }
-
-    /** Lets the first messages on a wire arrive, unless it breaks meanwhile. */
-    void deliver(String wire, int count) {
-        String[] ends = wire.split(">");
-        SmallMember to = member(Integer.parseInt(ends[1]));
-        for (int i = 0; i < count && wires.containsKey(wire); i++) {
-            Message message = wires.get(wire).remove();
-            to.turn(() -> to.replica.onMessage(Integer.parseInt(ends[0]), message));
-        }
-    }
-
     // ---- disks and clocks ----
-
-    /** Lets a disk do what it was asked for until now. {@return whether that was anything} */
-    boolean work(int id) {
-        SmallMember member = member(id);
-        int pieces = member.diskWork.size();
-        for (int i = 0; i < pieces; i++) {
-            member.turn(member.diskWork.remove().done());
-        }
-        return pieces > 0;
-    }
 
     /** Lets a disk do the next thing that it was asked for. */
     void workOnce(int id) {
@@ -380,45 +268,16 @@ final class SmallCluster {
         }
     }
 
-    void slow(int id, boolean is) {
-        if (is) {
-            slow.add(id);
-        } else {
-            slow.remove(id);
-        }
+    /** Tells the milestones only. */
+    @Override
+    public void settle() {
+        briefly(super::settle);
     }
 
-    void pass(int id, long millis) {
-        SmallMember member = member(id);
-        member.now += millis * MILLI;
-        member.turn(() -> {});
-    }
-
-    /** Lets everything arrive and every disk work, until nothing is left; tells the milestones only. */
-    void settle() {
-        briefly(() -> {
-            int round = 0;
-            while (step()) {
-                assertTrue(++round <= MOST_ROUNDS, "never settles");
-            }
-        });
-    }
-
-    private boolean step() {
-        boolean any = deliver(List.of());
-        for (int id : running()) {
-            any |= !slow.contains(id) && work(id);
-        }
-        return any;
-    }
-
-    /** Settles again and again while time goes on for everybody. */
-    void run(long millis) {
-        for (long passed = 0; passed < millis; passed += 10) {
-            settle();
-            briefly(() -> running().forEach(id -> pass(id, 10)));
-        }
-        settle();
+    /** Tells the milestones only. */
+    @Override
+    public void run(long millis) {
+        briefly(() -> super.run(millis));
     }
 
     // ---- what a script asks of a member ----
@@ -443,8 +302,8 @@ final class SmallCluster {
 
     void change(int id, List<Integer> voters, List<Integer> observers) {
         List<ClusterMember> wanted = new ArrayList<>();
-        voters.forEach(voter -> wanted.add(member(voter, false)));
-        observers.forEach(observer -> wanted.add(member(observer, true)));
+        voters.forEach(voter -> wanted.add(listedAs(voter, false)));
+        observers.forEach(observer -> wanted.add(listedAs(observer, true)));
         member(id).turn(() -> {
             if (!member(id).replica.changeMembership(ClusterMembership.of(wanted))) {
                 tell(id + " does not change the membership");

@@ -1,15 +1,19 @@
 package io.pinfold.server.consensus;
 
+import io.pinfold.server.rehearsal.InMemoryEnsemble;
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.DiskResult;
 import io.pinfold.server.storage.LogEntry;
 import io.pinfold.wire.MalformedFrameException;
 import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** One replica of a {@link SmallCluster}: what it asks for is told at once, and done when the script says so. */
-final class SmallMember implements ReplicaEffects {
+final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<SmallMember> {
     record DiskJob(Supplier<String> what, Runnable done) {}
 
     final int id;
@@ -21,6 +25,7 @@ final class SmallMember implements ReplicaEffects {
     long now;
 
     private final SmallCluster cluster;
+    private final TreeMap<Integer, Consumer<Message>> links = new TreeMap<>();
     /** The last entry that was handed over as committed. */
     long appliedZxid;
 
@@ -59,6 +64,38 @@ final class SmallMember implements ReplicaEffects {
         cluster.onTurn(this);
     }
 
+    @Override
+    public PeerHello hello() {
+        return replica.hello();
+    }
+
+    @Override
+    public void onPeerUp(SmallMember peer, PeerHello hello, Queue<Runnable> wire) {
+        links.put(peer.id, message -> wire.add(() -> peer.turn(() -> peer.replica.onMessage(id, message))));
+        turn(() -> replica.onPeerUp(peer.id, hello));
+    }
+
+    @Override
+    public void onPeerDown(int peer, boolean closed) {
+        links.remove(peer);
+        turn(() -> replica.onPeerDown(peer, closed));
+    }
+
+    @Override
+    public boolean work() {
+        int pieces = diskWork.size();
+        for (int i = 0; i < pieces; i++) {
+            turn(diskWork.remove().done());
+        }
+        return pieces > 0;
+    }
+
+    @Override
+    public void pass(long millis) {
+        now += millis * 1_000_000;
+        turn(() -> {});
+    }
+
     private void tell(String what) {
         cluster.tell(id + " " + what);
     }
@@ -70,7 +107,7 @@ final class SmallMember implements ReplicaEffects {
     @Override
     public void send(int peer, Message message) {
         tellDetail(() -> "to " + peer + ": " + Told.message(message));
-        cluster.send(id, peer, message);
+        links.getOrDefault(peer, lost -> {}).accept(message);
     }
 
     @Override

@@ -68,9 +68,9 @@ class AuditTest {
     void everyMemberLogsTheZnodesOfAnEndedSession() {
         EngineTeam team = new EngineTeam(3, Policy.DEFAULT);
         for (int id = 1; id <= 3; id++) {
-            team.mate(id).auditsEverything = true;
+            team.member(id).auditsEverything = true;
         }
-        EngineClient far = team.mate(2).session();
+        EngineClient far = team.member(2).session();
         far.send(create("/a", 1, Acl.OPEN));
         team.settleSubmitted(2);
         far.send(new Request.CloseSession());
@@ -79,7 +79,7 @@ class AuditTest {
         for (int id = 1; id <= 3; id++) {
             assertEquals(
                     1,
-                    team.mate(id).audited.stream()
+                    team.member(id).audited.stream()
                             .filter(line -> line.contains("ephemeralZNodeDeletionOnSessionCloseOrExpire"))
                             .count(),
                     "member " + id);
@@ -168,13 +168,13 @@ class AuditTest {
     @Test
     void memberOfTheClientWritesTheLine() {
         EngineTeam team = new EngineTeam(3, Policy.DEFAULT);
-        EngineClient far = team.mate(2).session();
+        EngineClient far = team.member(2).session();
         far.send(new Request.SetAcl("/", Acl.OPEN, -1));
         team.settleSubmitted(2);
         assertEquals(
                 List.of(0, 1, 0),
                 List.of(1, 2, 3).stream()
-                        .map(id -> team.mate(id).audited.size())
+                        .map(id -> team.member(id).audited.size())
                         .toList());
     }
 

@@ -156,19 +156,19 @@ class ContainerManagerTest {
     @Test
     void nextLeaderWhoseClockIsAheadLetsZnodesLiveAsLongAsTheyMay() {
         EngineTeam team = new EngineTeam(3, new Policy(true, "", true, false, new Policy.Removal(1000, 10_000, 0)));
-        team.mate(2).aheadMillis = 24L * 60 * MINUTE;
-        EngineClient writer = team.mate(3).session();
+        team.member(2).aheadMillis = 24L * 60 * MINUTE;
+        EngineClient writer = team.member(3).session();
         team.run(100);
         writer.send(new Request.Create(
                 OpCode.CREATE_TTL, "/t", null, Acl.OPEN, CreateMode.PERSISTENT_WITH_TTL.flag(), 6000));
         team.settleSubmitted(3);
 
-        team.isolate(1);
+        team.isolate(1, false);
         team.run(4000);
-        assertEquals(2, team.mate(3).engine.status().leader());
-        assertNotNull(team.mate(3).tree.get("/t"));
+        assertEquals(2, team.member(3).engine.status().leader());
+        assertNotNull(team.member(3).tree.get("/t"));
         team.run(5000);
-        assertNull(team.mate(3).tree.get("/t"));
+        assertNull(team.member(3).tree.get("/t"));
     }
 
     @Test

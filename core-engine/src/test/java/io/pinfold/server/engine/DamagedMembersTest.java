@@ -51,12 +51,12 @@ class DamagedMembersTest {
         team.kill(follower);
         flip(team.disk(follower), first(team.disk(follower), "log-"), 6000);
         team.start(follower);
-        assertNotNull(team.mate(follower).storage.lostRange());
+        assertNotNull(team.member(follower).storage.lostRange());
         team.recover();
         team.checkNothingIsLost();
         team.kill(follower);
         team.start(follower);
-        assertNull(team.mate(follower).storage.lostRange());
+        assertNull(team.member(follower).storage.lostRange());
     }
 
     @Test
@@ -66,7 +66,7 @@ class DamagedMembersTest {
         team.kill(leader);
         flip(team.disk(leader), last(team.disk(leader), "log-"), 4200);
         team.start(leader);
-        assertNotNull(team.mate(leader).storage.lostRange());
+        assertNotNull(team.member(leader).storage.lostRange());
         team.recover();
         assertNotEquals(leader, team.leader());
         team.checkNothingIsLost();
@@ -90,10 +90,10 @@ class DamagedMembersTest {
         team.start(damaged);
         team.run(20_000);
         assertEquals(0, team.leader());
-        assertNotNull(team.mate(damaged).storage.lostRange());
+        assertNotNull(team.member(damaged).storage.lostRange());
         assertTrue(
-                team.mate(damaged).notices.get(0).contains("cannot be read any more"),
-                team.mate(damaged).notices.toString());
+                team.member(damaged).notices.get(0).contains("cannot be read any more"),
+                team.member(damaged).notices.toString());
 
         team.start(leader);
         team.recover();
@@ -132,7 +132,7 @@ class DamagedMembersTest {
         team.run(20_000);
         assertEquals(0, team.leader());
         for (int id = 1; id <= 3; id++) {
-            List<String> notices = team.mate(id).notices;
+            List<String> notices = team.member(id).notices;
             String last = notices.get(notices.size() - 1);
             assertTrue(
                     last.contains("a majority of the voters [1, 2, 3] has lost its data: the data directories of the"
@@ -155,10 +155,10 @@ class DamagedMembersTest {
         team.run(20_000);
         assertEquals(0, team.leader());
         for (int id = 1; id <= 3; id++) {
-            assertTrue(team.mate(id).notices.get(0).contains("there is no leader: what was durable here up to"));
+            assertTrue(team.member(id).notices.get(0).contains("there is no leader: what was durable here up to"));
         }
         for (int id = 1; id <= 3; id++) {
-            long from = team.mate(id).storage.lostRange().fromZxid();
+            long from = team.member(id).storage.lostRange().fromZxid();
             team.kill(id);
             team.disk(id).put("accept-loss-from-0x" + Long.toHexString(from), new byte[0]);
             team.start(id);
@@ -187,7 +187,7 @@ class DamagedMembersTest {
                 flip(team.disk(follower), snapshot, 200);
             }
             team.start(follower);
-            assertEquals(damaged == 2, team.mate(follower).storage.lostRange() != null);
+            assertEquals(damaged == 2, team.member(follower).storage.lostRange() != null);
             team.recover();
             team.checkNothingIsLost();
         }
@@ -254,12 +254,15 @@ class DamagedMembersTest {
         team.run(10_000);
         assertEquals(0, team.leader());
         assertTrue(
-                team.mate(1).notices.get(0).contains("all of its voters [1, 2, 3] are up: the members [3] are missing"),
-                team.mate(1).notices.toString());
+                team.member(1)
+                        .notices
+                        .get(0)
+                        .contains("all of its voters [1, 2, 3] are up: the members [3] are missing"),
+                team.member(1).notices.toString());
         team.start(3);
         team.run(10_000);
         assertEquals(0, team.leader());
-        assertTrue(team.mate(3).storage.lastZxid() >= 150, "what the third one has is still there");
+        assertTrue(team.member(3).storage.lastZxid() >= 150, "what the third one has is still there");
     }
 
     @Test
@@ -274,8 +277,8 @@ class DamagedMembersTest {
         team.start(follower);
         team.recover();
         assertTrue(
-                team.mate(follower).notices.get(0).contains("its data directory is an older copy"),
-                team.mate(follower).notices.toString());
+                team.member(follower).notices.get(0).contains("its data directory is an older copy"),
+                team.member(follower).notices.toString());
         team.checkNothingIsLost();
     }
 
@@ -283,12 +286,10 @@ class DamagedMembersTest {
     void memberWithAFullDiskContinuesWhenThereIsSpace() throws IOException {
         WritingTeam team = written(NO_SNAPSHOTS);
         for (int full : List.of(team.follower(), team.leader())) {
-            EngineTeam.Mate member = team.mate(full);
+            EngineTeam.Mate member = team.member(full);
             team.disk(full).capacity(team.disk(full).used() + 3_000);
-            int writer = team.mates.keySet().stream()
-                    .filter(id -> id != full)
-                    .findFirst()
-                    .orElseThrow();
+            int writer =
+                    team.running().stream().filter(id -> id != full).findFirst().orElseThrow();
             team.write(writer, 200);
             assertTrue(member.stoppedBecause.contains("No space left on device"), member.stoppedBecause);
             team.write(writer, 10);

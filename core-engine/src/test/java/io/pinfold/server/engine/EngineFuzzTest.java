@@ -70,7 +70,7 @@ class EngineFuzzTest {
             FuzzedInput input = new FuzzedInput(seed, 5_000);
             EngineTeam team = new EngineTeam(3);
             int member = 1 + input.below(3);
-            Engine engine = team.mate(member).engine;
+            Engine engine = team.member(member).engine;
             String[] closed = {"not linked yet"};
             PeerLink[] link = new PeerLink[1];
             for (int i = 0; i < FRAMES; i++) {
@@ -86,16 +86,16 @@ class EngineFuzzTest {
                         }
                     };
                     PeerHello hello = new PeerHello(new UUID(1, 1), 5, true, true);
-                    team.mate(member).turn(() -> engine.onPeerUp(9, hello, new byte[32], link[0]));
+                    team.member(member).turn(() -> engine.onPeerUp(9, hello, new byte[32], link[0]));
                 }
                 byte[] frame = input.peerFrame(engine.status().epoch());
-                team.mate(member).turn(() -> engine.onPeerFrame(9, link[0], frame, 0, frame.length));
+                team.member(member).turn(() -> engine.onPeerFrame(9, link[0], frame, 0, frame.length));
                 if (input.below(20) == 0) {
                     team.run(20);
                 }
             }
             team.run(1000);
-            EngineClient client = team.mate(member).session();
+            EngineClient client = team.member(member).session();
             client.send(new Request.SetData("/", new byte[1], -1));
             team.settleSubmitted(member);
             assertEquals(List.of("1 0"), client.received());

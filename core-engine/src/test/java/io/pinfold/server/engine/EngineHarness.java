@@ -6,6 +6,7 @@ import io.pinfold.server.consensus.RecoveredReplica;
 import io.pinfold.server.consensus.ReplicaOptions;
 import io.pinfold.server.consensus.ReplicatedLog;
 import io.pinfold.server.consensus.Vote;
+import io.pinfold.server.rehearsal.InMemoryEffects;
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.DiskResult;
 import io.pinfold.server.storage.LogEntry;
@@ -22,6 +23,7 @@ final class EngineHarness extends InMemoryEffects {
     static final int MAX_SESSION = 20_000;
 
     final List<LogEntry> log = new ArrayList<>();
+    final List<String> audited = new ArrayList<>();
     final List<String> snapshotCalls = new ArrayList<>();
     final List<byte[]> snapshotBlocks = new ArrayList<>();
     Set<AuditLine.Kind> auditing = Set.of(AuditLine.Kind.values());
@@ -199,6 +201,11 @@ final class EngineHarness extends InMemoryEffects {
         if (answersCommits) {
             engine.onSnapshotDone();
         }
+    }
+
+    @Override
+    public void audit(String line) {
+        audited.add(line.replace('\t', ' '));
     }
 
     @Override

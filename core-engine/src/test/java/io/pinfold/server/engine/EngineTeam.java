@@ -5,6 +5,8 @@ import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.ClusterWarning;
 import io.pinfold.server.consensus.ReplicaOptions;
 import io.pinfold.server.recovery.Recovery;
+import io.pinfold.server.rehearsal.EngineMember;
+import io.pinfold.server.rehearsal.FaultyEnsemble;
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.DiskQueue;
 import io.pinfold.server.storage.MemoryDisk;
@@ -13,36 +15,23 @@ import io.pinfold.server.storage.Storage;
 import io.pinfold.server.storage.StorageOptions;
 import io.pinfold.server.tree.DataTree;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 
 /**
- * Whole members without threads and sockets: engines that are linked with each other, and have their storage on disks in memory. The
+ * Whole engines with their storage on disks in memory. The
  * test decides which message arrives when, when disks are done, and what fails.
  */
-class EngineTeam {
+class EngineTeam extends FaultyEnsemble<EngineTeam.Mate> {
     private static final long MILLI = 1_000_000;
     /** So few that a member which is behind gets entries from the disk of the leader. */
     private static final int RECENT_BYTES = 4_000;
 
     final TreeMap<Integer, MemoryDisk> disks = new TreeMap<>();
-    /** The members that run. */
-    final TreeMap<Integer, Mate> mates = new TreeMap<>();
-    /** Frames under way, by {@code from>to}. */
-    private final TreeMap<String, ArrayDeque<byte[]>> wires = new TreeMap<>();
-
-    private final TreeMap<String, PeerLink> links = new TreeMap<>();
-    /** Where frames get stuck. */
-    final TreeSet<String> blocked = new TreeSet<>();
-    /** Members whose disks are not done with anything. */
-    final TreeSet<Integer> slow = new TreeSet<>();
 
     /** Election timeouts depend on it; the same ones for all members let the first one win. */
     LongSupplier random = () -> 0;
@@ -125,30 +114,25 @@ class EngineTeam {
 
     /** Starts a member from its disk, and links it with all others. */
     void start(int id) throws IOException {
-        mates.put(id, new Mate(id, open(id)));
-        mates.keySet().stream().filter(other -> other != id).forEach(other -> link(other, id));
+        members.put(id, new Mate(id, open(id)));
+        running().stream().filter(other -> other != id).forEach(other -> link(other, id));
     }
 
     /** Ends a member as kill -9 does; what it had written is there. */
     void kill(int id) {
-        lose(id);
+        crash(id);
         disks.put(id, disks.get(id).afterKill());
     }
 
     /** Ends a member by a power failure; of what was not forced, any part is lost. */
     void powerFails(int id) {
-        lose(id);
+        crash(id);
         disks.put(id, disks.get(id).afterCrash(chance));
-    }
-
-    private void lose(int id) {
-        mates.remove(id);
-        mates.keySet().forEach(other -> unlink(other, id, true));
     }
 
     /** Ends the turn in which a client of a member said something, and settles. */
     void settleSubmitted(int id) {
-        mate(id).turn(() -> {});
+        member(id).turn(() -> {});
         settle();
     }
 
@@ -156,148 +140,28 @@ class EngineTeam {
         return disks.get(id);
     }
 
-    Mate mate(int id) {
-        return mates.get(id);
-    }
-
-    // ---- the network ----
-
-    void link(int a, int b) {
-        Mate one = mate(a);
-        Mate other = mate(b);
-        PeerLink toB = open(a, b);
-        PeerLink toA = open(b, a);
-        one.turn(() -> one.engine.onPeerUp(b, other.engine.hello(), other.engine.sessionKey(), toB));
-        other.turn(() -> other.engine.onPeerUp(a, one.engine.hello(), one.engine.sessionKey(), toA));
-    }
-
-    private PeerLink open(int from, int to) {
-        ArrayDeque<byte[]> wire = new ArrayDeque<>();
-        PeerLink link = new PeerLink() {
-            @Override
-            public void send(byte[] bytes, int length) {
-                wire.add(Arrays.copyOf(bytes, length));
-            }
-
-            @Override
-            public void close(String reason) {
-                throw new AssertionError(reason);
-            }
-        };
-        wires.put(from + ">" + to, wire);
-        links.put(from + ">" + to, link);
-        return link;
-    }
-
-    void unlink(int a, int b) {
-        unlink(a, b, false);
-    }
-
-    /** @param closed whether the other process closed the link */
-    private void unlink(int a, int b, boolean closed) {
-        for (int[] ends : new int[][] {{a, b}, {b, a}}) {
-            String wire = ends[0] + ">" + ends[1];
-            wires.remove(wire);
-            PeerLink link = links.remove(wire);
-            Mate mate = mate(ends[0]);
-            if (mate != null && link != null) {
-                mate.turn(() -> mate.engine.onPeerDown(ends[1], link, closed));
-            }
-        }
-    }
-
-    /** Lets arrive what is under way from one member to another. {@return whether anything was} */
-    boolean deliver(String wire) {
-        return deliver(wire, Integer.MAX_VALUE);
-    }
-
-    private boolean deliver(String wire, int most) {
-        ArrayDeque<byte[]> frames = wires.get(wire);
-        boolean any = frames != null && !frames.isEmpty();
-        int from = Integer.parseInt(wire.substring(0, 1));
-        int to = Integer.parseInt(wire.substring(2));
-        for (int i = any ? Math.min(most, frames.size()) : 0; i > 0; i--) {
-            byte[] frame = frames.remove();
-            mate(to).turn(() -> mate(to).engine.onPeerFrame(from, links.get(to + ">" + from), frame, 0, frame.length));
-        }
-        return any;
-    }
-
-    /** Lets arrive only the frame that was sent first. */
-    void deliverOne(String wire) {
-        if (!deliver(wire, 1)) {
-            throw new AssertionError("nothing is under way on " + wire);
-        }
-    }
-
-    /** Breaks all links of a member. */
-    void isolate(int id) {
-        mates.keySet().forEach(other -> unlink(id, other, false));
-    }
-
-    // ---- time ----
-
-    /** Lets the clocks of some members go on. */
-    void pass(long millis, int... ids) {
-        for (int id : ids) {
-            mate(id).runFor(millis);
-            mate(id).turn(() -> {});
-        }
-    }
-
-    void passForAll(long millis) {
-        pass(millis, mates.keySet().stream().mapToInt(Integer::intValue).toArray());
-    }
-
-    /** Lets everything arrive and every disk be done, until nothing is left. */
-    void settle() {
-        boolean more = true;
-        while (more) {
-            more = step();
-        }
-    }
-
-    /** Lets arrive what is under way now, and disks do what they were asked for. {@return whether that was anything} */
-    boolean step() {
-        boolean any = false;
-        for (String wire : List.copyOf(wires.keySet())) {
-            any |= !blocked.contains(wire) && deliver(wire);
-        }
-        for (Mate mate : List.copyOf(mates.values())) {
-            any |= !slow.contains(mate.id) && mate.work();
-        }
-        return any;
-    }
-
-    /** Settles while time goes on for everybody. */
-    void run(long millis) {
-        for (long passed = 0; passed < millis; passed += 10) {
-            settle();
-            passForAll(10);
-        }
-        settle();
+    List<Mate> members() {
+        return List.copyOf(members.values());
     }
 
     /** One life of a member. */
-    final class Mate extends InMemoryEffects {
+    final class Mate extends EngineMember {
         boolean auditsEverything;
-        final int id;
         final Storage storage;
         final DataTree tree;
         final Engine engine;
         final List<String> notices = new ArrayList<>();
+        final List<String> audited = new ArrayList<>();
         /** What is wrong with the disk. */
         String stoppedBecause = "";
 
         private final DiskQueue queue;
-        private final List<Runnable> diskAnswers = new ArrayList<>();
         private SnapshotWriter snapshot;
-        private long nowMillis;
         /** How far its wall clock is ahead of the others. */
         long aheadMillis;
 
         Mate(int id, Storage storage) throws IOException {
-            this.id = id;
+            super(id);
             this.storage = storage;
             ReplicaOptions replica = new ReplicaOptions(
                     id,
@@ -328,7 +192,7 @@ class EngineTeam {
             EngineStart start = Recovery.recover(storage, listedBy(id), replica, false);
             this.tree = start.tree();
             this.engine = new Engine(options, this, start, 0, 0);
-            this.queue = new DiskQueue(storage, result -> diskAnswers.add(() -> engine.onDisk(result)));
+            this.queue = new DiskQueue(storage, this::answer);
         }
 
         /** Makes its clock show a later time in its next turn. */
@@ -336,19 +200,20 @@ class EngineTeam {
             nowMillis += millis;
         }
 
-        /** Lets time pass, in which the engine looks at its clock. */
-        private void runFor(long millis) {
-            for (long left = millis; left > 0; left -= 200) {
-                later(Math.min(left, 200));
-                engine.advance(nowMillis * MILLI, nowMillis + aheadMillis);
-            }
+        @Override
+        protected Engine engine() {
+            return engine;
         }
 
-        void turn(Runnable input) {
+        @Override
+        protected long wallMillis() {
+            return nowMillis + aheadMillis;
+        }
+
+        @Override
+        public void turn(Runnable input) {
             if (stoppedBecause.isEmpty()) {
-                engine.advance(nowMillis * MILLI, nowMillis + aheadMillis);
-                input.run();
-                endTurn(engine);
+                super.turn(input);
             }
         }
 
@@ -393,17 +258,14 @@ class EngineTeam {
             }
         }
 
-        /** Has the disk do what it was asked for. {@return whether that was anything} */
-        boolean work() {
+        @Override
+        public boolean work() {
             onDisk(() -> {
                 while (queue.begin()) {
                     queue.finish();
                 }
             });
-            List<Runnable> answers = List.copyOf(diskAnswers);
-            diskAnswers.clear();
-            answers.forEach(this::turn);
-            return !answers.isEmpty();
+            return super.work();
         }
 
         @Override
@@ -439,6 +301,11 @@ class EngineTeam {
         @Override
         public void notice(ClusterWarning kind, String what) {
             notices.add(what);
+        }
+
+        @Override
+        public void audit(String line) {
+            audited.add(line.replace('\t', ' '));
         }
 
         @Override

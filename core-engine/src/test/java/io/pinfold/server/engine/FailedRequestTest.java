@@ -11,7 +11,6 @@ import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.TreeListener;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.wire.Request;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,7 +36,7 @@ class FailedRequestTest {
         for (Txn.Create create : List.of(
                 new Txn.Create("/failing", new byte[0], failing, NodeKind.PERSISTENT, 1, 0),
                 new Txn.Create("/sound", new byte[0], Acl.OPEN, NodeKind.PERSISTENT, 2, 0))) {
-            tree.apply(new TxnRecord(tree.lastZxid() + 1, 0, 0, 0, create), TreeListener.NONE);
+            tree.apply(new Txn(tree.lastZxid() + 1, 0, 0, 0, create), TreeListener.NONE);
         }
         return tree;
     }

@@ -14,7 +14,7 @@ class ForwardedMultiTest {
     @ValueSource(ints = {58_000, 150_000})
     void largeTransactionThroughAFollowerFailsLikeAnyOther(int size) {
         EngineTeam team = new EngineTeam(3);
-        EngineClient client = team.mate(2).session();
+        EngineClient client = team.member(2).session();
         List<Request> ops = new ArrayList<>(Collections.nCopies(size, new Request.Check("/", -1)));
         ops.add(new Request.Check("/missing", -1));
 

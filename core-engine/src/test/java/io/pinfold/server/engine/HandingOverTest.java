@@ -14,14 +14,14 @@ class HandingOverTest {
 
     @Test
     void requestsOfAFollowerDuringAFailedHandoverAreCarriedOutAfterIt() {
-        EngineClient client = team.mate(3).session();
+        EngineClient client = team.member(3).session();
         beginToHandOver();
 
         int first = client.create("/a");
-        team.mate(3).turn(() -> {});
+        team.member(3).turn(() -> {});
         team.deliver("3>1");
         int second = client.create("/a/b");
-        team.mate(3).turn(() -> {});
+        team.member(3).turn(() -> {});
         assertEquals(List.of(), client.received());
 
         failToHandOver();
@@ -30,14 +30,14 @@ class HandingOverTest {
 
     @Test
     void requestsAfterAFailedHandoverFollowTheWaitingOnes() {
-        EngineClient client = team.mate(1).session();
+        EngineClient client = team.member(1).session();
         beginToHandOver();
         int first = client.create("/a");
-        team.mate(1).turn(() -> {});
+        team.member(1).turn(() -> {});
 
         int[] second = new int[1];
-        team.mate(1).later(400);
-        team.mate(1).turn(() -> second[0] = client.create("/a/b"));
+        team.member(1).later(400);
+        team.member(1).turn(() -> second[0] = client.create("/a/b"));
         team.blocked.clear();
         team.slow.clear();
         team.settle();
@@ -47,29 +47,29 @@ class HandingOverTest {
     @Test
     void requestsOfALostSessionStayInOrderWhenItIsOpenedAgain() {
         EngineTeam five = new EngineTeam(5);
-        EngineTeam.Mate mate = five.mate(2);
+        EngineTeam.Mate mate = five.member(2);
         EngineClient client = mate.connect();
         five.deliver("2>1");
-        five.deliverOne("1>2"); // the decision, but not the entry
+        five.deliver("1>2", 1); // the decision, but not the entry
         int[] xids = new int[2];
         mate.turn(() -> xids[0] = client.create("/a"));
-        five.isolate(1);
+        five.isolate(1, false);
 
         // Another leader has the log without the session, and commits while the member is not linked with it.
         five.pass(400, 3);
-        while (five.mate(3).engine.status().role() != Role.LEADER) {
+        while (five.member(3).engine.status().role() != Role.LEADER) {
             five.step();
         }
         five.blocked.addAll(List.of("4>3", "5>3"));
         five.settle();
-        five.unlink(2, 3);
+        five.unlink(2, 3, false);
         five.blocked.clear();
         five.settle();
         // Linked again, the member hears of the commit first: the session never was.
         five.link(2, 3);
         five.deliver("3>2");
         mate.turn(() -> xids[1] = client.create("/a/b"));
-        five.isolate(3);
+        five.isolate(3, false);
         five.pass(400, 2);
         five.settle();
 
@@ -81,12 +81,12 @@ class HandingOverTest {
     /** Member 2 shall lead, but is not told, because its disk does not catch up. */
     private void beginToHandOver() {
         team.slow.add(2);
-        EngineClient writer = team.mate(1).session();
+        EngineClient writer = team.member(1).session();
         writer.create("/slow", CreateMode.PERSISTENT);
         team.settle();
         team.blocked.add("3>1");
         team.blocked.add("1>3");
-        team.mate(1).turn(() -> assertTrue(team.mate(1).engine.transferLeadership()));
+        team.member(1).turn(() -> assertTrue(team.member(1).engine.transferLeadership()));
     }
 
     private void failToHandOver() {

@@ -32,7 +32,7 @@ class LeadershipHistoryTest {
 
     @Test
     void memberThatWasCutOffDoesNotTakeAHandOverForAFailure() {
-        team.isolate(3);
+        team.isolate(3, false);
         team.run(3_000);
         handOver();
 
@@ -44,12 +44,12 @@ class LeadershipHistoryTest {
     }
 
     private void handOver() {
-        team.mate(1).turn(() -> assertTrue(team.mate(1).engine.transferLeadership()));
+        team.member(1).turn(() -> assertTrue(team.member(1).engine.transferLeadership()));
         team.settle();
     }
 
     private LeaderPeriod newLeaderAt(int member) {
-        List<LeaderPeriod> periods = team.mate(member).engine.inspect().leaderships();
+        List<LeaderPeriod> periods = team.member(member).engine.inspect().leaderships();
         LeaderPeriod last = periods.get(periods.size() - 1);
         assertNotEquals(0, last.leader());
         assertNotEquals(1, last.leader());

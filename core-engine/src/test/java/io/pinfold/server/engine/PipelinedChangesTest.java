@@ -29,7 +29,7 @@ class PipelinedChangesTest {
     private void begin(int member, int seed) {
         random = new SplittableRandom(seed);
         team = new EngineTeam(3);
-        client = team.mate(member).session();
+        client = team.member(member).session();
         expected = new ArrayList<>();
         exists = false;
     }
@@ -54,7 +54,7 @@ class PipelinedChangesTest {
         for (int seed = 0; seed < RUNS; seed++) {
             begin(member, seed);
             sendChanges(member, CHANGES / 2);
-            team.isolate(1);
+            team.isolate(1, false);
             team.pass(400, 2, 3);
             team.pass(50, 2);
             team.settle();
@@ -78,9 +78,9 @@ class PipelinedChangesTest {
                     ErrorCode refusal = creates ? ErrorCode.NODE_EXISTS : ErrorCode.NO_NODE;
                     expected.add(xid + " " + (creates == exists ? refusal.number() : 0));
                     exists = creates;
-                    team.mate(member).turn(() -> {});
+                    team.member(member).turn(() -> {});
                 }
-                case 1 -> team.mate(1 + random.nextInt(3)).work();
+                case 1 -> team.member(1 + random.nextInt(3)).work();
                 default -> team.deliver((1 + random.nextInt(3)) + ">" + (1 + random.nextInt(3)));
             }
         }

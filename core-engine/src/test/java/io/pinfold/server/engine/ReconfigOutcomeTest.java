@@ -40,15 +40,15 @@ class ReconfigOutcomeTest {
     @Test
     void answerDoesNotReachTheNextProcessOfTheMemberThatAsked() throws IOException {
         EngineTeam team = new EngineTeam(3, POLICY);
-        EngineClient operator = team.mate(2).session();
-        team.mate(2).turn(() -> operator.send(new Request.Reconfig("server.4=m4:2881:3888", null, null, -1)));
+        EngineClient operator = team.member(2).session();
+        team.member(2).turn(() -> operator.send(new Request.Reconfig("server.4=m4:2881:3888", null, null, -1)));
         team.run(100); // the leader waits for member 4
         team.kill(2);
         team.start(2);
         team.run(200);
-        EngineClient user = team.mate(2).session();
+        EngineClient user = team.member(2).session();
         team.blocked.add("2>1");
-        team.mate(2).turn(() -> user.send(new Request.Delete("/absent", -1)));
+        team.member(2).turn(() -> user.send(new Request.Delete("/absent", -1)));
 
         team.add(4);
         team.run(100);
@@ -64,7 +64,7 @@ class ReconfigOutcomeTest {
         team.random = random::nextLong;
         List<EngineClient> clients = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
-            clients.add(team.mate(1 + i % 3).session());
+            clients.add(team.member(1 + i % 3).session());
         }
         TreeSet<String> broken = new TreeSet<>();
         int sent = 0;
@@ -76,14 +76,15 @@ class ReconfigOutcomeTest {
                     if (sent < clients.size()) {
                         EngineClient client = clients.get(sent);
                         String line = "server." + (FIRST + sent) + "=o" + sent + ":1:1:observer";
-                        team.mate(1 + sent % 3).turn(() -> client.send(new Request.Reconfig(line, null, null, -1)));
+                        team.member(1 + sent % 3).turn(() -> client.send(new Request.Reconfig(line, null, null, -1)));
                         sent++;
                     }
                 }
-                case 1 -> team.mate(member).turn(() -> team.mate(member).engine.transferLeadership());
+                case 1 ->
+                    team.member(member).turn(() -> team.member(member).engine.transferLeadership());
                 case 2 -> {
                     if (broken.isEmpty()) {
-                        team.unlink(pair.charAt(0) - '0', pair.charAt(1) - '0');
+                        team.unlink(pair.charAt(0) - '0', pair.charAt(1) - '0', false);
                         broken.add(pair);
                     }
                 }
@@ -112,11 +113,11 @@ class ReconfigOutcomeTest {
     private void check(int seed, EngineTeam team, List<EngineClient> clients) {
         assertEquals(
                 1,
-                team.mates.values().stream()
+                team.members().stream()
                         .filter(mate -> mate.engine.status().role() == Role.LEADER)
                         .count(),
                 "seed " + seed);
-        String members = new String(team.mate(1).tree.config(), StandardCharsets.UTF_8);
+        String members = new String(team.member(1).tree.config(), StandardCharsets.UTF_8);
         for (int i = 0; i < clients.size(); i++) {
             EngineClient client = clients.get(i);
             boolean made = members.contains("server." + (FIRST + i) + "=");

@@ -30,59 +30,59 @@ class ReconfigTest {
     @Test
     void memberJoinsAfterItHasCaughtUp() {
         team.add(4);
-        EngineClient client = team.mate(2).session();
+        EngineClient client = team.member(2).session();
         int xid = client.send(new Request.Reconfig(line(4), null, null, -1));
         team.settleSubmitted(2);
         assertEquals(List.of(xid + " 0"), client.received());
         assertTrue(config(4).startsWith(text(1, 2, 3, 4)));
-        assertEquals(List.of(1, 2, 3, 4), team.mate(1).engine.membership().voters());
+        assertEquals(List.of(1, 2, 3, 4), team.member(1).engine.membership().voters());
     }
 
     @Test
     void stoppedMemberCanJoinAsAnObserverButNotAsAVoter() {
-        EngineClient client = team.mate(1).session();
+        EngineClient client = team.member(1).session();
         int xid = client.send(new Request.Reconfig(line(4), null, null, -1));
         team.settleSubmitted(1);
         assertEquals(List.of(), client.received());
         team.run(9500);
         assertEquals(List.of(xid + " " + ErrorCode.NEW_CONFIG_NO_QUORUM.number()), client.received());
         assertDone(new Request.Reconfig(line(4).replace("participant", "observer"), null, null, -1));
-        assertEquals(List.of(1, 2, 3), team.mate(1).engine.membership().voters());
+        assertEquals(List.of(1, 2, 3), team.member(1).engine.membership().voters());
     }
 
     @Test
     void memberThatStartsDuringTheChangeGetsTimeToCatchUp() {
-        EngineClient client = team.mate(1).session();
+        EngineClient client = team.member(1).session();
         int xid = client.send(new Request.Reconfig(line(4), null, null, -1));
         team.settleSubmitted(1);
         team.run(3000);
         team.add(4);
         team.run(100);
         assertEquals(List.of(xid + " 0"), client.received());
-        assertEquals(List.of(1, 2, 3, 4), team.mate(1).engine.membership().voters());
+        assertEquals(List.of(1, 2, 3, 4), team.member(1).engine.membership().voters());
     }
 
     @Test
     void memberLeaves() {
         assertDone(new Request.Reconfig(null, "3", null, -1));
         assertTrue(config(2).startsWith(text(1, 2)));
-        assertEquals(Role.LEARNER, team.mate(3).engine.status().role());
+        assertEquals(Role.LEARNER, team.member(3).engine.status().role());
     }
 
     @Test
     void requestOfAnExpiredSessionChangesNothing() {
-        EngineClient client = team.mate(2).session();
-        team.mate(1).engine.expireSession(client.sessionId);
+        EngineClient client = team.member(2).session();
+        team.member(1).engine.expireSession(client.sessionId);
         client.send(new Request.Reconfig(null, "3", null, -1));
         team.settleSubmitted(2);
         team.settle();
-        assertEquals(List.of(1, 2, 3), team.mate(1).engine.membership().voters());
+        assertEquals(List.of(1, 2, 3), team.member(1).engine.membership().voters());
     }
 
     @Test
     void changeOfTheMembersIsInTheAuditLog() {
         assertDone(new Request.Reconfig(null, "3", null, -1));
-        List<String> lines = team.mate(1).audited;
+        List<String> lines = team.member(1).audited;
         assertEquals(1, lines.size(), lines::toString);
         assertTrue(
                 lines.get(0).contains(" operation=reconfig znode=/zookeeper/config members=-3 result=success"),
@@ -91,14 +91,14 @@ class ReconfigTest {
 
     @Test
     void leaderThatLeavesHandsOver() {
-        EngineClient client = team.mate(1).session();
+        EngineClient client = team.member(1).session();
         int xid = client.send(new Request.Reconfig(null, "1", null, -1));
         team.settleSubmitted(1);
         team.settle();
         assertEquals(List.of(xid + " 0"), client.received());
-        assertEquals(Role.LEARNER, team.mate(1).engine.status().role());
-        assertTrue(team.mate(2).engine.status().role() == Role.LEADER
-                || team.mate(3).engine.status().role() == Role.LEADER);
+        assertEquals(Role.LEARNER, team.member(1).engine.status().role());
+        assertTrue(team.member(2).engine.status().role() == Role.LEADER
+                || team.member(3).engine.status().role() == Role.LEADER);
     }
 
     @Test
@@ -111,7 +111,7 @@ class ReconfigTest {
     void versionIsTheLastVisibleChange() {
         assertRefused(ErrorCode.BAD_VERSION, new Request.Reconfig(null, "3", null, 0x100000000L));
         assertDone(new Request.Reconfig(null, "3", null, 0x100000001L));
-        long version = MembershipText.version(team.mate(1).tree.config());
+        long version = MembershipText.version(team.member(1).tree.config());
         assertRefused(ErrorCode.BAD_VERSION, new Request.Reconfig(null, "2", null, 0x100000001L));
         assertDone(new Request.Reconfig(null, "2", null, version));
     }
@@ -138,7 +138,7 @@ class ReconfigTest {
     @Test
     void clientWithoutWritePermissionCannotChangeTheMembers() {
         EngineTeam closed = new EngineTeam(3, CLOSED);
-        EngineClient client = closed.mate(1).session();
+        EngineClient client = closed.member(1).session();
         int xid = client.send(new Request.Reconfig(null, "3", null, -1));
         closed.settleSubmitted(1);
         assertEquals(List.of(xid + " " + ErrorCode.NO_AUTH.number()), client.received());
@@ -147,7 +147,7 @@ class ReconfigTest {
     @Test
     void reconfigIsDisabledByDefault() {
         EngineTeam plain = new EngineTeam(3);
-        EngineClient client = plain.mate(1).session();
+        EngineClient client = plain.member(1).session();
         int xid = client.send(new Request.Reconfig(null, "3", null, -1));
         plain.settleSubmitted(1);
         assertEquals(List.of(xid + " " + ErrorCode.RECONFIG_DISABLED.number()), client.received());
@@ -155,8 +155,8 @@ class ReconfigTest {
 
     @Test
     void secondChangeIsRefusedDuringTheFirst() {
-        EngineClient first = team.mate(1).session();
-        EngineClient second = team.mate(1).session();
+        EngineClient first = team.member(1).session();
+        EngineClient second = team.member(1).session();
         team.slow.addAll(List.of(2, 3));
         int one = first.send(new Request.Reconfig(null, "3", null, -1));
         team.settleSubmitted(1);
@@ -173,13 +173,13 @@ class ReconfigTest {
     void changeIsAnsweredAlthoughAnotherClientWritesAtTheSameTime() {
         for (int member = 1; member <= 2; member++) {
             EngineTeam three = new EngineTeam(3, OPEN);
-            EngineClient client = three.mate(member).session();
-            EngineClient writer = three.mate(1).session();
+            EngineClient client = three.member(member).session();
+            EngineClient writer = three.member(1).session();
             three.slow.add(1);
             int xid = client.send(new Request.Reconfig(null, "3", null, -1));
             three.settleSubmitted(member);
-            three.mate(1).turn(() -> {
-                three.mate(1).engine.onDisk(new DiskResult.Forced(Long.MAX_VALUE)); // completes the change
+            three.member(1).turn(() -> {
+                three.member(1).engine.onDisk(new DiskResult.Forced(Long.MAX_VALUE)); // completes the change
                 writer.create("/written");
             });
             three.slow.clear();
@@ -191,9 +191,9 @@ class ReconfigTest {
     @Test
     void pingsAreAnsweredDuringAChange() {
         team.add(4);
-        EngineClient client = team.mate(1).session(4000);
+        EngineClient client = team.member(1).session(4000);
         team.slow.add(4);
-        team.mate(1).turn(() -> client.create("/before"));
+        team.member(1).turn(() -> client.create("/before"));
         team.settle();
         team.run(1000); // so that it counts as missing
         client.received();
@@ -209,38 +209,38 @@ class ReconfigTest {
         team.slow.clear();
         team.settle();
         assertEquals(List.of(change + " 0", read + " 0"), client.received());
-        assertTrue(team.mate(1).tree.sessions().contains(client.sessionId));
+        assertTrue(team.member(1).tree.sessions().contains(client.sessionId));
     }
 
     @Test
     void changeToVotersWithoutAMajorityIsAbandoned() {
         EngineTeam five = new EngineTeam(5, OPEN);
-        EngineClient client = five.mate(1).session();
-        five.isolate(4);
-        five.isolate(5);
+        EngineClient client = five.member(1).session();
+        five.isolate(4, false);
+        five.isolate(5, false);
         five.run(1000);
         int xid = client.send(new Request.Reconfig(null, "2,3", null, -1));
         five.settleSubmitted(1);
         five.run(9500);
         assertEquals(List.of(xid + " " + ErrorCode.NEW_CONFIG_NO_QUORUM.number()), client.received());
-        assertTrue(five.mate(1).engine.status().serving());
-        assertEquals(List.of(1, 2, 3, 4, 5), five.mate(1).engine.membership().voters());
+        assertTrue(five.member(1).engine.status().serving());
+        assertEquals(List.of(1, 2, 3, 4, 5), five.member(1).engine.membership().voters());
     }
 
     @Test
     void abandonedChangeIsNotTakenForTheNextOne() {
         EngineTeam five = new EngineTeam(5, OPEN);
-        EngineClient client = five.mate(1).session();
-        EngineClient next = five.mate(1).session();
-        five.isolate(4);
-        five.isolate(5);
+        EngineClient client = five.member(1).session();
+        EngineClient next = five.member(1).session();
+        five.isolate(4, false);
+        five.isolate(5, false);
         five.run(1000);
         int xid = client.send(new Request.Reconfig(null, "2,3", null, -1));
         five.settleSubmitted(1);
         five.run(8700);
         assertEquals(List.of(), client.received());
-        five.mate(1).later(500);
-        five.mate(1).turn(() -> next.send(new Request.Reconfig("server.6=o:1:1:observer", null, null, -1)));
+        five.member(1).later(500);
+        five.member(1).turn(() -> next.send(new Request.Reconfig("server.6=o:1:1:observer", null, null, -1)));
         five.settle();
         assertEquals(List.of(xid + " " + ErrorCode.NEW_CONFIG_NO_QUORUM.number()), client.received());
         assertEquals(List.of("1 0"), next.received());
@@ -257,28 +257,28 @@ class ReconfigTest {
 
     @Test
     void changeThatWasLostWithTheLeaderIsMadeByTheNextOne() {
-        EngineClient client = team.mate(2).session();
+        EngineClient client = team.member(2).session();
         team.blocked.addAll(List.of("1>2", "1>3"));
         int xid = client.send(new Request.Reconfig(null, "1", null, -1));
         team.settleSubmitted(2);
-        team.isolate(1);
+        team.isolate(1, false);
         team.blocked.clear();
         team.pass(400, 2);
         team.settle();
         assertEquals("", client.closedBecause);
         assertEquals(List.of(xid + " 0"), client.received());
-        assertEquals(List.of(2, 3), team.mate(2).engine.membership().voters());
+        assertEquals(List.of(2, 3), team.member(2).engine.membership().voters());
     }
 
     @Test
     void changeDuringAHandoverIsMadeByTheNextLeader() {
         for (int member = 1; member <= 3; member++) {
             EngineTeam three = new EngineTeam(3, OPEN);
-            EngineClient client = three.mate(member).session();
-            EngineClient writer = three.mate(1).session();
+            EngineClient client = three.member(member).session();
+            EngineClient writer = three.member(1).session();
             three.slow.addAll(List.of(2, 3));
-            three.mate(1).turn(() -> writer.create("/slow"));
-            three.mate(1).turn(() -> assertTrue(three.mate(1).engine.transferLeadership()));
+            three.member(1).turn(() -> writer.create("/slow"));
+            three.member(1).turn(() -> assertTrue(three.member(1).engine.transferLeadership()));
             int xid = client.send(new Request.Reconfig(null, "1", null, -1));
             three.settleSubmitted(member);
             assertEquals(List.of(), client.received());
@@ -286,19 +286,19 @@ class ReconfigTest {
             three.settle();
             assertEquals("", client.closedBecause);
             assertEquals(List.of(xid + " 0"), client.received());
-            assertEquals(List.of(2, 3), three.mate(2).engine.membership().voters());
+            assertEquals(List.of(2, 3), three.member(2).engine.membership().voters());
         }
     }
 
     @Test
     void connectionClosesWhenTheLeaderIsLostDuringAChange() {
-        EngineClient client = team.mate(2).session();
+        EngineClient client = team.member(2).session();
         client.send(new Request.Reconfig(null, "1", null, -1));
-        team.mate(2).turn(() -> {});
+        team.member(2).turn(() -> {});
         team.deliver("2>1");
         team.blocked.addAll(List.of("2>1", "3>1"));
         team.settle();
-        team.isolate(1);
+        team.isolate(1, false);
         team.blocked.clear();
         team.pass(400, 2);
         team.settle();
@@ -308,64 +308,64 @@ class ReconfigTest {
 
     @Test
     void connectionClosesWhenTheSameLeaderMayStillBeginTheChange() {
-        EngineClient client = team.mate(2).session();
+        EngineClient client = team.member(2).session();
         team.blocked.add("3>1");
         team.run(700);
         client.send(new Request.Reconfig(null, "2", null, -1));
         team.settleSubmitted(2);
-        team.unlink(1, 2);
+        team.unlink(1, 2, false);
         team.link(1, 2);
         team.settle();
         assertEquals(
                 "the leader was lost during a change of the members, so the result is unknown", client.closedBecause);
         team.blocked.clear();
         team.run(100);
-        assertEquals(List.of(1, 3), team.mate(1).engine.membership().voters());
+        assertEquals(List.of(1, 3), team.member(1).engine.membership().voters());
     }
 
     @Test
     void memberDoesNotJoinWhenTheLeaderIsLost() {
         List<ClusterMember> four =
-                new ArrayList<>(team.mate(1).engine.membership().members());
+                new ArrayList<>(team.member(1).engine.membership().members());
         four.add(new ClusterMember(4, 0, false, "m4", 2881, 3888, "2181"));
-        team.mate(1).turn(() -> assertTrue(team.mate(1).engine.changeMembership(ClusterMembership.of(four))));
+        team.member(1).turn(() -> assertTrue(team.member(1).engine.changeMembership(ClusterMembership.of(four))));
         team.settle();
-        team.isolate(1);
+        team.isolate(1, false);
         team.pass(400, 2);
         team.settle();
-        EngineClient client = team.mate(2).session();
+        EngineClient client = team.member(2).session();
         int xid = client.send(new Request.Reconfig(null, "1", null, -1));
         team.settleSubmitted(2);
         assertEquals(List.of(xid + " 0"), client.received());
-        assertEquals(List.of(2, 3), team.mate(2).engine.membership().voters());
+        assertEquals(List.of(2, 3), team.member(2).engine.membership().voters());
     }
 
     @Test
     void memberReportsThatItsFileHasAnotherAddressForClients() {
         assertDone(new Request.Reconfig("server.1=m1:2881:3888:participant;0.0.0.0:2181", null, null, -1));
-        assertEquals("", team.mate(1).engine.inspect().configurationDifference());
+        assertEquals("", team.member(1).engine.inspect().configurationDifference());
 
         assertDone(new Request.Reconfig("server.1=m1:2881:3888:participant;127.0.0.1:2181", null, null, -1));
         assertEquals(
                 "server.1 is listed as m1:2881:3888:participant;2181, but agreed on as"
                         + " m1:2881:3888:participant;127.0.0.1:2181: this member serves clients at the address in its"
                         + " file until you correct the line and restart it; or change the member with reconfig -add",
-                team.mate(1).engine.inspect().configurationDifference());
-        assertEquals("", team.mate(2).engine.inspect().configurationDifference());
+                team.member(1).engine.inspect().configurationDifference());
+        assertEquals("", team.member(2).engine.inspect().configurationDifference());
     }
 
     @Test
     void agreementWithoutAnAddressForClientsDiffersFromNoFile() {
         team.add(4);
         assertDone(new Request.Reconfig("server.4=m4:2881:3888:participant", null, null, -1));
-        assertEquals("", team.mate(4).engine.inspect().configurationDifference());
+        assertEquals("", team.member(4).engine.inspect().configurationDifference());
     }
 
     @Test
     void watchReportsAChangeOnce() {
-        EngineClient watcher = team.mate(3).session();
+        EngineClient watcher = team.member(3).session();
         watcher.send(new Request.GetData("/zookeeper/config", true));
-        team.mate(3).turn(() -> {});
+        team.member(3).turn(() -> {});
         watcher.received();
         assertDone(new Request.Reconfig(null, "2", null, -1));
         assertEquals(List.of("event NODE_DATA_CHANGED /zookeeper/config"), watcher.received());
@@ -376,14 +376,14 @@ class ReconfigTest {
     }
 
     private void assertRefused(ErrorCode expected, Request.Reconfig request) {
-        EngineClient client = team.mate(1).session();
+        EngineClient client = team.member(1).session();
         int xid = client.send(request);
         team.settleSubmitted(1);
         assertEquals(List.of(xid + " " + expected.number()), client.received(), request::toString);
     }
 
     private String config(int member) {
-        return new String(Objects.requireNonNull(team.mate(member).tree.config()), StandardCharsets.UTF_8);
+        return new String(Objects.requireNonNull(team.member(member).tree.config()), StandardCharsets.UTF_8);
     }
 
     private static String text(int... members) {

@@ -14,15 +14,15 @@ class ReplacedLeaderTest {
 
     @Test
     void refusalThatRestsOnAnOldStateIsNotSent() {
-        EngineClient client = team.mate(1).session();
+        EngineClient client = team.member(1).session();
         team.blocked.addAll(List.of("1>2", "1>3", "2>1", "3>1"));
         electMember2();
-        EngineClient other = team.mate(2).session();
+        EngineClient other = team.member(2).session();
         other.create("/new");
         team.settleSubmitted(2);
         assertEquals(List.of("1 0"), other.received());
 
-        assertEquals(Role.LEADER, team.mate(1).engine.status().role());
+        assertEquals(Role.LEADER, team.member(1).engine.status().role());
         client.send(new Request.Delete("/new", -1));
         team.settleSubmitted(1);
         team.blocked.clear();
@@ -32,19 +32,19 @@ class ReplacedLeaderTest {
 
     @Test
     void readIsNotAnsweredFromTheStateAfterALaterChange() {
-        EngineClient client = team.mate(3).session();
+        EngineClient client = team.member(3).session();
         client.create("/item");
         team.settleSubmitted(3);
         client.received();
         client.send(new Request.Sync("/"));
         client.send(new Request.GetData("/item", false));
         client.send(new Request.Delete("/item", -1));
-        team.mate(3).turn(() -> {});
+        team.member(3).turn(() -> {});
         team.deliver("3>1");
         team.deliver("1>2");
         team.deliver("1>3");
 
-        team.isolate(1);
+        team.isolate(1, false);
         electMember2();
         team.run(100);
         assertEquals(List.of(), client.received());
@@ -54,14 +54,14 @@ class ReplacedLeaderTest {
     @Test
     void changesAreSentToTheNextLeaderInTheirOrder() {
         EngineTeam five = new EngineTeam(5);
-        EngineClient client = five.mate(3).session();
+        EngineClient client = five.member(3).session();
         five.settle();
         five.blocked.addAll(List.of("1>2", "1>4", "1>5"));
         client.send(new Request.Delete("/item", -1)); // refused, which nobody confirms
         client.create("/item");
         five.settleSubmitted(3);
 
-        five.isolate(1);
+        five.isolate(1, false);
         five.blocked.addAll(List.of("3>2", "3>4", "3>5")); // it has the creation, which the others shall lose
         five.random = new SplittableRandom(6)::nextLong;
         five.run(420);
@@ -75,6 +75,6 @@ class ReplacedLeaderTest {
         team.pass(400, 2, 3);
         team.pass(50, 2);
         team.settle();
-        assertEquals(Role.LEADER, team.mate(2).engine.status().role());
+        assertEquals(Role.LEADER, team.member(2).engine.status().role());
     }
 }

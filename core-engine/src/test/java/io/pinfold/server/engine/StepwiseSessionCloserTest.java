@@ -87,7 +87,7 @@ class StepwiseSessionCloserTest {
     @Test
     void sessionOfAFollowersClientEndsInSteps() {
         EngineTeam team = new EngineTeam(3);
-        EngineClient client = team.mate(2).session();
+        EngineClient client = team.member(2).session();
         client.send(ephemerals());
         team.settleSubmitted(2);
         client.received();
@@ -96,8 +96,8 @@ class StepwiseSessionCloserTest {
         team.settleSubmitted(2);
 
         assertEquals(List.of("2 0"), client.received());
-        assertNull(team.mate(3).tree.get("/0"));
-        assertFalse(team.mate(3).tree.sessions().contains(client.sessionId));
+        assertNull(team.member(3).tree.get("/0"));
+        assertFalse(team.member(3).tree.sessions().contains(client.sessionId));
     }
 
     /** {@return an engine that stopped when some, but not all, of the znodes of an expired session were deleted} */

@@ -19,7 +19,7 @@ class StrangePeerTest {
     private static final int STRANGER = 9;
 
     private final EngineTeam team = new EngineTeam(3);
-    private final Engine engine = team.mate(2).engine;
+    private final Engine engine = team.member(2).engine;
     private String closedBecause = "";
 
     private final PeerLink link = new PeerLink() {
@@ -35,18 +35,18 @@ class StrangePeerTest {
     @BeforeEach
     void greet() {
         PeerHello hello = new PeerHello(new UUID(1, 1), 5, true, true);
-        team.mate(2).turn(() -> engine.onPeerUp(STRANGER, hello, new byte[32], link));
+        team.member(2).turn(() -> engine.onPeerUp(STRANGER, hello, new byte[32], link));
     }
 
     private void say(Message message) {
         JuteWriter out = new JuteWriter();
         MessageCodec.write(out, message);
-        team.mate(2).turn(() -> engine.onPeerFrame(STRANGER, link, out.array(), 0, out.size()));
+        team.member(2).turn(() -> engine.onPeerFrame(STRANGER, link, out.array(), 0, out.size()));
     }
 
     private void assertServes() {
         assertEquals(1, engine.status().leader());
-        EngineClient client = team.mate(2).session();
+        EngineClient client = team.member(2).session();
         client.create("/served");
         team.settleSubmitted(2);
         assertEquals(List.of("1 0"), client.received());

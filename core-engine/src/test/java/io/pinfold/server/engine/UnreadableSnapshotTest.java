@@ -12,6 +12,7 @@ import io.pinfold.server.consensus.RecoveredReplica;
 import io.pinfold.server.consensus.ReplicaOptions;
 import io.pinfold.server.consensus.ReplicatedLog;
 import io.pinfold.server.consensus.Vote;
+import io.pinfold.server.rehearsal.InMemoryEffects;
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.wire.JuteWriter;

@@ -35,10 +35,10 @@ final class WritingTeam extends EngineTeam {
 
     /** Lets a client of a member create so many znodes, as far as that works now. */
     void write(int id, int count) {
-        Mate mate = mate(id);
-        if (mate == null) {
+        if (!running().contains(id)) {
             return;
         }
+        Mate mate = member(id);
         EngineClient client = mate.connect();
         if (!comesTrue(client::hasReceived, PATIENCE_MILLIS)) {
             return;
@@ -65,7 +65,7 @@ final class WritingTeam extends EngineTeam {
     }
 
     int leader() {
-        return mates.values().stream()
+        return members().stream()
                 .filter(mate ->
                         mate.engine.status().serving() && mate.engine.status().leader() == mate.id)
                 .mapToInt(mate -> mate.id)
@@ -74,7 +74,7 @@ final class WritingTeam extends EngineTeam {
     }
 
     int follower() {
-        return mates.keySet().stream().filter(id -> id != leader()).findFirst().orElseThrow();
+        return running().stream().filter(id -> id != leader()).findFirst().orElseThrow();
     }
 
     // ---- what must hold ----
@@ -83,14 +83,14 @@ final class WritingTeam extends EngineTeam {
     void recover() {
         if (!comesTrue(this::isRecovered, 60_000)) {
             throw new AssertionError("the members do not recover: "
-                    + mates.values().stream()
+                    + members().stream()
                             .map(mate -> "\n" + mate.engine.describe() + " " + mate.notices)
                             .toList());
         }
     }
 
     private boolean isRecovered() {
-        return mates.values().stream()
+        return members().stream()
                         .allMatch(mate -> mate.engine.status().voting()
                                 && mate.engine.status().serving()
                                 && mate.storage.lostRange() == null)
@@ -98,15 +98,12 @@ final class WritingTeam extends EngineTeam {
     }
 
     private long countStates() {
-        return mates.values().stream()
-                .map(mate -> mate.tree.digest())
-                .distinct()
-                .count();
+        return members().stream().map(mate -> mate.tree.digest()).distinct().count();
     }
 
     /** Whatever was acknowledged must be there on every member that runs. */
     void checkNothingIsLost() {
-        for (Mate mate : mates.values()) {
+        for (Mate mate : members()) {
             for (String path : acknowledged) {
                 assertNotNull(mate.tree.get(path), path + " is missing on member " + mate.id);
             }

@@ -100,8 +100,8 @@ class AccessControlTest {
         List<Acl> addresses = IntStream.range(0, 40_000)
                 .mapToObj(i -> new Acl(Acl.ALL, "ip", "10.1." + i / 256 + "." + i % 256))
                 .toList();
-        Txn create = new Txn.Create("/a", null, addresses, NodeKind.PERSISTENT, 2);
-        tree.apply(new TxnRecord(1, 0, 0, 0, create), TreeListener.NONE);
+        Txn.Body create = new Txn.Create("/a", null, addresses, NodeKind.PERSISTENT, 2);
+        tree.apply(new Txn(1, 0, 0, 0, create), TreeListener.NONE);
         List<Acl> stored = Objects.requireNonNull(tree.get("/a")).acl();
 
         for (int i = 0; i < 2_000; i++) {

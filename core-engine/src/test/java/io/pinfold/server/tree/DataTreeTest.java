@@ -177,7 +177,7 @@ class DataTreeTest {
     @Test
     void transactionThatDoesNotFitTheTreeThrows() {
         apply(5, create("/a", 1));
-        for (Txn txn : List.of(
+        for (Txn.Body body : List.of(
                 create("/a", 2),
                 create("/missing/x", 1),
                 new Txn.Delete("/missing"),
@@ -186,7 +186,7 @@ class DataTreeTest {
                 new Txn.SetData("/missing", null, 1),
                 new Txn.Create("/e", null, Acl.OPEN, NodeKind.EPHEMERAL, 2),
                 new Txn.Multi(List.of(new Txn.CreateSession(1))))) {
-            assertThrows(IllegalStateException.class, () -> apply(6, txn), txn::toString);
+            assertThrows(IllegalStateException.class, () -> apply(6, body), body::toString);
         }
         assertThrows(IllegalStateException.class, () -> apply(5, create("/b", 2)));
     }
@@ -206,11 +206,11 @@ class DataTreeTest {
         assertEquals(2 * count - 1, node("/").stat().cversion());
     }
 
-    private List<OpResult> apply(long zxid, Txn body) {
-        return tree.apply(new TxnRecord(zxid, 1000 + zxid, 99, 0, body), listener);
+    private List<OpResult> apply(long zxid, Txn.Body body) {
+        return tree.apply(new Txn(zxid, 1000 + zxid, 99, 0, body), listener);
     }
 
-    private static Txn create(String path, long parentCreated) {
+    private static Txn.Body create(String path, long parentCreated) {
         return new Txn.Create(path, null, Acl.OPEN, NodeKind.PERSISTENT, parentCreated);
     }
 

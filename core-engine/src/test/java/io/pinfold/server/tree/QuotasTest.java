@@ -25,7 +25,7 @@ class QuotasTest {
 
     private DataTree tree = new DataTree();
     private final List<ExceededQuota> soft = new ArrayList<>();
-    private final List<TxnRecord> inFlight = new ArrayList<>();
+    private final List<Txn> inFlight = new ArrayList<>();
     private TxnPreparer preparer = preparer();
 
     @Test
@@ -75,7 +75,7 @@ class QuotasTest {
     void quotaCountsTheDeletedEphemeralsOfASession() {
         create("/a", 0);
         quota("count=5");
-        TxnRecord begun = preparer.prepareCreateSession(5000, 1, 0, 0).txn();
+        Txn begun = preparer.prepareCreateSession(5000, 1, 0, 0).txn();
         assertNotNull(begun);
         inFlight.add(begun);
         apply();

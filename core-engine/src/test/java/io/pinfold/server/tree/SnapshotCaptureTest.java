@@ -77,7 +77,7 @@ class SnapshotCaptureTest {
         finish(tree.beginCapture());
         DataTree restored = restore(records());
         SnapshotCapture capture = restored.beginCapture();
-        restored.apply(new TxnRecord(1, 0, 0, 0, new Txn.SetData("/zookeeper", null, 1)), TreeListener.NONE);
+        restored.apply(new Txn(1, 0, 0, 0, new Txn.SetData("/zookeeper", null, 1)), TreeListener.NONE);
         out.reset();
         finish(capture);
         assertEquals(TreeDump.of(tree), TreeDump.of(restore(records())));
@@ -157,8 +157,8 @@ class SnapshotCaptureTest {
         assertTrue(refusal.getMessage().contains("format 2"), refusal.getMessage());
     }
 
-    private void apply(Txn body) {
-        tree.apply(new TxnRecord(tree.lastZxid() + 1, 0, 99, 0, body), TreeListener.NONE);
+    private void apply(Txn.Body body) {
+        tree.apply(new Txn(tree.lastZxid() + 1, 0, 99, 0, body), TreeListener.NONE);
     }
 
     private void finish(SnapshotCapture capture) {

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * now and then the tree is captured while it changes. Whatever differs from the model fails at once.
  */
 final class TreeRun {
-    private record InFlight(TxnRecord txn, List<OpResult> results) {}
+    private record InFlight(Txn txn, List<OpResult> results) {}
 
     final DataTree tree = new DataTree();
     final NaiveTree model = new NaiveTree();
-    final List<TxnRecord> history = new ArrayList<>();
+    final List<Txn> history = new ArrayList<>();
     /** The state at the beginning of each finished capture, and what the capture makes of it. */
     final List<Map.Entry<String, byte[]>> captures = new ArrayList<>();
 
@@ -99,7 +99,7 @@ final class TreeRun {
     private void createSession() {
         PrepareResult result =
                 preparer.prepareCreateSession(4000 + sessions.size(), 1 + random.nextInt(254), random.nextLong(), time);
-        TxnRecord txn = accepted(result, null);
+        Txn txn = accepted(result, null);
         sessions.add(txn.sessionId());
         model.createSession(txn.sessionId(), 3999 + sessions.size());
         assertEquals(model.zxid, txn.zxid());
@@ -113,14 +113,14 @@ final class TreeRun {
             assertEquals(ErrorCode.SESSION_EXPIRED, result.refusal());
             return;
         }
-        TxnRecord txn = accepted(result, List.of());
+        Txn txn = accepted(result, List.of());
         List<String> paths = ((Txn.CloseSession) txn.body()).ephemerals();
         assertEquals(ephemerals, new TreeSet<>(paths));
         assertEquals(ephemerals.size(), paths.size());
     }
 
-    private TxnRecord accepted(PrepareResult result, @Nullable List<OpResult> expected) {
-        TxnRecord txn = result.txn();
+    private Txn accepted(PrepareResult result, @Nullable List<OpResult> expected) {
+        Txn txn = result.txn();
         assertNotNull(txn, () -> "refused with " + result.refusal());
         assertEquals(ErrorCode.OK, result.refusal());
         assertEquals(expected == null ? model.zxid + 1 : model.zxid, txn.zxid());
@@ -203,7 +203,7 @@ final class TreeRun {
     /** A new tree that went through the same transactions, each of them once to bytes and back. */
     DataTree replayed() throws MalformedFrameException {
         DataTree copy = new DataTree();
-        for (TxnRecord txn : history) {
+        for (Txn txn : history) {
             copy.apply(TxnCodec.decode(txn.zxid(), TxnCodec.encode(txn)), TreeListener.NONE);
         }
         return copy;

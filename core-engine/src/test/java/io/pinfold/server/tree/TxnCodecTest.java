@@ -20,19 +20,19 @@ class TxnCodecTest {
 
     @Test
     void creationIsEncoded() {
-        Txn txn = new Txn.Create("/a", new byte[] {1, 2}, Acl.OPEN, NodeKind.EPHEMERAL, 3);
-        assertForm(txn, "01" + "000000022f61" + "000000020102" + OPEN + "01" + "0000000000000003");
+        Txn.Body body = new Txn.Create("/a", new byte[] {1, 2}, Acl.OPEN, NodeKind.EPHEMERAL, 3);
+        assertForm(body, "01" + "000000022f61" + "000000020102" + OPEN + "01" + "0000000000000003");
     }
 
     @Test
     void timeToLiveIsEncoded() {
-        Txn txn = new Txn.Create("/a", null, Acl.OPEN, NodeKind.TTL, 3, 60_000);
-        assertForm(txn, "01" + "000000022f61" + "ffffffff" + OPEN + "03" + "0000000000000003" + "000000000000ea60");
+        Txn.Body body = new Txn.Create("/a", null, Acl.OPEN, NodeKind.TTL, 3, 60_000);
+        assertForm(body, "01" + "000000022f61" + "ffffffff" + OPEN + "03" + "0000000000000003" + "000000000000ea60");
     }
 
     @Test
     void missingDataAndEmptyDataStayDifferent() {
-        Txn none = new Txn.SetData("/a", null, -2);
+        Txn.Body none = new Txn.SetData("/a", null, -2);
         assertForm(none, "03" + "000000022f61" + "ffffffff" + "fffffffe");
         assertForm(new Txn.SetData("/a", new byte[0], 1), "03" + "000000022f61" + "00000000" + "00000001");
     }
@@ -44,15 +44,15 @@ class TxnCodecTest {
 
     @Test
     void changeOfAnAccessListIsEncoded() {
-        Txn txn = new Txn.SetAcl("/a", List.of(new Acl(1, "ip", "::1")), 9);
+        Txn.Body body = new Txn.SetAcl("/a", List.of(new Acl(1, "ip", "::1")), 9);
         assertForm(
-                txn, "04" + "000000022f61" + "00000001" + "00000001" + "000000026970" + "000000033a3a31" + "00000009");
+                body, "04" + "000000022f61" + "00000001" + "00000001" + "000000026970" + "000000033a3a31" + "00000009");
     }
 
     @Test
     void multiIsEncoded() {
-        Txn txn = new Txn.Multi(List.of(new Txn.Check("/a"), new Txn.Delete("/b")));
-        assertForm(txn, "06" + "00000002" + "05000000022f61" + "02000000022f62");
+        Txn.Body body = new Txn.Multi(List.of(new Txn.Check("/a"), new Txn.Delete("/b")));
+        assertForm(body, "06" + "00000002" + "05000000022f61" + "02000000022f62");
         assertForm(new Txn.Multi(List.of()), "06" + "00000000");
     }
 
@@ -64,18 +64,18 @@ class TxnCodecTest {
 
     @Test
     void encodedSizeIsKnownInAdvance() {
-        Txn create = new Txn.Create(
+        Txn.Body create = new Txn.Create(
                 "/ü/\ud83d\ude00/\u20ac", new byte[9], List.of(new Acl(1, "sasl", "ß")), NodeKind.CONTAINER, 1);
-        Txn all = new Txn.Multi(List.of(
+        Txn.Body all = new Txn.Multi(List.of(
                 create,
                 new Txn.SetData("/a", null, 1),
                 new Txn.SetAcl("/a", Acl.CREATOR_ALL, 1),
                 new Txn.Delete("/x"),
                 new Txn.Check("/yy")));
-        Txn mortal = new Txn.Create("/a", null, Acl.OPEN, NodeKind.TTL, 1, 5);
-        for (Txn txn :
+        Txn.Body mortal = new Txn.Create("/a", null, Acl.OPEN, NodeKind.TTL, 1, 5);
+        for (Txn.Body body :
                 List.of(create, mortal, all, new Txn.CreateSession(1), new Txn.CloseSession(List.of("/ö", "/p")))) {
-            assertEquals(TxnCodec.encode(record(txn)).length, TxnCodec.encodedSize(txn), txn::toString);
+            assertEquals(TxnCodec.encode(record(body)).length, TxnCodec.encodedSize(body), body::toString);
         }
     }
 
@@ -114,7 +114,7 @@ class TxnCodecTest {
     @Test
     void damagedBytesAreRefused() {
         Random random = new Random(7);
-        List<TxnRecord> history = new TreeRun(7).steps(400).history;
+        List<Txn> history = new TreeRun(7).steps(400).history;
         for (int i = 0; i < 20_000; i++) {
             byte[] bytes = TxnCodec.encode(history.get(random.nextInt(history.size())));
             for (int damage = random.nextInt(4); damage >= 0; damage--) {
@@ -135,15 +135,15 @@ class TxnCodecTest {
         }
     }
 
-    private static TxnRecord record(Txn body) {
-        return new TxnRecord(4, 0xa0b, 0x0100_0000_0000_0005L, 7, body);
+    private static Txn record(Txn.Body body) {
+        return new Txn(4, 0xa0b, 0x0100_0000_0000_0005L, 7, body);
     }
 
-    private static void assertForm(Txn body, String hex) {
+    private static void assertForm(Txn.Body body, String hex) {
         byte[] bytes = TxnCodec.encode(record(body));
         assertEquals(HEADER + hex, HexFormat.of().formatHex(bytes), () -> new String(bytes, StandardCharsets.UTF_8));
         try {
-            TxnRecord read = TxnCodec.decode(4, bytes);
+            Txn read = TxnCodec.decode(4, bytes);
             assertArrayEquals(bytes, TxnCodec.encode(read));
             assertEquals(
                     record(body).toString().replaceAll("@\\w+", ""),

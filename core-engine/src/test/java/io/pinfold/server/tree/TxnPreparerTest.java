@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Requests are prepared and, unless a test says otherwise, not applied: what follows meets them in flight. */
 class TxnPreparerTest {
     private final DataTree tree = new DataTree();
-    private final List<TxnRecord> inFlight = new ArrayList<>();
+    private final List<Txn> inFlight = new ArrayList<>();
     private TxnPreparer preparer = preparer(Authorizer.OPEN, TxnPreparer.DEFAULT_MAX_TXN_BYTES);
     private long session;
 
@@ -211,7 +211,7 @@ class TxnPreparerTest {
 
     @Test
     void operationsOfATransactionSeeTheEarlierOnes() {
-        TxnRecord txn = accept(prepare(new Request.Multi(List.of(
+        Txn txn = accept(prepare(new Request.Multi(List.of(
                 request("/a", 0),
                 request("/a/b", 0),
                 new Request.SetData("/a/b", new byte[1], 0),
@@ -252,7 +252,7 @@ class TxnPreparerTest {
         accept(prepare(new Request.Delete("/again", -1)));
         accept(create("/again", 1));
         accept(create("/persistent", 0));
-        TxnRecord close = accept(preparer.prepareCloseSession(session, 0, 0));
+        Txn close = accept(preparer.prepareCloseSession(session, 0, 0));
         assertEquals(new Txn.CloseSession(List.of("/applied", "/again", "/pending")), close.body());
         assertRefused(ErrorCode.SESSION_EXPIRED, create("/late", 0));
         assertRefused(ErrorCode.SESSION_EXPIRED, preparer.prepareCloseSession(session, 0, 0));
@@ -265,13 +265,13 @@ class TxnPreparerTest {
     @Test
     void ephemeralOfAFailedTransactionIsForgotten() {
         prepare(new Request.Multi(List.of(request("/e", 1), new Request.Check("/missing", -1))));
-        TxnRecord close = accept(preparer.prepareCloseSession(session, 0, 0));
+        Txn close = accept(preparer.prepareCloseSession(session, 0, 0));
         assertEquals(new Txn.CloseSession(List.of()), close.body());
     }
 
     @Test
     void clientCanCloseItsSession() {
-        TxnRecord close = accept(prepare(Request.CloseSession.INSTANCE));
+        Txn close = accept(prepare(Request.CloseSession.INSTANCE));
         assertEquals(session, close.sessionId());
         assertEquals(new Txn.CloseSession(List.of()), close.body());
     }
@@ -284,8 +284,8 @@ class TxnPreparerTest {
             accept(prepare(new Request.SetData(i % 2 == 0 ? "/a" : "/b", null, -1)));
         }
         assertEquals(3, preparer.pendingNodes());
-        List<TxnRecord> all = List.copyOf(inFlight);
-        for (TxnRecord txn : all.subList(0, all.size() - 1)) {
+        List<Txn> all = List.copyOf(inFlight);
+        for (Txn txn : all.subList(0, all.size() - 1)) {
             tree.apply(txn, TreeListener.NONE);
         }
         preparer.applied(tree.lastZxid());
@@ -313,7 +313,7 @@ class TxnPreparerTest {
         }
         assertEquals(true, count > 60, count + " ephemerals");
         accept(create("/persistent", 0));
-        TxnRecord close = accept(preparer.prepareCloseSession(session, 0, 0));
+        Txn close = accept(preparer.prepareCloseSession(session, 0, 0));
         assertEquals(true, TxnCodec.encode(close).length <= 2000);
         drain();
     }
@@ -389,8 +389,8 @@ class TxnPreparerTest {
         return ((Txn.Create) accept(result).body()).path();
     }
 
-    private TxnRecord accept(PrepareResult result) {
-        TxnRecord txn = result.txn();
+    private Txn accept(PrepareResult result) {
+        Txn txn = result.txn();
         assertNotNull(txn, () -> "refused with " + result.refusal());
         inFlight.add(txn);
         return txn;
@@ -402,7 +402,7 @@ class TxnPreparerTest {
     }
 
     private void drain() {
-        for (TxnRecord txn : inFlight) {
+        for (Txn txn : inFlight) {
             if (txn.zxid() > tree.lastZxid()) {
                 tree.apply(txn, TreeListener.NONE);
             }

@@ -103,8 +103,8 @@ class ZnodesByPathTest {
         apply(new Txn.Create(path, new byte[100], Acl.OPEN, NodeKind.PERSISTENT, 1));
     }
 
-    private void apply(Txn body) {
-        tree.apply(new TxnRecord(tree.lastZxid() + 1, 0, 0, 0, body), TreeListener.NONE);
+    private void apply(Txn.Body body) {
+        tree.apply(new Txn(tree.lastZxid() + 1, 0, 0, 0, body), TreeListener.NONE);
     }
 
     private static long usedBytes() {

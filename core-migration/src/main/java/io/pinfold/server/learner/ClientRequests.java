@@ -4,7 +4,7 @@ import io.pinfold.AuthId;
 import io.pinfold.ErrorCode;
 import io.pinfold.server.migration.ZooKeeperTxn;
 import io.pinfold.server.tree.DataTree;
-import io.pinfold.server.tree.TxnRecord;
+import io.pinfold.server.tree.Txn;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
@@ -266,7 +266,7 @@ final class ClientRequests {
 
     /** The leader committed a change, which will be applied next. */
     void committed(ZooKeeperTxn change) {
-        TxnRecord txn = change.txn();
+        Txn txn = change.txn();
         ArrayDeque<Waiting> waiting = changes.get(txn.sessionId());
         Waiting first = waiting == null ? null : waiting.peek();
         if (waiting == null || first == null || first.xid != txn.cxid()) {

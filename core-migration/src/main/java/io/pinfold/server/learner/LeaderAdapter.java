@@ -15,7 +15,6 @@ import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.SnapshotCapture;
 import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.TxnCodec;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
@@ -47,7 +46,7 @@ final class LeaderAdapter {
         void onMoved(long zxid);
 
         /** A change was applied, after which the digest was the same, or the leader sent none. */
-        void onApplied(TxnRecord txn, boolean isCompared, boolean isSessionKnown);
+        void onApplied(Txn txn, boolean isCompared, boolean isSessionKnown);
 
         /** The leader sent a wrong digest with a change, but the right one with the next. */
         void onWrongDigest(Difference change);
@@ -253,7 +252,7 @@ final class LeaderAdapter {
     /** Sessions that end, and containers that vanish, do so here, too. */
     private static boolean isOfClient(byte[] change) {
         try {
-            TxnRecord txn = ZooKeeperTxn.read(new JuteReader(change)).txn();
+            Txn txn = ZooKeeperTxn.read(new JuteReader(change)).txn();
             return txn.sessionId() != 0 && !(txn.body() instanceof Txn.CloseSession) && !isNothing(txn.body());
         } catch (MalformedFrameException e) {
             return true; // rather look again than miss a change
@@ -326,7 +325,7 @@ final class LeaderAdapter {
             differs(new Difference(tree.lastZxid(), change, "it cannot be read: " + e.getMessage()));
             return;
         }
-        TxnRecord txn = fitted(logged.txn());
+        Txn txn = fitted(logged.txn());
         if (txn.zxid() <= tree.lastZxid()) {
             return;
         }
@@ -378,7 +377,7 @@ final class LeaderAdapter {
         listener.onDifference(difference);
     }
 
-    private boolean isKnown(Txn body, long session) {
+    private boolean isKnown(Txn.Body body, long session) {
         return body instanceof Txn.Multi multi
                 ? multi.ops().stream().allMatch(op -> isKnown(op, session))
                 : !(body instanceof Txn.Create create)
@@ -386,13 +385,13 @@ final class LeaderAdapter {
                         || tree.sessions().contains(session);
     }
 
-    private static boolean isNothing(Txn body) {
+    private static boolean isNothing(Txn.Body body) {
         return body instanceof Txn.Multi multi && multi.ops().isEmpty();
     }
 
     /** {@return a transaction in the form that our tree needs} The members of the other ensemble are not ours. */
-    private TxnRecord fitted(TxnRecord txn) {
-        Txn body = txn.body();
+    private Txn fitted(Txn txn) {
+        Txn.Body body = txn.body();
         boolean isKnown = tree.sessions().contains(txn.sessionId());
         if (body instanceof Txn.CloseSession close) {
             List<String> owned = tree.ephemerals(txn.sessionId(), "");
@@ -403,7 +402,7 @@ final class LeaderAdapter {
                 || body instanceof Txn.SetData set && set.path().equals(CONFIG)) {
             body = new Txn.Multi(List.of());
         }
-        return new TxnRecord(txn.zxid(), txn.timeMillis(), txn.sessionId(), txn.cxid(), body);
+        return new Txn(txn.zxid(), txn.timeMillis(), txn.sessionId(), txn.cxid(), body);
     }
 
     // ---- snapshots ----

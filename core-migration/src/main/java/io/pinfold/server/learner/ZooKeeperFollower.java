@@ -4,7 +4,7 @@ import io.pinfold.server.engine.EngineStart;
 import io.pinfold.server.migration.ZooKeeperCopy;
 import io.pinfold.server.move.TakeoverNetwork;
 import io.pinfold.server.tree.DataTree;
-import io.pinfold.server.tree.TxnRecord;
+import io.pinfold.server.tree.Txn;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -423,7 +423,7 @@ public final class ZooKeeperFollower implements AutoCloseable {
         }
 
         @Override
-        public void onApplied(TxnRecord txn, boolean isCompared, boolean isSessionKnown) {
+        public void onApplied(Txn txn, boolean isCompared, boolean isSessionKnown) {
             status.zxid = txn.zxid();
             (isCompared ? status.identical : status.uncompared).increment();
             if (!isSessionKnown) {

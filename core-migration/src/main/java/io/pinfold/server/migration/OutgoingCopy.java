@@ -2,7 +2,6 @@ package io.pinfold.server.migration;
 
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.wire.JuteWriter;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -33,7 +32,7 @@ public final class OutgoingCopy {
     }
 
     /** Applies the next change. {@return its record} */
-    public byte[] apply(TxnRecord txn) {
+    public byte[] apply(Txn txn) {
         tree.apply(txn);
         return record(txn, List.of());
     }
@@ -41,10 +40,10 @@ public final class OutgoingCopy {
     /** Moves on to an entry that changes no znode and no session. {@return a record that does the same} */
     public byte[] skip(long zxid, long timeMillis) {
         tree.at(zxid);
-        return record(new TxnRecord(zxid, timeMillis, 0, 0, new Txn.Multi(List.of())), NOTHING_CHANGED);
+        return record(new Txn(zxid, timeMillis, 0, 0, new Txn.Multi(List.of())), NOTHING_CHANGED);
     }
 
-    private byte[] record(TxnRecord txn, List<Integer> errors) {
+    private byte[] record(Txn txn, List<Integer> errors) {
         JuteWriter out = new JuteWriter();
         new ZooKeeperTxn(txn, tree.digest(), errors).write(out);
         return out.toByteArray();

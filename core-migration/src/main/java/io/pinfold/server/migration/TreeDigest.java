@@ -32,24 +32,24 @@ public final class TreeDigest {
     }
 
     /** {@return the paths of the znodes that a transaction changes: a parent has the number of its children} */
-    public static Set<String> changed(Txn txn) {
+    public static Set<String> changed(Txn.Body body) {
         Set<String> paths = new TreeSet<>();
-        addChanged(txn, paths);
+        addChanged(body, paths);
         return paths;
     }
 
-    private static void addChanged(Txn txn, Set<String> paths) {
-        if (txn instanceof Txn.Create create) {
+    private static void addChanged(Txn.Body body, Set<String> paths) {
+        if (body instanceof Txn.Create create) {
             addWithParent(create.path(), paths);
-        } else if (txn instanceof Txn.Delete delete) {
+        } else if (body instanceof Txn.Delete delete) {
             addWithParent(delete.path(), paths);
-        } else if (txn instanceof Txn.SetData set) {
+        } else if (body instanceof Txn.SetData set) {
             paths.add(set.path());
-        } else if (txn instanceof Txn.SetAcl set) {
+        } else if (body instanceof Txn.SetAcl set) {
             paths.add(set.path());
-        } else if (txn instanceof Txn.Multi multi) {
+        } else if (body instanceof Txn.Multi multi) {
             multi.ops().forEach(op -> addChanged(op, paths));
-        } else if (txn instanceof Txn.CloseSession close) {
+        } else if (body instanceof Txn.CloseSession close) {
             close.ephemerals().forEach(path -> addWithParent(path, paths));
         }
     }

@@ -5,7 +5,6 @@ import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.TreeBuilder;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.wire.MalformedFrameException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -69,12 +68,12 @@ public final class ZooKeeperTree {
     // ---- transactions ----
 
     /** Applies a change, which the snapshot may have already. */
-    void apply(TxnRecord txn) {
+    void apply(Txn txn) {
         apply(txn, txn.body());
         at(Math.max(lastZxid, txn.zxid()));
     }
 
-    private void apply(TxnRecord txn, Txn op) {
+    private void apply(Txn txn, Txn.Body op) {
         if (op instanceof Txn.Create create) {
             create(txn, create);
         } else if (op instanceof Txn.Delete delete) {
@@ -93,7 +92,7 @@ public final class ZooKeeperTree {
     }
 
     /** A znode comes into being, or was there already. */
-    private void create(TxnRecord txn, Txn.Create op) {
+    private void create(Txn txn, Txn.Create op) {
         ZooKeeperNode parent = nodes.get(parent(op.path()));
         if (parent == null) {
             return;
@@ -134,7 +133,7 @@ public final class ZooKeeperTree {
         }
     }
 
-    private void setData(TxnRecord txn, Txn.SetData op) {
+    private void setData(Txn txn, Txn.SetData op) {
         ZooKeeperNode node = find(op.path());
         if (node != null) {
             digest -= node.digest();
@@ -165,7 +164,7 @@ public final class ZooKeeperTree {
      * A session ends, and with it every znode that it owns, whether the record names it or not. The snapshot may lack some that it
      * names; their deletion changed the parents nevertheless.
      */
-    private void closeSession(TxnRecord txn, List<String> named) {
+    private void closeSession(Txn txn, List<String> named) {
         sessions.remove(txn.sessionId());
         named.forEach(path -> delete(txn.zxid(), path));
         List<String> paths = new ArrayList<>(owned.getOrDefault(txn.sessionId(), new TreeSet<>()));

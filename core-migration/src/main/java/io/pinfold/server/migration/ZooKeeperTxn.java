@@ -3,7 +3,6 @@ package io.pinfold.server.migration;
 import io.pinfold.Acl;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param digest of the tree behind it; null if the record has none
  * @param errors why the request was refused: one number, or one for each operation of a multi; empty if it was not
  */
-public record ZooKeeperTxn(TxnRecord txn, @Nullable Long digest, List<Integer> errors) {
+public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors) {
     private static final int CREATE = 1;
     private static final int DELETE = 2;
     private static final int SET_DATA = 5;
@@ -37,7 +36,7 @@ public record ZooKeeperTxn(TxnRecord txn, @Nullable Long digest, List<Integer> e
     private static final int DIGEST_VERSION = 2;
     private static final int DIGEST_BYTES = 12;
     private static final int UNKNOWN_COUNT = -1;
-    private static final Txn NOTHING = new Txn.Multi(List.of());
+    private static final Txn.Body NOTHING = new Txn.Multi(List.of());
 
     /**
      * Reads a record.
@@ -51,8 +50,8 @@ public record ZooKeeperTxn(TxnRecord txn, @Nullable Long digest, List<Integer> e
         long timeMillis = in.readLong();
         int type = in.readInt();
         List<Integer> errors = new ArrayList<>();
-        Txn body = body(type, in, errors);
-        TxnRecord txn = new TxnRecord(zxid, timeMillis, session, cxid, body);
+        Txn.Body body = body(type, in, errors);
+        Txn txn = new Txn(zxid, timeMillis, session, cxid, body);
         if (in.remaining() < DIGEST_BYTES) {
             return new ZooKeeperTxn(txn, null, errors);
         }
@@ -63,7 +62,7 @@ public record ZooKeeperTxn(TxnRecord txn, @Nullable Long digest, List<Integer> e
 
     /** {@return whether a client changed a znode} The server itself ends sessions, and deletes containers without a session. */
     boolean isChangeOfClient() {
-        Txn body = txn.body();
+        Txn.Body body = txn.body();
         boolean isEmpty = body instanceof Txn.Multi multi && multi.ops().isEmpty();
         return txn.sessionId() != 0
                 && !isEmpty
@@ -71,7 +70,7 @@ public record ZooKeeperTxn(TxnRecord txn, @Nullable Long digest, List<Integer> e
                 && !(body instanceof Txn.CloseSession);
     }
 
-    private static Txn body(int type, JuteReader in, List<Integer> errors) throws MalformedFrameException {
+    private static Txn.Body body(int type, JuteReader in, List<Integer> errors) throws MalformedFrameException {
         return switch (type) {
             case CREATE, CREATE2 -> create(type, in);
             case CREATE_CONTAINER ->
@@ -81,7 +80,7 @@ public record ZooKeeperTxn(TxnRecord txn, @Nullable Long digest, List<Integer> e
             case SET_DATA, RECONFIG -> new Txn.SetData(in.readText(), in.readBuffer(), in.readInt());
             case SET_ACL -> new Txn.SetAcl(in.readText(), acl(in), in.readInt());
             case CHECK -> {
-                Txn check = new Txn.Check(in.readText());
+                Txn.Body check = new Txn.Check(in.readText());
                 in.readInt();
                 yield check;
             }
@@ -97,7 +96,7 @@ public record ZooKeeperTxn(TxnRecord txn, @Nullable Long digest, List<Integer> e
     }
 
     /** The oldest records of the kind lack the number of children ever created. */
-    private static Txn create(int type, JuteReader in) throws MalformedFrameException {
+    private static Txn.Body create(int type, JuteReader in) throws MalformedFrameException {
         String path = in.readText();
         byte[] data = in.readBuffer();
         List<Acl> acl = acl(in);
@@ -106,7 +105,7 @@ public record ZooKeeperTxn(TxnRecord txn, @Nullable Long digest, List<Integer> e
         return new Txn.Create(path, data, acl, kind, counted ? created(in) : UNKNOWN_COUNT);
     }
 
-    private static Txn createTtl(JuteReader in) throws MalformedFrameException {
+    private static Txn.Body createTtl(JuteReader in) throws MalformedFrameException {
         String path = in.readText();
         byte[] data = in.readBuffer();
         List<Acl> acl = acl(in);
@@ -121,8 +120,8 @@ public record ZooKeeperTxn(TxnRecord txn, @Nullable Long digest, List<Integer> e
     }
 
     /** A failed transaction is in the log, too, with an error among its parts; nothing of it counts. */
-    private static Txn multi(JuteReader in, List<Integer> errors) throws MalformedFrameException {
-        List<Txn> ops = new ArrayList<>();
+    private static Txn.Body multi(JuteReader in, List<Integer> errors) throws MalformedFrameException {
+        List<Txn.Body> ops = new ArrayList<>();
         List<Integer> results = new ArrayList<>();
         for (int count = in.readCount(8); count > 0; count--) {
             int type = in.readInt();
@@ -179,7 +178,7 @@ public record ZooKeeperTxn(TxnRecord txn, @Nullable Long digest, List<Integer> e
         }
     }
 
-    private static int type(Txn body) {
+    private static int type(Txn.Body body) {
         if (body instanceof Txn.Create create) {
             return switch (create.kind()) {
                 case PERSISTENT, EPHEMERAL -> CREATE2;
@@ -200,7 +199,7 @@ public record ZooKeeperTxn(TxnRecord txn, @Nullable Long digest, List<Integer> e
         return body instanceof Txn.CreateSession ? CREATE_SESSION : CLOSE_SESSION;
     }
 
-    private static void write(Txn body, JuteWriter out) {
+    private static void write(Txn.Body body, JuteWriter out) {
         if (body instanceof Txn.Create create) {
             writeCreate(create, out);
         } else if (body instanceof Txn.Delete delete) {
@@ -218,7 +217,7 @@ public record ZooKeeperTxn(TxnRecord txn, @Nullable Long digest, List<Integer> e
             out.writeInt(-1); // the version was right, and nobody compares it again
         } else if (body instanceof Txn.Multi multi) {
             out.writeInt(multi.ops().size());
-            for (Txn op : multi.ops()) {
+            for (Txn.Body op : multi.ops()) {
                 out.writeInt(type(op));
                 int mark = out.beginFrame();
                 write(op, out);

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.TreeListener;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import java.net.Socket;
@@ -26,7 +25,7 @@ class ClientRequestsTest {
     @Test
     void pingIsAnsweredWhenTheLeaderHasRenewedTheSession() throws Exception {
         DataTree tree = new DataTree();
-        tree.apply(new TxnRecord(1, 0, SESSION, 0, new Txn.CreateSession(5_000)), TreeListener.NONE);
+        tree.apply(new Txn(1, 0, SESSION, 0, new Txn.CreateSession(5_000)), TreeListener.NONE);
         ClientRequests requests = new ClientRequests(tree);
         List<JuteWriter> answers = new ArrayList<>();
         ExecutorService joining = Executors.newSingleThreadExecutor();

@@ -6,7 +6,6 @@ import io.pinfold.Acl;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class OutgoingCopyTest {
     private static final long SESSION = 7;
-    private static final List<Txn> ALL_KINDS = List.of(
+    private static final List<Txn.Body> ALL_KINDS = List.of(
             new Txn.CreateSession(30_000),
             create("/a", NodeKind.PERSISTENT, 1, 0),
             create("/e", NodeKind.EPHEMERAL, 2, 0),
@@ -32,7 +31,7 @@ class OutgoingCopyTest {
                     new Txn.SetData("/", new byte[2], 1))),
             new Txn.CloseSession(List.of("/e", "/a/b")));
 
-    private static Txn create(String path, NodeKind kind, long parentCreated, long ttlMillis) {
+    private static Txn.Body create(String path, NodeKind kind, long parentCreated, long ttlMillis) {
         return new Txn.Create(path, new byte[] {1}, Acl.OPEN, kind, parentCreated, ttlMillis);
     }
 
@@ -41,8 +40,8 @@ class OutgoingCopyTest {
     void observerHasTheSameDigestAfterEachKindOfChange() throws IOException {
         OutgoingCopy ours = new OutgoingCopy(new DataTree());
         ZooKeeperCopy observer = ZooKeeperCopy.fresh();
-        for (Txn change : ALL_KINDS) {
-            observer.apply(ours.apply(new TxnRecord(ours.zxid() + 1, 1_000, SESSION, 5, change)));
+        for (Txn.Body change : ALL_KINDS) {
+            observer.apply(ours.apply(new Txn(ours.zxid() + 1, 1_000, SESSION, 5, change)));
         }
         observer.apply(ours.skip(ours.zxid() + 1, 2_000));
 

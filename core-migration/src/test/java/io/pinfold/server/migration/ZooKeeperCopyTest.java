@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.pinfold.Acl;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -23,8 +22,7 @@ class ZooKeeperCopyTest {
 
     /** {@return a change as a leader sends it, with the digest of its tree} */
     private byte[] create(long zxid, String path, long digestError) throws IOException {
-        leader.apply(
-                new TxnRecord(zxid, TIME, 7, 0, new Txn.Create(path, new byte[0], Acl.OPEN, NodeKind.PERSISTENT, 1)));
+        leader.apply(new Txn(zxid, TIME, 7, 0, new Txn.Create(path, new byte[0], Acl.OPEN, NodeKind.PERSISTENT, 1)));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeLong(7);

@@ -6,7 +6,6 @@ import io.pinfold.Acl;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.wire.MalformedFrameException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -52,8 +51,8 @@ class ZooKeeperTreeTest {
         apply(new Txn.Create(path, data.getBytes(StandardCharsets.US_ASCII), Acl.OPEN, NodeKind.PERSISTENT, -1));
     }
 
-    private void apply(Txn change) {
-        tree.apply(new TxnRecord(++zxid, 1000, 1, 0, change));
+    private void apply(Txn.Body change) {
+        tree.apply(new Txn(++zxid, 1000, 1, 0, change));
     }
 
     private static String stats(ZooKeeperTree exported) {

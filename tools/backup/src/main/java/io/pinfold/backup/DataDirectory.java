@@ -8,7 +8,6 @@ import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.SnapshotRestore;
 import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.TxnCodec;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.server.tree.ZnodeState;
 import io.pinfold.wire.MalformedFrameException;
 import java.io.IOException;
@@ -86,7 +85,7 @@ final class DataDirectory {
     }
 
     /** Hands over the transactions after a base, up to a zxid. */
-    static void forEachTransaction(ReadOnlyStorage storage, long base, long upTo, Consumer<TxnRecord> visitor)
+    static void forEachTransaction(ReadOnlyStorage storage, long base, long upTo, Consumer<Txn> visitor)
             throws IOException {
         storage.replay(base, upTo, entry -> {
             if (entry.payload().length > 0 && !ClusterMembership.isMembership(entry.payload())) {
@@ -101,12 +100,12 @@ final class DataDirectory {
     }
 
     /** {@return the changes of znodes in a transaction} */
-    static List<Txn> changes(TxnRecord txn) {
+    static List<Txn.Body> changes(Txn txn) {
         if (txn.body() instanceof Txn.Multi multi) {
             return multi.ops();
         }
         if (txn.body() instanceof Txn.CloseSession close) {
-            return close.ephemerals().stream().<Txn>map(Txn.Delete::new).toList();
+            return close.ephemerals().stream().<Txn.Body>map(Txn.Delete::new).toList();
         }
         return List.of(txn.body());
     }

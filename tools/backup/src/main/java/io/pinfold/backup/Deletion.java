@@ -1,6 +1,6 @@
 package io.pinfold.backup;
 
-import io.pinfold.server.tree.TxnRecord;
+import io.pinfold.server.tree.Txn;
 
 /**
  * The transactions with which a session deleted a subtree, children first. Immutable.
@@ -23,7 +23,7 @@ record Deletion(
         int others,
         long firstOfAll,
         boolean isWhole) {
-    boolean includes(TxnRecord txn) {
+    boolean includes(Txn txn) {
         return txn.sessionId() == sessionId && txn.zxid() >= firstZxid && txn.zxid() <= lastZxid;
     }
 }

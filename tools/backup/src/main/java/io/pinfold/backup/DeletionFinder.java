@@ -3,7 +3,6 @@ package io.pinfold.backup;
 import io.pinfold.server.storage.ReadOnlyStorage;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -39,7 +38,7 @@ final class DeletionFinder {
     /** @param isWhole whether the log has its beginning */
     private record Run(long firstZxid, long lastMillis, int znodes, boolean isWhole) {
         /** {@return the deletions including those of another transaction, or only those after a pause} */
-        static Run extended(@Nullable Run run, TxnRecord txn, int znodes, boolean isWhole) {
+        static Run extended(@Nullable Run run, Txn txn, int znodes, boolean isWhole) {
             return run != null && txn.timeMillis() - run.lastMillis <= LONGEST_PAUSE_MILLIS
                     ? new Run(run.firstZxid, txn.timeMillis(), run.znodes + znodes, run.isWhole)
                     : new Run(txn.zxid(), txn.timeMillis(), znodes, run != null || isWhole);
@@ -78,17 +77,17 @@ final class DeletionFinder {
         return found;
     }
 
-    private void accept(TxnRecord txn) {
+    private void accept(Txn txn) {
         if (doubtfulUntilMillis == Long.MAX_VALUE) {
             doubtfulUntilMillis = txn.timeMillis() + LONGEST_PAUSE_MILLIS;
         }
-        List<Txn> changes = DataDirectory.changes(txn);
+        List<Txn.Body> changes = DataDirectory.changes(txn);
         boolean isDeletion = !changes.isEmpty()
                 && changes.stream()
                         .allMatch(change -> change instanceof Txn.Check
                                 || change instanceof Txn.Delete delete && selection.contains(delete.path()));
         int znodes = 0;
-        for (Txn change : changes) {
+        for (Txn.Body change : changes) {
             if (change instanceof Txn.Create create && create.kind() == NodeKind.EPHEMERAL) {
                 ephemerals.add(create.path());
             } else if (change instanceof Txn.Delete delete
@@ -134,7 +133,7 @@ final class DeletionFinder {
         }
     }
 
-    private boolean deletesTop(Txn change) {
+    private boolean deletesTop(Txn.Body change) {
         return change instanceof Txn.Delete delete && delete.path().equals(selection.top());
     }
 }

@@ -4,7 +4,6 @@ import io.pinfold.Acl;
 import io.pinfold.server.storage.ReadOnlyStorage;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +24,7 @@ final class History {
      * @param before null if there was no znode
      */
     record Change(
-            TxnRecord txn,
+            Txn txn,
             String operation,
             String path,
             int version,
@@ -68,8 +67,8 @@ final class History {
         return isRecursive ? selection.contains(path) : path.equals(selection.top());
     }
 
-    private void accept(TxnRecord txn) {
-        for (Txn change : DataDirectory.changes(txn)) {
+    private void accept(Txn txn) {
+        for (Txn.Body change : DataDirectory.changes(txn)) {
             if (change instanceof Txn.Create create && isWanted(create.path())) {
                 boolean isEphemeral = create.kind() == NodeKind.EPHEMERAL;
                 replace(txn, "create", create.path(), 0, new Content(create.data(), create.acl(), isEphemeral));
@@ -91,7 +90,7 @@ final class History {
         return content != null && content.isEphemeral;
     }
 
-    private void replace(TxnRecord txn, String operation, String path, int version, Content content) {
+    private void replace(Txn txn, String operation, String path, int version, Content content) {
         visitor.visit(new Change(txn, operation, path, version, contents.put(path, content)));
     }
 }

@@ -5,7 +5,6 @@ import io.pinfold.server.storage.ReadOnlyStorage;
 import io.pinfold.server.storage.StorageException;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.server.tree.ZnodeState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -108,10 +107,10 @@ final class PastState {
         }
     }
 
-    private void apply(TxnRecord txn) {
+    private void apply(Txn txn) {
         lastMillis = Math.max(lastMillis, txn.timeMillis());
         boolean isUndone = undone != null && undone.includes(txn);
-        for (Txn change : DataDirectory.changes(txn)) {
+        for (Txn.Body change : DataDirectory.changes(txn)) {
             if (change instanceof Txn.Create create) {
                 create(create, txn);
             } else if (change instanceof Txn.Delete delete && selection.needs(delete.path())) {
@@ -129,7 +128,7 @@ final class PastState {
         }
     }
 
-    private void create(Txn.Create create, TxnRecord txn) {
+    private void create(Txn.Create create, Txn txn) {
         String parent = ZnodePath.parent(create.path());
         if (selection.needs(parent)) {
             changed(parent).childCreated(create.parentCreated());

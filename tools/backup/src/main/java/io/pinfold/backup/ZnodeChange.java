@@ -3,7 +3,6 @@ package io.pinfold.backup;
 import io.pinfold.Acl;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.server.tree.ZnodeState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,7 @@ final class ZnodeChange {
         this.created = null;
     }
 
-    ZnodeChange(Txn.Create create, TxnRecord txn, boolean isInSnapshot) {
+    ZnodeChange(Txn.Create create, Txn txn, boolean isInSnapshot) {
         this.isInSnapshot = isInSnapshot;
         boolean isEphemeral = create.kind() == NodeKind.EPHEMERAL;
         this.created = new ZnodeState(
@@ -47,7 +46,7 @@ final class ZnodeChange {
                 0);
     }
 
-    void set(Txn.SetData set, TxnRecord txn) {
+    void set(Txn.SetData set, Txn txn) {
         data = set;
         mzxid = txn.zxid();
         mtime = txn.timeMillis();

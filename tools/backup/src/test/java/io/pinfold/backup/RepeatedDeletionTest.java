@@ -16,7 +16,6 @@ import io.pinfold.server.storage.StorageOptions;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.TxnCodec;
-import io.pinfold.server.tree.TxnRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,12 +87,12 @@ class RepeatedDeletionTest extends BackupScene {
         assertEquals(4, deletion.firstOfAll());
     }
 
-    private static Txn create(String path) {
+    private static Txn.Body create(String path) {
         return new Txn.Create(path, null, Acl.OPEN, NodeKind.PERSISTENT, 1);
     }
 
-    private static LogEntry entry(long zxid, long timeMillis, Txn body) {
-        return new LogEntry(zxid, TxnCodec.encode(new TxnRecord(zxid, timeMillis, 7, 0, body)));
+    private static LogEntry entry(long zxid, long timeMillis, Txn.Body body) {
+        return new LogEntry(zxid, TxnCodec.encode(new Txn(zxid, timeMillis, 7, 0, body)));
     }
 
     @Test

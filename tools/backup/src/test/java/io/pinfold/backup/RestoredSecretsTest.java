@@ -32,7 +32,7 @@ class RestoredSecretsTest extends BackupScene {
         Set<String> readable = new TreeSet<>();
         DataDirectory.read(data(), storage -> {
             DataDirectory.forEachTransaction(storage, 0, storage.lastZxid(), txn -> {
-                for (Txn change : DataDirectory.changes(txn)) {
+                for (Txn.Body change : DataDirectory.changes(txn)) {
                     if (change instanceof Txn.Create create) {
                         data.put(create.path(), text(create.data()));
                         acls.put(create.path(), create.acl());

@@ -27,7 +27,7 @@ class SequenceNumbersTest extends BackupScene {
         boolean[] isOpen = {false};
         DataDirectory.read(data(), storage -> {
             DataDirectory.forEachTransaction(storage, 0, storage.lastZxid(), txn -> {
-                for (Txn change : DataDirectory.changes(txn)) {
+                for (Txn.Body change : DataDirectory.changes(txn)) {
                     if (change instanceof Txn.Create create && create.path().equals(QUEUE)) {
                         lowest[0] = Long.MAX_VALUE;
                         created[0] = 0;

@@ -7,7 +7,6 @@ import io.pinfold.server.storage.LogEntry;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.TxnCodec;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.Request;
 import java.nio.ByteBuffer;
@@ -38,7 +37,7 @@ public final class ZooKeeperData {
     private static final int RUNTIME_INCONSISTENCY = -2;
     private static final int DIGEST_VERSION = 2;
     private static final int STAT_BYTES = 60;
-    private static final Txn NOTHING = new Txn.Multi(List.of());
+    private static final Txn.Body NOTHING = new Txn.Multi(List.of());
 
     private final State state;
 
@@ -106,7 +105,7 @@ public final class ZooKeeperData {
             return closeSession(header);
         }
         ExpectedOutcome.Verdict verdict = ExpectedOutcome.expect(state, request, header.session());
-        Txn txn = verdict.txn();
+        Txn.Body txn = verdict.txn();
         if (txn != null) {
             return change(header, txn, out -> write(txn, out));
         }
@@ -130,9 +129,10 @@ public final class ZooKeeperData {
     /** What came before the refused operation is in the record as if it had succeeded. */
     private Change refuse(Header header, Request.Multi multi, ErrorCode error, int place) {
         Request.Multi before = new Request.Multi(multi.ops().subList(0, place));
-        List<Txn> done = ExpectedOutcome.expect(state, before, header.session()).txn() instanceof Txn.Multi passed
-                ? passed.ops()
-                : List.of();
+        List<Txn.Body> done =
+                ExpectedOutcome.expect(state, before, header.session()).txn() instanceof Txn.Multi passed
+                        ? passed.ops()
+                        : List.of();
         JuteWriter out = begin(header, MULTI);
         out.writeInt(multi.ops().size());
         done.forEach(op -> writePart(op, out));
@@ -171,17 +171,17 @@ public final class ZooKeeperData {
         return change(header, delete, out -> write(delete, out));
     }
 
-    private Change change(Header header, Txn txn, Consumer<JuteWriter> body) {
+    private Change change(Header header, Txn.Body txn, Consumer<JuteWriter> body) {
         State after = state.next(header.zxid());
-        after.apply(new TxnRecord(header.zxid(), header.timeMillis(), header.session(), header.cxid(), txn));
+        after.apply(new Txn(header.zxid(), header.timeMillis(), header.session(), header.cxid(), txn));
         JuteWriter out = begin(header, type(txn));
         body.accept(out);
         ZooKeeperData data = new ZooKeeperData(after);
         return new Change(end(out, data), entry(header, txn), data, ErrorCode.OK);
     }
 
-    private static LogEntry entry(Header header, Txn txn) {
-        TxnRecord stored = new TxnRecord(header.zxid(), header.timeMillis(), header.session(), header.cxid(), txn);
+    private static LogEntry entry(Header header, Txn.Body txn) {
+        Txn stored = new Txn(header.zxid(), header.timeMillis(), header.session(), header.cxid(), txn);
         return new LogEntry(header.zxid(), TxnCodec.encode(stored));
     }
 
@@ -203,7 +203,7 @@ public final class ZooKeeperData {
         return out.toByteArray();
     }
 
-    private static int type(Txn txn) {
+    private static int type(Txn.Body txn) {
         if (txn instanceof Txn.Create create) {
             return create.kind() == NodeKind.CONTAINER ? CREATE_CONTAINER : CREATE;
         } else if (txn instanceof Txn.Delete) {
@@ -220,7 +220,7 @@ public final class ZooKeeperData {
         return txn instanceof Txn.CreateSession ? CREATE_SESSION : CLOSE_SESSION;
     }
 
-    private static void write(Txn txn, JuteWriter out) {
+    private static void write(Txn.Body txn, JuteWriter out) {
         if (txn instanceof Txn.Create create) {
             out.writeString(create.path());
             out.writeBuffer(create.data());
@@ -248,7 +248,7 @@ public final class ZooKeeperData {
         }
     }
 
-    private static void writePart(Txn op, JuteWriter out) {
+    private static void writePart(Txn.Body op, JuteWriter out) {
         JuteWriter part = new JuteWriter(128);
         write(op, part);
         out.writeInt(type(op));

@@ -1,7 +1,6 @@
 package io.pinfold.testing.sim.oracle;
 
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -15,7 +14,7 @@ final class EndedSessionStaysEnded implements Invariant {
     @Override
     public void onEvent(SimEvent event, History history) {
         Model.Step step = history.newStep();
-        TxnRecord txn = step == null ? null : step.txn();
+        Txn txn = step == null ? null : step.txn();
         if (txn != null && (txn.beginsEnd() || txn.body() instanceof Txn.CloseSession)) {
             over.putIfAbsent(txn.sessionId(), event.atNanos());
         }

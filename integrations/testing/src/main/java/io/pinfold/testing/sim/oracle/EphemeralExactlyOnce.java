@@ -1,7 +1,6 @@
 package io.pinfold.testing.sim.oracle;
 
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import java.util.TreeSet;
 
 /** The end of a session deletes exactly its ephemeral znodes, and no ephemeral znode is created for an ended session. */
@@ -9,7 +8,7 @@ final class EphemeralExactlyOnce implements Invariant {
     @Override
     public void onEvent(SimEvent event, History history) {
         Model.Step step = history.newStep();
-        TxnRecord txn = step == null ? null : step.txn();
+        Txn txn = step == null ? null : step.txn();
         if (step == null || txn == null || !(txn.body() instanceof Txn.CloseSession close)) {
             return;
         }

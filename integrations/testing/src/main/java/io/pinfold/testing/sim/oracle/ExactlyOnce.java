@@ -1,6 +1,6 @@
 package io.pinfold.testing.sim.oracle;
 
-import io.pinfold.server.tree.TxnRecord;
+import io.pinfold.server.tree.Txn;
 import io.pinfold.wire.Request;
 
 /**
@@ -15,7 +15,7 @@ final class ExactlyOnce implements Invariant {
             answered(request);
         }
         Model.Step step = history.newStep();
-        TxnRecord txn = step == null ? null : step.txn();
+        Txn txn = step == null ? null : step.txn();
         if (txn == null || txn.sessionId() == 0 || step == null) {
             return;
         }

@@ -6,7 +6,6 @@ import io.pinfold.ErrorCode;
 import io.pinfold.ZnodePath;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.util.ArrayList;
@@ -28,7 +27,7 @@ final class ExpectedOutcome {
      * @param place the index of the refused operation of a transaction
      * @param txn the resulting change
      */
-    record Verdict(ErrorCode error, int place, @Nullable Txn txn) {}
+    record Verdict(ErrorCode error, int place, Txn.@Nullable Body txn) {}
 
     private static final class Refused extends Exception {
         private static final long serialVersionUID = 1L;
@@ -67,11 +66,11 @@ final class ExpectedOutcome {
 
     private static Verdict expectMulti(State state, Request.Multi multi, long session) {
         State draft = state.next(state.zxid + 1);
-        List<Txn> ops = new ArrayList<>();
+        List<Txn.Body> ops = new ArrayList<>();
         for (Request request : multi.ops()) {
             try {
-                Txn op = one(draft, request, session);
-                draft.applyOne(op, new TxnRecord(draft.zxid, 0, session, 0, op), ops.size());
+                Txn.Body op = one(draft, request, session);
+                draft.applyOne(op, new Txn(draft.zxid, 0, session, 0, op), ops.size());
                 ops.add(op);
             } catch (Refused refused) {
                 return new Verdict(refused.code, ops.size(), null);
@@ -80,7 +79,7 @@ final class ExpectedOutcome {
         return new Verdict(ErrorCode.OK, 0, new Txn.Multi(ops));
     }
 
-    private static Txn one(State state, Request request, long session) throws Refused {
+    private static Txn.Body one(State state, Request request, long session) throws Refused {
         if (request instanceof Request.Create create) {
             return create(state, create, session);
         }
@@ -107,7 +106,7 @@ final class ExpectedOutcome {
         throw new IllegalArgumentException(request.opCode() + " changes no znode");
     }
 
-    private static Txn create(State state, Request.Create request, long session) throws Refused {
+    private static Txn.Body create(State state, Request.Create request, long session) throws Refused {
         CreateMode mode = CreateMode.ofFlag(request.flags());
         if (mode == null) {
             throw new Refused(ErrorCode.BAD_ARGUMENTS);
@@ -138,7 +137,7 @@ final class ExpectedOutcome {
         return new Txn.Create(path, request.data(), acl, kind, parent.created + 1);
     }
 
-    private static Txn delete(State state, Request.Delete request) throws Refused {
+    private static Txn.Body delete(State state, Request.Delete request) throws Refused {
         String path = request.path();
         need(path.contains("/") && path.indexOf('\0') < 0, ErrorCode.BAD_ARGUMENTS);
         need(!SERVERS_OWN.contains(path), ErrorCode.BAD_ARGUMENTS);

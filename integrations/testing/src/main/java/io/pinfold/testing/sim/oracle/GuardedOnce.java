@@ -1,7 +1,6 @@
 package io.pinfold.testing.sim.oracle;
 
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,11 +28,11 @@ final class GuardedOnce implements Invariant {
             }
         }
         Model.Step step = history.newStep();
-        TxnRecord txn = step == null ? null : step.txn();
+        Txn txn = step == null ? null : step.txn();
         if (txn == null) {
             return;
         }
-        for (Txn op : txn.body() instanceof Txn.Multi multi ? multi.ops() : List.of(txn.body())) {
+        for (Txn.Body op : txn.body() instanceof Txn.Multi multi ? multi.ops() : List.of(txn.body())) {
             if (op instanceof Txn.Create create && create.data() != null) {
                 count(new String(create.data(), StandardCharsets.UTF_8), create.path());
             }

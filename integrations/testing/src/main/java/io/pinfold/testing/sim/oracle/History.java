@@ -1,7 +1,6 @@
 package io.pinfold.testing.sim.oracle;
 
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -139,7 +138,7 @@ public final class History {
 
     private void commit(SimEvent.Committed committed) {
         newStep = model.commit(committed.entry());
-        TxnRecord txn = newStep == null ? null : newStep.txn();
+        Txn txn = newStep == null ? null : newStep.txn();
         if (newStep == null || txn == null || txn.sessionId() == 0) {
             return;
         }

@@ -2,8 +2,8 @@ package io.pinfold.testing.sim.oracle;
 
 import io.pinfold.OpResult;
 import io.pinfold.server.storage.LogEntry;
+import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.TxnCodec;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.wire.MalformedFrameException;
 import java.util.Arrays;
 import java.util.List;
@@ -27,7 +27,7 @@ public final class Model {
      * @param after the state after the entry
      * @param results the results of its operations
      */
-    record Step(LogEntry entry, @Nullable TxnRecord txn, State before, State after, List<OpResult> results) {}
+    record Step(LogEntry entry, @Nullable Txn txn, State before, State after, List<OpResult> results) {}
 
     private final int remembered;
     private final TreeMap<Long, Step> steps = new TreeMap<>();
@@ -63,7 +63,7 @@ public final class Model {
             return null;
         }
         State after = last.next(entry.zxid());
-        TxnRecord txn = decode(entry);
+        Txn txn = decode(entry);
         List<OpResult> results = txn == null ? List.of() : after.apply(txn);
         Step step = new Step(entry, txn, last, after, results);
         last = after;
@@ -90,7 +90,7 @@ public final class Model {
         }
     }
 
-    private static @Nullable TxnRecord decode(LogEntry entry) {
+    private static @Nullable Txn decode(LogEntry entry) {
         byte[] payload = entry.payload();
         if (payload.length == 0 || payload[0] != TRANSACTION) {
             return null;

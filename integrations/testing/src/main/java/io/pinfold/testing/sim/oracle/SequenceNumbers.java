@@ -2,7 +2,6 @@ package io.pinfold.testing.sim.oracle;
 
 import io.pinfold.ZnodePath;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +15,12 @@ final class SequenceNumbers implements Invariant {
     @Override
     public void onEvent(SimEvent event, History history) {
         Model.Step step = history.newStep();
-        TxnRecord txn = step == null ? null : step.txn();
+        Txn txn = step == null ? null : step.txn();
         if (step == null || txn == null) {
             return;
         }
-        List<Txn> ops = txn.body() instanceof Txn.Multi multi ? multi.ops() : List.of(txn.body());
-        for (Txn op : ops) {
+        List<Txn.Body> ops = txn.body() instanceof Txn.Multi multi ? multi.ops() : List.of(txn.body());
+        for (Txn.Body op : ops) {
             if (op instanceof Txn.Create create) {
                 String path = ZnodePath.parent(create.path());
                 ModelNode node = step.after().node(path);

@@ -2,7 +2,6 @@ package io.pinfold.testing.sim.oracle;
 
 import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.TxnCodec;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.wire.Request;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -100,7 +99,7 @@ final class SessionHistory {
 
     /** The requests that may have caused this change: the next ones in order, or otherwise any. */
     private List<RequestRecord> candidates(Model.Step step) {
-        TxnRecord txn = step.txn();
+        Txn txn = step.txn();
         if (txn == null) {
             return List.of();
         }
@@ -117,14 +116,14 @@ final class SessionHistory {
     }
 
     private static boolean fits(RequestRecord request, Model.Step step) {
-        TxnRecord txn = step.txn();
+        Txn txn = step.txn();
         if (txn == null || request.xid != txn.cxid() || !request.isWrite() || wasRefused(request)) {
             return false;
         }
         if (txn.body() instanceof Txn.CloseSession) {
             return request.request instanceof Request.CloseSession; // another invariant checks which znodes are deleted
         }
-        Txn expected = expected(request, step.before());
+        Txn.Body expected = expected(request, step.before());
         return expected != null && same(expected, txn);
     }
 
@@ -132,14 +131,13 @@ final class SessionHistory {
         return request.header != null && !request.succeeded();
     }
 
-    private static @Nullable Txn expected(RequestRecord request, State before) {
+    private static Txn.@Nullable Body expected(RequestRecord request, State before) {
         return ExpectedOutcome.expect(before, request.request, request.connectionHistory.session)
                 .txn();
     }
 
-    private static boolean same(Txn expected, TxnRecord actual) {
-        TxnRecord other =
-                new TxnRecord(actual.zxid(), actual.timeMillis(), actual.sessionId(), actual.cxid(), expected);
+    private static boolean same(Txn.Body expected, Txn actual) {
+        Txn other = new Txn(actual.zxid(), actual.timeMillis(), actual.sessionId(), actual.cxid(), expected);
         return Arrays.equals(TxnCodec.encode(other), TxnCodec.encode(actual));
     }
 }

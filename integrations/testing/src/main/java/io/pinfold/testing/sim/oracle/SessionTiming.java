@@ -1,7 +1,6 @@
 package io.pinfold.testing.sim.oracle;
 
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.util.HashMap;
@@ -61,7 +60,7 @@ final class SessionTiming implements Invariant {
             promise(request.connectionHistory, request.askedNanos);
         }
         Model.Step step = history.newStep();
-        TxnRecord txn = step == null ? null : step.txn();
+        Txn txn = step == null ? null : step.txn();
         if (txn != null && isEnd(txn) && !closed.contains(txn.sessionId())) {
             expired.putIfAbsent(txn.sessionId(), event.atNanos());
             check(txn.sessionId());
@@ -70,7 +69,7 @@ final class SessionTiming implements Invariant {
         }
     }
 
-    private static boolean isEnd(TxnRecord txn) {
+    private static boolean isEnd(Txn txn) {
         return txn.beginsEnd() || txn.body() instanceof Txn.CloseSession && txn.cxid() == 0;
     }
 

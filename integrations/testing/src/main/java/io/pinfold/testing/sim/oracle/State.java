@@ -6,7 +6,6 @@ import io.pinfold.WatchEvent;
 import io.pinfold.ZnodePath;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
-import io.pinfold.server.tree.TxnRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -117,12 +116,12 @@ final class State {
     }
 
     /** {@return the result of each operation} */
-    List<OpResult> apply(TxnRecord txn) {
+    List<OpResult> apply(Txn txn) {
         timeMillis = txn.timeMillis();
-        Txn body = txn.body();
+        Txn.Body body = txn.body();
         List<OpResult> results = new ArrayList<>();
         if (body instanceof Txn.Multi multi) {
-            for (Txn op : multi.ops()) {
+            for (Txn.Body op : multi.ops()) {
                 results.add(applyOne(op, txn, results.size()));
             }
             if (txn.beginsEnd() && sessions.remove(txn.sessionId()) != null) {
@@ -145,7 +144,7 @@ final class State {
         return results;
     }
 
-    OpResult applyOne(Txn op, TxnRecord txn, int ordinal) {
+    OpResult applyOne(Txn.Body op, Txn txn, int ordinal) {
         if (op instanceof Txn.Create create) {
             return create(create, txn, ordinal);
         }
@@ -174,7 +173,7 @@ final class State {
         return new OpResult.Checked();
     }
 
-    private OpResult create(Txn.Create op, TxnRecord txn, int ordinal) {
+    private OpResult create(Txn.Create op, Txn txn, int ordinal) {
         String path = op.path();
         require(!nodes.containsKey(path), "creates " + path + ", which exists");
         ModelNode parent = change(ZnodePath.parent(path));

@@ -220,7 +220,7 @@ class ClientOraclesTest {
                 GuardedOnce.class, () -> harness.onEvent(new SimEvent.CreationReported(0, "guarded:x", true)));
     }
 
-    private static Txn guarded(String path, long number) {
+    private static Txn.Body guarded(String path, long number) {
         byte[] token = "guarded:x".getBytes(StandardCharsets.UTF_8);
         return new Txn.Create(path, token, Acl.OPEN, NodeKind.PERSISTENT, number);
     }

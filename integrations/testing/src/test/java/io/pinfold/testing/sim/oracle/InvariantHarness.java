@@ -13,7 +13,6 @@ import io.pinfold.server.storage.LogEntry;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.TxnCodec;
-import io.pinfold.server.tree.TxnRecord;
 import io.pinfold.wire.ConnectRequest;
 import io.pinfold.wire.ConnectResponse;
 import io.pinfold.wire.JuteWriter;
@@ -64,12 +63,12 @@ final class InvariantHarness {
         onEvent(new SimEvent.RequestSent(now, connection, xid, request));
     }
 
-    LogEntry entry(long session, int cxid, Txn body) {
+    LogEntry entry(long session, int cxid, Txn.Body body) {
         zxid++;
-        return new LogEntry(zxid, TxnCodec.encode(new TxnRecord(zxid, 0, session, cxid, body)));
+        return new LogEntry(zxid, TxnCodec.encode(new Txn(zxid, 0, session, cxid, body)));
     }
 
-    void commit(long session, int cxid, Txn body) {
+    void commit(long session, int cxid, Txn.Body body) {
         LogEntry entry = entry(session, cxid, body);
         model.commit(entry);
         onEvent(new SimEvent.Committed(now, 1, entry));

@@ -1,16 +1,17 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.rehearsal;
 
 import io.pinfold.server.consensus.ClusterMembership;
-import java.util.ArrayList;
-import java.util.List;
+import io.pinfold.server.engine.Effects;
+import io.pinfold.server.engine.Engine;
 
-/** What the engines of tests have around them: no threads, sockets or files. */
-abstract class InMemoryEffects implements Effects {
-    final List<String> audited = new ArrayList<>();
+/** The environment of an engine in memory: it stores no snapshots, and throws when the engine reports a failure. */
+public abstract class InMemoryEffects implements Effects {
     private boolean again;
 
+    protected InMemoryEffects() {}
+
     /** Ends the turn, and those that the engine asks for. */
-    final void endTurn(Engine engine) {
+    protected final void endTurn(Engine engine) {
         do {
             again = false;
             engine.endOfTurn();
@@ -41,17 +42,12 @@ abstract class InMemoryEffects implements Effects {
     public void statusChanged() {}
 
     @Override
-    public void audit(String line) {
-        audited.add(line.replace('\t', ' '));
-    }
-
-    @Override
     public void requestFailed(String client, Throwable cause) {
-        throw new AssertionError("a request met an error", cause);
+        throw new IllegalStateException("a request met an error", cause);
     }
 
     @Override
     public void fail(String reason, Throwable cause) {
-        throw new AssertionError(reason, cause);
+        throw new IllegalStateException(reason, cause);
     }
 }

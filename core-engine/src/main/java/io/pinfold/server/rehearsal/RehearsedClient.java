@@ -33,7 +33,7 @@ final class RehearsedClient implements ClientLink {
     void connect(RehearsedMember server) {
         member = server;
         greeted = false;
-        server.turn(engine -> connection = engine.onConnected(this, "rehearsal"));
+        server.turn(() -> connection = server.engine().onConnected(this, "rehearsal"));
         JuteWriter out = new JuteWriter();
         new ConnectRequest(0, 0, 20_000, sessionId, password, false, true).write(out);
         send(out);
@@ -53,12 +53,14 @@ final class RehearsedClient implements ClientLink {
 
     private void send(JuteWriter out) {
         Connection open = Objects.requireNonNull(connection);
-        Objects.requireNonNull(member).turn(engine -> engine.onFrame(open, out.array(), 0, out.size()));
+        RehearsedMember server = Objects.requireNonNull(member);
+        server.turn(() -> server.engine().onFrame(open, out.array(), 0, out.size()));
     }
 
     void disconnect() {
         Connection open = Objects.requireNonNull(connection);
-        Objects.requireNonNull(member).turn(engine -> engine.onDisconnected(open));
+        RehearsedMember server = Objects.requireNonNull(member);
+        server.turn(() -> server.engine().onDisconnected(open));
     }
 
     @Override
