@@ -8,8 +8,6 @@ public final class FrameLimits {
     public static final int DEFAULT_MAX_FRAME = 0xfffff;
     /** The largest first frame: an unauthenticated connection must not cause larger allocations. */
     public static final int MAX_HANDSHAKE = 4096;
-    /** Header of a request: xid and operation. A shorter frame is malformed. */
-    public static final int REQUEST_HEADER_BYTES = 8;
     /** Header of a reply: xid, zxid, error. */
     public static final int REPLY_HEADER_BYTES = 16;
     /** A znode's metadata. */

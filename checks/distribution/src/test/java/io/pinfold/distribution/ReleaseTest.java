@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * give the same bytes; {@code -Dpinfold.release.rebuild=all} compares all modules.
  */
 @Tag("long")
+@Tag("beside")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReleaseTest {
     private static final String BOM = "pinfold-bom";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the server differ from the pages.
  */
 @Tag("long")
+@Tag("beside")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TutorialTest {
     private static final String GETTING_STARTED = "docs/getting-started.md";

@@ -297,6 +297,7 @@ class MissingEvidenceTest {
     @ParameterizedTest
     @EnumSource
     @Tag("long")
+    @Tag("beside")
     @Timeout(900)
     void onlyEvidenceSaysGood(Situation situation) throws Exception {
         Map<String, String> commands = commands();

@@ -228,7 +228,7 @@ class ConsoleTest {
     /** The console forgets what it knows a minute after the last visit. */
     @Test
     @Tag("long")
-    @Tag("waiting")
+    @Tag("beside")
     void locksAreShownAgainAfterALongPause() throws Exception {
         try (Lease lease = DistributedLock.at(client, "/locks/patient").acquire()) {
             eventually(() -> json("locks?filter=patient").contains("/locks/patient"));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The overview, the history and the marks of sessions, as real servers answer. */
 @Tag("long")
-@Tag("waiting")
+@Tag("beside")
 @Timeout(300)
 class OverviewTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
