@@ -282,7 +282,8 @@ public final class DistributedLock implements Acquirable<Lease> {
          *
          * <p><b>Tokens.</b> Leases that are passed on locally have the same path, fencing token and {@link
          * Lease#check()}, so a resource cannot distinguish them. This protects against other processes. Within the
-         * process, a holder must stop working before it closes its lease.
+         * process, a holder must stop working before it closes its lease. A lost lease is not passed on, so after {@link
+         * #maxHold} the next holder has a larger token.
          *
          * @param handOvers the maximum number of hand-overs in a row, 0 to 1,000,000; 0 by default
          * @throws IllegalArgumentException if the number is out of range

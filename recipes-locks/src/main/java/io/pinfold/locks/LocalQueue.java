@@ -5,6 +5,7 @@ import io.pinfold.framework.Contention;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseLost;
+import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.PendingAcquire;
 import io.pinfold.framework.PlaceTerms;
 import io.pinfold.framework.SerialExecutor;
@@ -34,6 +35,9 @@ final class LocalQueue implements AttemptedAcquirable<Lease> {
     private @Nullable Contention asking;
     /** The place of the current holder. */
     private @Nullable Lease place;
+
+    /** The lease that the current holder got, with its limits. */
+    private @Nullable Lease given;
 
     private int handOversLeft;
     /** The lease of the current or last holder. Written by the executor. */
@@ -117,7 +121,9 @@ final class LocalQueue implements AttemptedAcquirable<Lease> {
         if (granted.isOver()) {
             granted.lost().thenAccept(lease::lose); // it may have been lost before this turn began
         }
-        next.grant(limits.applyTo(lease, client));
+        Lease limited = limits.applyTo(lease, client);
+        given = limited;
+        next.grant(limited);
     }
 
     /** A busy process may learn of it when it has another place. */
@@ -141,8 +147,11 @@ final class LocalQueue implements AttemptedAcquirable<Lease> {
 
     /** A turn is over. The next local caller gets the place, or the server gets it back. */
     private void done(Lease from, CompletableFuture<Void> over) {
+        // A holder whose time ran out may still work; only a new place has a token and a check that keep it out.
+        boolean wasLost = given != null && given.state() == LeaseState.LOST;
         place = null;
-        if (!waiting.isEmpty() && handOversLeft > 0 && from.isHeld()) {
+        given = null;
+        if (!wasLost && !waiting.isEmpty() && handOversLeft > 0 && from.isHeld()) {
             handOversLeft--;
             over.complete(null);
             serve(from);

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.ClientClosedException;
 import io.pinfold.ConnectionLostException;
+import io.pinfold.TransactionFailedException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseLost;
@@ -175,6 +176,20 @@ class LocalHandOffTest extends RecipeScene {
         assertTrue(next.fencingToken() > first.fencingToken());
         next.close();
         awaitChildren(path, 0);
+    }
+
+    @Test
+    void holderThatExceedsItsTimeIsFencedByTheNextOne() throws Exception {
+        DistributedLock limited = DistributedLock.builder(mortal(MOMENT), path)
+                .localHandOff(HAND_OVERS)
+                .maxHold(Duration.ofMillis(200))
+                .build();
+        Lease stuck = limited.acquire();
+
+        try (Lease next = limited.acquire()) {
+            assertTrue(next.fencingToken() > stuck.fencingToken());
+            assertThrows(TransactionFailedException.class, () -> other.multi(List.of(stuck.check())));
+        }
     }
 
     @Test
