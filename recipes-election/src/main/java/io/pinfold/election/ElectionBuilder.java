@@ -174,8 +174,9 @@ public final class ElectionBuilder {
 
     /**
      * Closes the election when the JVM shuts down, so that the next candidate need not wait for the end of the session.
-     * This uses a shutdown hook from the first {@link LeaderElection#run} or {@link LeaderElection#start()} until the election is
-     * closed. The hook waits for the body or the listener, for at most ten seconds.
+     * This uses a shutdown hook from the first {@link LeaderElection#run}, {@link LeaderElection#runAsync} or {@link
+     * LeaderElection#start()} until the election is closed. The hook waits until the leader has stopped and its znode is deleted, for at
+     * most ten seconds.
      *
      * @return this builder
      */

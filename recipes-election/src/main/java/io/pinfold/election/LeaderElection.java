@@ -75,7 +75,6 @@ public final class LeaderElection implements AutoCloseable {
     private final CloseAtShutdown closeAtShutdown = new CloseAtShutdown(this::closeBeforeExit);
     private volatile @Nullable Throwable failure;
     private volatile boolean closed;
-    private volatile boolean wasStarted;
     /** The same for all callers of {@link #closed}. */
     private final SharedFuture<Void> end = new SharedFuture<>();
 
@@ -262,7 +261,7 @@ public final class LeaderElection implements AutoCloseable {
      * @throws IllegalStateException if this election is running already, or is closed
      */
     public CompletableFuture<Void> start() {
-        return startWith(Leadership::ended);
+        return runAsync(Leadership::ended);
     }
 
     /**
@@ -275,7 +274,7 @@ public final class LeaderElection implements AutoCloseable {
      */
     public CompletableFuture<Void> start(LeadershipListener listener) {
         requireNonNull(listener, "listener");
-        return startWith(leadership -> {
+        return runAsync(leadership -> {
             listener.elected(leadership);
             // A stage of ended() would wait for the application's stages, and could run in a thread that waits for
             // ended().
@@ -283,11 +282,6 @@ public final class LeaderElection implements AutoCloseable {
             SharedFuture.beforeCallers(leadership.ended(), ended::complete);
             return ended.thenAcceptAsync(listener::revoked, answers());
         });
-    }
-
-    private CompletableFuture<Void> startWith(LeaderTask task) {
-        wasStarted = true;
-        return runAsync(task);
     }
 
     /**
@@ -390,13 +384,9 @@ public final class LeaderElection implements AutoCloseable {
         }
     }
 
-    /** The JVM halts when its hooks have returned, also while a listener stops its work. */
+    /** The JVM halts when its hooks have returned, also while the leader stops or its znode is being deleted. */
     private void closeBeforeExit() {
-        if (wasStarted) {
-            awaitClosing(closeAsync());
-        } else {
-            close();
-        }
+        awaitClosing(closeAsync());
     }
 
     private static void awaitClosing(CompletableFuture<Void> closing) {

@@ -10,6 +10,7 @@ import io.pinfold.testing.scene.Servers;
 import io.pinfold.testing.scene.TwoClients;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,14 +69,45 @@ class LeadershipListenerTest extends TwoClients {
         }
     }
 
+    /** Exits while its task leads. */
+    static final class ExitingTask {
+        public static void main(String[] arguments) {
+            PinfoldClient client = PinfoldClient.connect(arguments[0]);
+            LeaderElection election = LeaderElection.builder(client, arguments[1])
+                    .closeAtShutdown()
+                    .build();
+            CompletableFuture<Void> leads = new CompletableFuture<>();
+            election.runAsync(leadership -> {
+                leads.complete(null);
+                return leadership
+                        .ended()
+                        .thenRunAsync(
+                                () -> System.out.println(STOPPED),
+                                CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS));
+            });
+            leads.join();
+            System.exit(0);
+        }
+    }
+
     @Test
     @Tag("long")
     void shutdownWaitsForTheListenerAndFreesThePlace() throws Exception {
+        assertStopsAndResigns(ExitingLeader.class);
+    }
+
+    @Test
+    @Tag("long")
+    void shutdownWaitsForTheTaskAndFreesThePlace() throws Exception {
+        assertStopsAndResigns(ExitingTask.class);
+    }
+
+    private void assertStopsAndResigns(Class<?> program) throws Exception {
         Process leader = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        ExitingLeader.class.getName(),
+                        program.getName(),
                         "127.0.0.1:" + port,
                         path)
                 .redirectErrorStream(true)
