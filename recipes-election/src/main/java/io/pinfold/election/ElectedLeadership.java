@@ -41,6 +41,7 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
     private final LeaderZnode znode;
     private final AtomicReference<@Nullable TermEnd> end = new AtomicReference<>();
     private final SharedFuture<TermEnd> ended = new SharedFuture<>();
+    private final SharedFuture<LeaseLost> lost = new SharedFuture<>();
     private final List<Subscription> watches = new CopyOnWriteArrayList<>();
 
     private ElectedLeadership(RecipeClient client, ElectionSettings settings, TermStatsRecorder recorder, Lease lease) {
@@ -65,7 +66,10 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
     }
 
     private void watch() {
-        SharedFuture.beforeCallers(lease.lost(), why -> end(reasonOf(why)));
+        SharedFuture.beforeCallers(lease.lost(), why -> {
+            end(reasonOf(why));
+            callbacks.execute(() -> lost.settle(why));
+        });
         if (settings.revokeOn() == LeaseState.UNCERTAIN) {
             watches.add(client.addSessionListener(
                     (session, now) -> {
@@ -103,6 +107,10 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
             TermEvent.tell(lease.path(), now);
             callbacks.execute(() -> ended.settle(now));
             callbacks.execute(() -> settings.termListener().accept(now));
+            if (isRevocation(reason)) {
+                LeaseLost why = new LeaseLost(path(), term(), LeaseLost.Reason.TIME_RAN_OUT);
+                callbacks.execute(() -> lost.settle(why));
+            }
         }
     }
 
@@ -139,6 +147,11 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
     @Override
     public CompletableFuture<TermEnd> ended() {
         return ended;
+    }
+
+    @Override
+    public CompletableFuture<LeaseLost> lost() {
+        return lost;
     }
 
     @Override
@@ -232,6 +245,14 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
     @Override
     public String toString() {
         return "Leadership[" + settings.candidate() + ", term " + term() + ", " + state() + ", " + path() + ']';
+    }
+
+    /** {@return whether the election takes the leadership away while its lease goes on} */
+    private static boolean isRevocation(Reason reason) {
+        return switch (reason) {
+            case BODY_FAILED, UNHEALTHY, UNCERTAIN, ELECTION_CLOSED, INTERRUPTED -> true;
+            case RESIGNED, TRANSFERRED, TIME_RAN_OUT, SESSION_EXPIRED, NODE_DELETED, CLIENT_CLOSED -> false;
+        };
     }
 
     private static Reason reasonOf(LeaseLost why) {

@@ -11,6 +11,9 @@ import java.util.concurrent.CompletableFuture;
  * {@link #state()} is {@code RELEASED} if the leader resigned, otherwise {@code LOST}, and {@link #ended()} has the
  * reason. The next candidate leads when the leadership is closed, which {@link LeaderElection#run} does after its body
  * has returned.
+ *
+ * <p>{@link #lost()} completes whenever the state becomes {@code LOST}. If the election ended the term, for example for
+ * a failed health check, its reason is {@code TIME_RAN_OUT}, and {@link #ended()} has the exact one.
  */
 public interface Leadership extends Lease {
     /**

@@ -119,6 +119,25 @@ class ElectionEndsTest extends ElectionScene {
     }
 
     @Test
+    void revokedLeadershipReportsItsLossLikeAnyLease() throws Exception {
+        AtomicBoolean healthy = new AtomicBoolean(true);
+        Leadership ill = candidate(client, "ill")
+                .whileHealthy(healthy::get, SOON)
+                .build()
+                .campaign();
+        CompletableFuture<Void> closed = ill.lost().thenRun(ill::close);
+        CompletableFuture<Leadership> next = candidate(other, "next").build().campaignAsync();
+
+        healthy.set(false);
+
+        closed.get(10, TimeUnit.SECONDS);
+        assertEquals(LeaseState.LOST, ill.state());
+        get(next).resign();
+        get(get(next).ended());
+        assertFalse(get(next).lost().isDone(), "who resigns loses nothing");
+    }
+
+    @Test
     void interruptedRunHasAReason() throws Exception {
         LeaderElection election = reporting(client).build();
         CompletableFuture<Throwable> thrown = new CompletableFuture<>();
