@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import io.pinfold.ErrorCode;
 import io.pinfold.LeaseLostException;
 import io.pinfold.NoAuthException;
 import io.pinfold.Op;
@@ -108,15 +109,21 @@ final class GuardedCreation {
 
     private CompletableFuture<Made> resolveOutcome() {
         return async.sync(directory)
-                .thenCompose(synced -> async.children(directory, null))
-                .thenCompose(children -> {
-                    List<String> found = children.names().stream()
+                .thenCompose(synced -> names())
+                .thenCompose(names -> {
+                    List<String> found = names.stream()
                             .filter(name -> name.startsWith(guidPrefix))
                             .map(name -> ZnodePath.child(directory, name))
                             .toList();
                     return found.isEmpty() ? start() : identify(found);
                 })
                 .exceptionallyCompose(failure -> tryOn(Failures.causeOf(failure)));
+    }
+
+    /** The server may have deleted the directory, if it is an empty container. */
+    private CompletableFuture<List<String>> names() {
+        return Failures.ifRefused(
+                async.children(directory, null).thenApply(children -> children.names()), ErrorCode.NO_NODE, List.of());
     }
 
     /**
