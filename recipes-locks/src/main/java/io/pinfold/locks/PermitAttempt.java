@@ -152,6 +152,7 @@ final class PermitAttempt {
         step = Step.QUEUEING;
         round++;
         Contention entered = Contention.enter(client, options.queue());
+        entered.onRefused(pending::delayed);
         entered.onQueued(() -> executor.execute(() -> compareWithSize(stored)));
         CompletableFuture<Optional<Lease>> place = entered.toFuture(held -> held);
         queueing = place;

@@ -88,6 +88,18 @@ class FullDiskTest {
                 () -> DistributedLock.at(client, "/lock").tryAcquire(Duration.ofSeconds(1)));
     }
 
+    @SimulatedTest
+    void freePermitsOfAnExistingSemaphoreDoNotLookTaken(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        DistributedSemaphore semaphore =
+                DistributedSemaphore.builder(client, "/semaphore").permits(1).build();
+        ensemble.await(semaphore.acquire().closeAsync());
+        setDisksFull(ensemble, true);
+
+        assertThrows(QuotaExceededException.class, () -> semaphore.tryAcquire(Duration.ofSeconds(1)));
+        assertThrows(QuotaExceededException.class, semaphore::tryAcquire);
+    }
+
     private static void setDisksFull(SimulatedEnsemble ensemble, boolean full) {
         for (int member = 1; member <= ensemble.size(); member++) {
             ensemble.faults().setDiskFull(member, full);
