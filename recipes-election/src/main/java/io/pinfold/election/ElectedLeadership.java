@@ -107,7 +107,7 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
             TermEvent.tell(lease.path(), now);
             callbacks.execute(() -> ended.settle(now));
             callbacks.execute(() -> settings.termListener().accept(now));
-            if (isRevocation(reason)) {
+            if (reason == Reason.UNHEALTHY || reason == Reason.UNCERTAIN) { // the lease goes on, and would not tell
                 LeaseLost why = new LeaseLost(path(), term(), LeaseLost.Reason.TIME_RAN_OUT);
                 callbacks.execute(() -> lost.settle(why));
             }
@@ -245,14 +245,6 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
     @Override
     public String toString() {
         return "Leadership[" + settings.candidate() + ", term " + term() + ", " + state() + ", " + path() + ']';
-    }
-
-    /** {@return whether the election takes the leadership away while its lease goes on} */
-    private static boolean isRevocation(Reason reason) {
-        return switch (reason) {
-            case BODY_FAILED, UNHEALTHY, UNCERTAIN, ELECTION_CLOSED, INTERRUPTED -> true;
-            case RESIGNED, TRANSFERRED, TIME_RAN_OUT, SESSION_EXPIRED, NODE_DELETED, CLIENT_CLOSED -> false;
-        };
     }
 
     private static Reason reasonOf(LeaseLost why) {

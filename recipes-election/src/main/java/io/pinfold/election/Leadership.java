@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
  * reason. The next candidate leads when the leadership is closed, which {@link LeaderElection#run} does after its body
  * has returned.
  *
- * <p>{@link #lost()} completes whenever the state becomes {@code LOST}. If the election ended the term, for example for
- * a failed health check, its reason is {@code TIME_RAN_OUT}, and {@link #ended()} has the exact one.
+ * <p>{@link #lost()} also completes after a failed health check, and with {@code revokeOn(UNCERTAIN)}; its reason is {@code
+ * TIME_RAN_OUT} then. It does not complete because this process stops its election: {@link #ended()} tells of every end.
  */
 public interface Leadership extends Lease {
     /**
@@ -65,8 +65,8 @@ public interface Leadership extends Lease {
      *
      * <p>The candidates before the successor are asked to go to the end of the queue. This leader continues until the
      * successor is next, and then resigns. Candidates with Apache Curator cannot be asked: if one of them comes before
-     * the successor, the leadership is not transferred. If the successor dies during the transfer, the next candidate
-     * leads.
+     * the successor, the leadership is not transferred. If the successor leaves the queue during the transfer, the next
+     * candidate leads: it may die, or obey late an earlier transfer to another candidate that has timed out.
      *
      * @param candidate the name of the successor
      * @param timeout how long to wait until the successor is next

@@ -138,6 +138,22 @@ class ElectionEndsTest extends ElectionScene {
     }
 
     @Test
+    void closingAnElectionIsNoLoss() throws Exception {
+        LeaderElection election = reporting(client).build();
+        CompletableFuture<Leadership> leadership = new CompletableFuture<>();
+        election.runAsync(elected -> {
+            leadership.complete(elected);
+            return elected.ended();
+        });
+        get(leadership);
+
+        get(election.closeAsync());
+
+        assertEquals(Reason.ELECTION_CLOSED, get(get(leadership).ended()).reason());
+        assertFalse(get(leadership).lost().isDone());
+    }
+
+    @Test
     void interruptedRunHasAReason() throws Exception {
         LeaderElection election = reporting(client).build();
         CompletableFuture<Throwable> thrown = new CompletableFuture<>();

@@ -247,7 +247,7 @@ public final class JobGuard {
          * {@return this builder}
          *
          * @param slots the number of missed slots before the current one that are made up for, one for each call; 0 by
-         *     default. No slot before the very first run counts as missed
+         *     default. Slots count as missed only after a run has been recorded, so a first run that fails is not made up for
          */
         public Builder catchUp(int slots) {
             this.catchUp = slots;
