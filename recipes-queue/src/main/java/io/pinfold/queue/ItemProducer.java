@@ -8,6 +8,7 @@ import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.client.AsyncClient;
+import io.pinfold.client.CreateOptions;
 import io.pinfold.framework.Failures;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -60,6 +61,9 @@ final class ItemProducer {
      * next one with the same mark has taken effect.
      */
     private @Nullable PutBatch doubted;
+
+    /** Whether puts require the {@link QuotaReserve}; false if this client lacks permission for it. */
+    private boolean keepsReserve = true;
 
     private boolean swept;
     private boolean busy;
@@ -215,7 +219,7 @@ final class ItemProducer {
     }
 
     private void send(List<PendingPut> tickets, int into) {
-        PutBatch batch = new PutBatch(context, tickets, into, mark.next());
+        PutBatch batch = new PutBatch(context, tickets, into, mark.next(), keepsReserve);
         async.multi(batch.ops()).whenComplete((results, failure) -> {
             if (failure == null) {
                 committed(batch, results);
@@ -293,8 +297,35 @@ final class ItemProducer {
             doubted = null;
             mark.leave(); // it was deleted or refused; the next transaction creates another one
             again(refusal);
+        } else if (batch.owner(op).isEmpty()) {
+            reserveRefused(batch.ops().get(op).path(), refusal);
         } else {
             refused(batch.owner(op).orElseThrow(), batch.placeWithin(op), refusal);
+        }
+    }
+
+    /** A claim has used the reserve. Items must not take its space, because nobody could claim them afterwards. */
+    private void reserveRefused(String znode, TransactionFailedException refusal) {
+        if (refusal.code() != ErrorCode.NO_NODE) {
+            withoutReserve(PinfoldException.of(refusal.code(), znode));
+            return;
+        }
+        CreateOptions options = CreateOptions.PERSISTENT.withAcl(context.acl());
+        async.create(znode, QueueContext.NOTHING, options).whenComplete((created, failure) -> {
+            if (failure == null || Failures.causeOf(failure).code() == ErrorCode.NODE_EXISTS) {
+                proceed();
+            } else {
+                withoutReserve(Failures.causeOf(failure));
+            }
+        });
+    }
+
+    private void withoutReserve(PinfoldException cause) {
+        if (cause.code() == ErrorCode.NO_AUTH) {
+            keepsReserve = false;
+            proceed();
+        } else {
+            setback(cause);
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.OptionalInt;
 
 /**
  * Several puts with their common transaction. The operations check that the bucket is open, count the transaction in
- * the producer's znode, and then make the changes of each put. Immutable.
+ * the producer's znode, make the changes of each put, and check that the {@link QuotaReserve} exists. Immutable.
  */
 final class PutBatch {
     /** The indexes of the operations that belong to no put. */
@@ -27,7 +27,7 @@ final class PutBatch {
 
     private final List<Integer> firsts = new ArrayList<>();
 
-    PutBatch(QueueContext context, List<PendingPut> tickets, int bucket, Op mark) {
+    PutBatch(QueueContext context, List<PendingPut> tickets, int bucket, Op mark, boolean keepsReserve) {
         this.tickets = List.copyOf(tickets);
         add(-1, context.layout().checkOfBucket(bucket));
         add(-1, mark);
@@ -52,6 +52,9 @@ final class PutBatch {
             for (PendingPut.Part part : pending.others) {
                 add(i, item(context, ZnodePath.child(place, name(context, pending, part.id())), part.data()));
             }
+        }
+        if (keepsReserve && !tickets.stream().allMatch(pending -> pending.isDeadLetter)) {
+            context.layout().reserve().forEach(znode -> add(-1, Op.check(znode)));
         }
     }
 

@@ -59,12 +59,29 @@ class FullQuotaTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void producerLeavesSpaceForAClaimAfterAConsumerEnded(boolean isZooKeeper) throws Exception {
+        start(isZooKeeper);
+        try (PinfoldClient client = PinfoldClient.connect(address)) {
+            WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT);
+            queue.put("first");
+            setQuota(client);
+            fill(queue);
+            try (PinfoldClient ending = PinfoldClient.connect(address)) {
+                WorkQueue.at(ending, "/app/queue", Codec.TEXT).take(LONG).orElseThrow();
+            }
+
+            fill(queue);
+
+            assertEquals("first", queue.take(LONG).orElseThrow().item());
+        }
+    }
+
     private void fillAndDrain(PinfoldClient client) throws Exception {
         WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT);
         queue.put("first");
-        client.create("/zookeeper/quota/app", null);
-        client.create("/zookeeper/quota/app/zookeeper_stats", "count=0,bytes=0".getBytes(UTF_8));
-        client.create("/zookeeper/quota/app/zookeeper_limits", "count=-1,bytes=-1,countHardLimit=30".getBytes(UTF_8));
+        setQuota(client);
         int items = 1 + fill(queue);
 
         queue.take(LONG).orElseThrow().nack();
@@ -79,6 +96,12 @@ class FullQuotaTest {
 
         assertEquals(items, handled.size(), handled.toString());
         queue.put("there is space again");
+    }
+
+    private static void setQuota(PinfoldClient client) {
+        client.create("/zookeeper/quota/app", null);
+        client.create("/zookeeper/quota/app/zookeeper_stats", "count=0,bytes=0".getBytes(UTF_8));
+        client.create("/zookeeper/quota/app/zookeeper_limits", "count=-1,bytes=-1,countHardLimit=30".getBytes(UTF_8));
     }
 
     /** {@return how many items fit} */
