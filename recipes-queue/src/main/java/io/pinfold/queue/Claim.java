@@ -54,6 +54,7 @@ final class Claim {
     private final ClaimedItem content;
     private final NodeLease node;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
+    private final CompletableFuture<Duration> postponed = new CompletableFuture<>();
     private final AtomicReference<Reception> reception = new AtomicReference<>(Reception.WAITING);
     /** The delay before the next delivery; written before the lease is closed. */
     private volatile Duration delay = Duration.ZERO;
@@ -170,6 +171,17 @@ final class Claim {
     void giveBack(Duration after) {
         delay = after;
         node.lease().close();
+    }
+
+    /** Releases the item at once, and lets this consumer prefer other items for a time; any thread. */
+    void postpone(Duration time) {
+        postponed.complete(time);
+        giveBack(Duration.ZERO);
+    }
+
+    /** {@return a future of the time given to {@link #postpone}; completes before the item is released} */
+    CompletableFuture<Duration> postponed() {
+        return postponed;
     }
 
     /** Releases the item because no user's code received it, so it does not count as a delivery; any thread. */

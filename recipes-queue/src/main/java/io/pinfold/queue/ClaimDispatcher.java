@@ -315,6 +315,7 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
         Claim claim = new Claim(context, session, path, token, content);
         heldClaims.add(claim);
         context.markers().claimed(token);
+        claim.postponed().thenAccept(time -> context.step(() -> skip(content.item(), time)));
         claim.gone()
                 .thenRun(() -> context.step(() -> {
                     context.markers().claimEnded(token);
@@ -326,6 +327,15 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
                     pump();
                 }));
         return claim;
+    }
+
+    private void skip(Item item, Duration time) {
+        if (claimable.skip(item)) {
+            context.later(time, () -> {
+                claimable.end(item);
+                pump();
+            });
+        }
     }
 
     private void open(Claim claim) {

@@ -140,6 +140,12 @@ final class ClaimableItems {
         return Optional.of(chosen);
     }
 
+    /** {@return whether the item was not busy before} It is busy until {@link #end}. */
+    boolean skip(Item item) {
+        free.remove(item);
+        return busy.add(item);
+    }
+
     /** The attempt to claim an item has ended. */
     void end(Item item) {
         if (busy.remove(item) && knows(item)) {

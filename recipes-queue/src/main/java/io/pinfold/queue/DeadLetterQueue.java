@@ -1,5 +1,7 @@
 package io.pinfold.queue;
 
+import io.pinfold.ErrorCode;
+import io.pinfold.framework.Failures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -63,8 +65,13 @@ final class DeadLetterQueue<T> {
                 return;
             }
             LOG.warn("queue-item-not-rejected item={}", claim.itemPath(), failure);
-            Duration pause = backoff.next();
-            claim.giveBack(pause.isZero() ? options.redeliveryPause() : pause);
+            Duration next = backoff.next();
+            Duration pause = next.isZero() ? options.redeliveryPause() : next;
+            if (Failures.causeOf(failure).code() == ErrorCode.QUOTA_EXCEEDED) {
+                claim.postpone(pause); // the next item needs the space of this claim
+            } else {
+                claim.giveBack(pause);
+            }
         });
         return moved;
     }

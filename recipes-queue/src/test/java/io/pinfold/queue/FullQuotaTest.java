@@ -78,6 +78,25 @@ class FullQuotaTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void itemWithoutSpaceInTheDeadLettersHoldsUpNoOthers(boolean isZooKeeper) throws Exception {
+        start(isZooKeeper);
+        try (PinfoldClient client = PinfoldClient.connect(address)) {
+            WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT);
+            queue.put("no number");
+            setQuota(client);
+            int items = fill(queue);
+            List<Integer> handled = new CopyOnWriteArrayList<>();
+
+            WorkQueue.at(client, "/app/queue", Codec.INT_TEXT).consume(1, delivery -> handled.add(delivery.item()));
+
+            await().atMost(LONG).until(() -> queue.size() == 0);
+            assertEquals(items, handled.size());
+            assertEquals(1, queue.deadLetters().size());
+        }
+    }
+
     private void fillAndDrain(PinfoldClient client) throws Exception {
         WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT);
         queue.put("first");
