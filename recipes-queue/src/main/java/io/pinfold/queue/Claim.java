@@ -246,7 +246,8 @@ final class Claim {
         List<Op> own = removal();
         List<Op> all = new ArrayList<>(own.subList(1, own.size()));
         all.addAll(effects);
-        Settlement settlement = new Settlement(context, session, path, itemPath(), all);
+        Settlement settlement = new Settlement(
+                context, session, path, itemPath(), markerPath(), node.lease().fencingToken(), all);
         SharedFuture.beforeCallers(node.lease().lost(), why -> context.step(settlement::giveUp));
         settlement.start().thenAccept(outcome -> {
             if (lacks(own, outcome.cause())) {
@@ -383,7 +384,6 @@ final class Claim {
         answer.complete(null);
     }
 
-    /** Somebody else may have deleted the item, which leaves the marker. */
     private void itemGone(CompletableFuture<Void> answer) {
         settling = false;
         giveBack(Duration.ZERO);

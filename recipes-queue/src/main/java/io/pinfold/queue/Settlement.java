@@ -26,7 +26,7 @@ final class Settlement {
     enum Verdict {
         /** It took effect. */
         COMMITTED,
-        /** Its reply was lost, and the claim and the item are gone; of the claim, the marker may be left. */
+        /** Its reply was lost, and the claim, its marker and the item are gone. */
         ITEM_GONE,
         /** It had no effect, because the claim had ended before. */
         TOO_LATE,
@@ -51,17 +51,32 @@ final class Settlement {
     /** The path of the item, which the transaction deletes. */
     private final String item;
 
+    /** The path of the marker, which the transaction deletes as well. */
+    private final String marker;
+
+    /** The czxid of the claim's znodes. */
+    private final long token;
+
     private final List<Op> ops = new ArrayList<>();
     private final Backoff backoff = Backoff.withServers();
     private final CompletableFuture<Outcome> done = new CompletableFuture<>();
     private boolean sent;
 
-    Settlement(QueueContext context, Session session, String claim, String item, List<Op> others) {
+    Settlement(
+            QueueContext context,
+            Session session,
+            String claim,
+            String item,
+            String marker,
+            long token,
+            List<Op> others) {
         this.context = context;
         this.async = context.async();
         this.session = session;
         this.claim = claim;
         this.item = item;
+        this.marker = marker;
+        this.token = token;
         this.ops.add(Op.delete(claim));
         this.ops.addAll(others);
     }
@@ -143,8 +158,9 @@ final class Settlement {
     }
 
     private CompletableFuture<Verdict> claimIsGone() {
-        return async.exists(item, null).thenApply(stat -> {
-            if (stat.isPresent()) {
+        return async.exists(item, null).thenCombine(async.exists(marker, null), (stat, left) -> {
+            // If the marker is left, somebody else deleted the item and the claim.
+            if (stat.isPresent() || left.filter(found -> found.czxid() == token).isPresent()) {
                 return Verdict.TOO_LATE;
             }
             boolean sameSession =

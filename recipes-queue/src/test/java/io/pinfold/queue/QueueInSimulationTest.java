@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.LeaseLostException;
+import io.pinfold.Op;
+import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.testing.OpType;
@@ -174,6 +176,27 @@ class QueueInSimulationTest {
 
         ensemble.await(paused);
         assertEquals("item", theirs.take(Duration.ofSeconds(30)).orElseThrow().item());
+    }
+
+    @SimulatedTest(seeds = 5)
+    void acknowledgementWhoseItemWasDeletedByHandReportsNoEffects(
+            SimulatedEnsemble ensemble, PinfoldClient client, PinfoldClient operator) throws Exception {
+        WorkQueue<String> queue = WorkQueue.at(client, "/queue", Codec.TEXT);
+        queue.put("item");
+        Delivery<String> delivery = queue.take();
+        CompletableFuture<Void> lost =
+                ensemble.faults().dropRequestOf(client, OpType.MULTI).once();
+        CompletableFuture<Void> acked = delivery.ackAsync(Op.create("/result", new byte[0]));
+        ensemble.await(lost);
+        ensemble.faults().isolate(client);
+        operator.delete(delivery.path());
+        operator.delete(ZnodePath.parent(delivery.path()));
+
+        ensemble.faults().restore(client);
+
+        assertThrows(LeaseLostException.class, () -> ensemble.await(acked));
+        ensemble.advance(Duration.ofSeconds(1));
+        assertEquals(List.of(), client.children("/queue/claims"));
     }
 
     private static void setDisksFull(SimulatedEnsemble ensemble, boolean full) {
