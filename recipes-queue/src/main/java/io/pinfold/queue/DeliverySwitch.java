@@ -8,6 +8,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -36,8 +37,22 @@ final class DeliverySwitch {
         return Failures.ifRefused(created, ErrorCode.NODE_EXISTS, null);
     }
 
+    /** Ends one pause: after a lost reply, a pause that has begun since stays. Needs no space, unlike {@link #off}. */
     CompletableFuture<Void> on() {
-        return Failures.ifRefused(
-                IdempotentWrite.repeat(() -> context.async().delete(path, -1)), ErrorCode.NO_NODE, null);
+        AtomicLong meant = new AtomicLong();
+        return Failures.ifRefused(IdempotentWrite.repeat(() -> endPause(meant)), ErrorCode.NO_NODE, null);
+    }
+
+    /** Deletes the znode if it has the czxid of the first one that was seen, which is 0 until then. */
+    private CompletableFuture<Void> endPause(AtomicLong meant) {
+        return context.async()
+                .sync(path)
+                .thenCompose(synced -> context.async().exists(path, null))
+                .thenCompose(found -> {
+                    found.ifPresent(stat -> meant.compareAndSet(0, stat.czxid()));
+                    return found.isPresent() && found.get().czxid() == meant.get()
+                            ? context.async().delete(path, -1)
+                            : CompletableFuture.completedFuture(null);
+                });
     }
 }

@@ -199,6 +199,29 @@ class QueueInSimulationTest {
         assertEquals(List.of(), client.children("/queue/claims"));
     }
 
+    @SimulatedTest(seeds = 5)
+    void queueThatWasPausedAgainIsNotResumedByARepeatedCall(
+            SimulatedEnsemble ensemble, PinfoldClient late, PinfoldClient other) throws Exception {
+        WorkQueue<String> theirs = WorkQueue.at(other, "/queue", Codec.TEXT);
+        theirs.put("item");
+        theirs.pause();
+        CompletableFuture<Void> lost =
+                ensemble.faults().dropReplyOf(late, OpType.DELETE).once();
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        ensemble.start(late, "operator", () -> {
+            WorkQueue.at(late, "/queue", Codec.TEXT).resume();
+            resumed.complete(null);
+        });
+        ensemble.await(lost);
+        ensemble.faults().isolate(late);
+        theirs.pause();
+
+        ensemble.faults().restore(late);
+
+        ensemble.await(resumed);
+        assertEquals(Optional.empty(), theirs.take(Duration.ofSeconds(5)));
+    }
+
     private static void setDisksFull(SimulatedEnsemble ensemble, boolean full) {
         for (int member = 1; member <= ensemble.size(); member++) {
             ensemble.faults().setDiskFull(member, full);
