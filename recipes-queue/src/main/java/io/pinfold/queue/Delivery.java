@@ -129,6 +129,8 @@ public interface Delivery<T> extends Lease {
      * to its original queue. Waits for the server, and while the other queue is full.
      *
      * @param other the other queue; its client must use the same namespace
+     * @throws io.pinfold.BadArgumentsException if the item is larger than the other queue's {@code maxBytes}; the
+     *     claim continues
      * @throws io.pinfold.LeaseLostException if the claim was lost or has ended; the item is not moved
      * @throws io.pinfold.OutcomeUnknownException like for {@link #ack}
      */

@@ -2,6 +2,7 @@ package io.pinfold.queue;
 
 import static java.util.Objects.requireNonNull;
 
+import io.pinfold.BadArgumentsException;
 import io.pinfold.Op;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.Blocking;
@@ -359,7 +360,14 @@ public final class WorkQueue<T> implements AutoCloseable {
         Envelope envelope = claim.content().envelope();
         PutOptions options = PutOptions.priority(claim.priority()).withKey(envelope.key());
         context.layout().check(options);
-        return claim.move(producer, context, Envelope.of(options, envelope.payload()), options);
+        Envelope moved = Envelope.of(options, envelope.payload());
+        int bytes = context.layout().write(moved).length;
+        long maxBytes = queueOptions.maxBytes();
+        if (maxBytes > 0 && bytes > maxBytes) { // it would wait for ever, and all later puts behind it
+            return CompletableFuture.failedFuture(new BadArgumentsException(
+                    path(), "Cannot move " + bytes + " bytes into " + path() + ": its maxBytes is " + maxBytes));
+        }
+        return claim.move(producer, context, moved, options);
     }
 
     /** Takes over a claimed item as a dead letter, even if this queue is closed. */

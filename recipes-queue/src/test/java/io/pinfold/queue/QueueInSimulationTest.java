@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.BadArgumentsException;
 import io.pinfold.LeaseLostException;
 import io.pinfold.Op;
 import io.pinfold.ZnodePath;
@@ -220,6 +221,22 @@ class QueueInSimulationTest {
 
         ensemble.await(resumed);
         assertEquals(Optional.empty(), theirs.take(Duration.ofSeconds(5)));
+    }
+
+    @SimulatedTest
+    void itemThatCanNeverFitIsNotMoved(PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = WorkQueue.at(client, "/queue", Codec.TEXT);
+        WorkQueue<String> small =
+                WorkQueue.builder(client, "/small", Codec.TEXT).maxBytes(1000).build();
+        queue.put("x".repeat(2000));
+        Delivery<String> delivery = queue.take();
+
+        CompletableFuture<Void> moved = delivery.moveAsync(small);
+
+        assertTrue(small.offer("fits", PutOptions.DEFAULT).isPresent());
+        assertTrue(moved.isCompletedExceptionally());
+        assertThrows(BadArgumentsException.class, () -> delivery.moveTo(small));
+        delivery.ack();
     }
 
     private static void setDisksFull(SimulatedEnsemble ensemble, boolean full) {
