@@ -62,6 +62,8 @@ final class CyclicBarrierAttempt {
     private final Set<String> seen = new HashSet<>();
 
     private @Nullable WatchedTree tree;
+    /** The last snapshot that was acted on; those that arrive during a transaction are not. */
+    private @Nullable TreeSnapshot checked;
     /** The own znode, once it exists or may exist. */
     private @Nullable String own;
 
@@ -143,6 +145,7 @@ final class CyclicBarrierAttempt {
             return;
         }
         TreeSnapshot now = watched.snapshot();
+        checked = now;
         Optional<Node> barrier = now.get(path);
         if (barrier.isEmpty()) {
             fail(new NoNodeException(path, "Somebody deleted the barrier " + path));
@@ -338,9 +341,8 @@ final class CyclicBarrierAttempt {
     private void checkStateIfChanged() {
         WatchedTree watched = tree;
         if (watched != null) {
-            TreeSnapshot before = watched.snapshot();
             async.sync(path).whenComplete((synced, failure) -> {
-                if (watched.snapshot() != before || failure != null) {
+                if (watched.snapshot() != checked || failure != null) {
                     checkState();
                 }
             });

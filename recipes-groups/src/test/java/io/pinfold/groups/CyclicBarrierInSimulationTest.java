@@ -2,6 +2,7 @@ package io.pinfold.groups;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.OpType;
@@ -42,6 +43,24 @@ class CyclicBarrierInSimulationTest {
 
         assertEquals(0, rounds(other).await().round());
         assertEquals(0, ensemble.await(first).round());
+    }
+
+    @SimulatedTest(seeds = 10)
+    void busyProcessMissesNoChangeDuringItsTransaction(
+            SimulatedEnsemble ensemble, PinfoldClient busy, PinfoldClient other) throws Exception {
+        ensemble.faults().delayCallbacks(busy, Duration.ofMillis(30));
+        ensemble.faults().delayCallbacks(other, Duration.ofMillis(30));
+
+        for (int lead = 0; lead < 100; lead++) {
+            CompletableFuture<Arrival> first =
+                    DistributedCyclicBarrier.at(busy, "/rounds", 1).arrive();
+            ensemble.advance(Duration.ofMillis(lead % 20));
+            CompletableFuture<Arrival> second =
+                    DistributedCyclicBarrier.at(other, "/rounds", 1).arrive();
+            ensemble.advance(Duration.ofSeconds(5));
+
+            assertTrue(first.isDone() && second.isDone());
+        }
     }
 
     private static DistributedCyclicBarrier rounds(PinfoldClient client) {
