@@ -310,7 +310,7 @@ final class Claim {
             }
         }));
         target.accept(pending);
-        SharedFuture.beforeCallers(node.lease().lost(), why -> pending.withdraw()); // the other queue may be full
+        SharedFuture.beforeCallers(node.lease().lost(), why -> pending.abandon()); // the other queue may be full
     }
 
     /** {@return the operations that delete the item; the first one fails if the claim has ended} */

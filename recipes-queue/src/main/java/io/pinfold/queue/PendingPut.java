@@ -35,6 +35,7 @@ final class PendingPut {
 
     final CompletableFuture<@Nullable Receipt> done = new CompletableFuture<>();
     private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.WAITING);
+    private volatile boolean isAbandoned;
 
     private enum Stage {
         WAITING,
@@ -89,6 +90,15 @@ final class PendingPut {
     /** It was sent, and the server has not put the items. */
     void notPut() {
         stage.set(Stage.WAITING);
+        if (isAbandoned) {
+            withdraw();
+        }
+    }
+
+    /** Withdraws it now, or as soon as the transaction under way is known to have had no effect; any thread. */
+    void abandon() {
+        isAbandoned = true;
+        withdraw();
     }
 
     /** {@return whether it will never be sent; any thread} */

@@ -239,6 +239,34 @@ class QueueInSimulationTest {
         delivery.ack();
     }
 
+    @SimulatedTest(seeds = 5)
+    void moveThatWasUnderWayWhenItsClaimWasLostDoesNotWaitForCapacity(
+            SimulatedEnsemble ensemble, PinfoldClient client, PinfoldClient other) throws Exception {
+        WorkQueue<String> queue = WorkQueue.builder(client, "/queue", Codec.TEXT)
+                .handlingTimeout(Duration.ofSeconds(1))
+                .build();
+        WorkQueue<String> small =
+                WorkQueue.builder(client, "/small", Codec.TEXT).maxItems(1).build();
+        small.put("before");
+        small.take().ack();
+        queue.put("item");
+        Delivery<String> delivery = queue.take();
+        CompletableFuture<Void> lost =
+                ensemble.faults().dropRequestOf(client, OpType.MULTI).once();
+        CompletableFuture<Void> moved = delivery.moveAsync(small);
+        ensemble.await(lost);
+        ensemble.faults().isolate(client);
+        WorkQueue.at(other, "/small", Codec.TEXT).put("fills it");
+        ensemble.await(delivery.lost());
+        ensemble.advance(Duration.ofMillis(500));
+
+        ensemble.faults().restore(client);
+
+        WorkQueue<String> theirs = WorkQueue.at(other, "/queue", Codec.TEXT);
+        assertEquals(Optional.of("item"), theirs.take(Duration.ofSeconds(30)).map(Delivery::item));
+        assertThrows(LeaseLostException.class, () -> ensemble.await(moved));
+    }
+
     private static void setDisksFull(SimulatedEnsemble ensemble, boolean full) {
         for (int member = 1; member <= ensemble.size(); member++) {
             ensemble.faults().setDiskFull(member, full);
