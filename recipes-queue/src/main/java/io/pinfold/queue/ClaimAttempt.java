@@ -40,6 +40,14 @@ final class ClaimAttempt {
         void failed(Item item, PinfoldException cause);
     }
 
+    /**
+     * What is read after a claim.
+     *
+     * @param item the znode of the item
+     * @param pausedSince see {@link DeliverySwitch#pausedSince}
+     */
+    private record Found(Node item, long pausedSince) {}
+
     private final QueueContext context;
     private final AsyncClient async;
     private final Item item;
@@ -80,12 +88,12 @@ final class ClaimAttempt {
         ops.add(context.create(claimPath, QueueContext.NOTHING, CreateMode.EPHEMERAL));
         ops.add(Op.check(itemPath));
         CompletableFuture<?> claim = async.multi(ops);
-        CompletableFuture<Node> data = async.get(itemPath, null);
+        CompletableFuture<Found> data = readItem();
         CompletableFuture<Optional<Stat>> stat = async.exists(claimPath, null);
         claim.whenComplete((results, failure) -> {
             PinfoldException cause = failure == null ? null : Failures.causeOf(failure);
             if (cause == null) {
-                data.whenComplete((node, trouble) -> stat.whenComplete((own, more) -> read(node, own)));
+                data.whenComplete((found, trouble) -> stat.whenComplete((own, more) -> read(found, own)));
             } else if (cause instanceof OutcomeUnknownException) {
                 readClaim();
             } else if (cause instanceof TransactionFailedException refusal
@@ -116,9 +124,14 @@ final class ClaimAttempt {
                 || place > 0 && refusal.code() == ErrorCode.NO_NODE;
     }
 
-    private void read(@Nullable Node node, @Nullable Optional<Stat> own) {
-        if (node != null && own != null && own.isPresent()) {
-            made(node, own.get());
+    /** A transaction cannot check that a znode is absent, and this consumer may not have heard of a pause yet. */
+    private CompletableFuture<Found> readItem() {
+        return async.get(itemPath, null).thenCombine(new DeliverySwitch(context).pausedSince(), Found::new);
+    }
+
+    private void read(@Nullable Found found, @Nullable Optional<Stat> own) {
+        if (found != null && own != null && own.isPresent()) {
+            made(found, own.get());
         } else {
             readClaim();
         }
@@ -133,9 +146,9 @@ final class ClaimAttempt {
             } else if (own.isEmpty()) {
                 readMarker();
             } else {
-                async.get(itemPath, null).whenComplete((node, trouble) -> {
+                readItem().whenComplete((found, trouble) -> {
                     if (trouble == null) {
-                        made(node, own.get());
+                        made(found, own.get());
                     } else if (Failures.causeOf(trouble).code() == ErrorCode.NO_NODE) {
                         giveUp(own.get()); // another program, which knows no claims, deleted the item
                     } else {
@@ -239,7 +252,8 @@ final class ClaimAttempt {
         }
     }
 
-    private void made(Node node, Stat own) {
+    private void made(Found found, Stat own) {
+        Node node = found.item();
         Session session = context.client().session();
         Stat stat = node.stat();
         byte[] data = node.data() == null ? QueueContext.NOTHING : node.data();
@@ -258,6 +272,11 @@ final class ClaimAttempt {
                 uncount(content);
             }
             outcome.undecided(item);
+        } else if (found.pausedSince() < own.czxid()) {
+            Op uncount = problem == null ? context.layout().uncount(content).orElse(null) : null;
+            new ClaimRemoval(context, session, claimPath, context.layout().marker(item), own.czxid(), uncount)
+                    .startWithCheck()
+                    .thenRun(() -> outcome.undecided(item));
         } else if (problem == null) {
             outcome.claimed(claimPath, session, own.czxid(), content);
         } else {

@@ -3,6 +3,7 @@ package io.pinfold.queue;
 import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
+import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
@@ -25,6 +26,13 @@ final class DeliverySwitch {
     DeliverySwitch(QueueContext context) {
         this.context = context;
         this.path = ZnodePath.child(context.layout().claims(), PAUSED);
+    }
+
+    /** {@return the zxid at which the present pause began; the largest one if there is none} */
+    CompletableFuture<Long> pausedSince() {
+        return context.async()
+                .exists(path, null)
+                .thenApply(stat -> stat.map(Stat::czxid).orElse(Long.MAX_VALUE));
     }
 
     /** Pauses exactly once: repeated after a lost reply, it could pause a queue that was resumed since, for good. */

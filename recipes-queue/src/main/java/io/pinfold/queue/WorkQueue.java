@@ -380,7 +380,8 @@ public final class WorkQueue<T> implements AutoCloseable {
     /**
      * Pauses the delivery for all consumers until {@link #resume()}, even if this process ends. Claims that exist or
      * are under way continue, and items can still be put. {@link #inspect()} shows whether items are still being
-     * handled. Has no effect if the queue is paused.
+     * handled. A consumer that has not heard of the pause yet may claim an item for a moment, but releases it without
+     * a delivery. Has no effect if the queue is paused.
      *
      * @throws io.pinfold.PinfoldException if the change fails
      */

@@ -1,6 +1,7 @@
 package io.pinfold.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -265,6 +266,26 @@ class QueueInSimulationTest {
         WorkQueue<String> theirs = WorkQueue.at(other, "/queue", Codec.TEXT);
         assertEquals(Optional.of("item"), theirs.take(Duration.ofSeconds(30)).map(Delivery::item));
         assertThrows(LeaseLostException.class, () -> ensemble.await(moved));
+    }
+
+    @SimulatedTest(seeds = 5)
+    void consumerThatMissedAPauseGetsNoItem(SimulatedEnsemble ensemble, PinfoldClient client, PinfoldClient operator)
+            throws Exception {
+        WorkQueue<String> queue = WorkQueue.at(client, "/queue", Codec.TEXT);
+        WorkQueue<String> theirs = WorkQueue.at(operator, "/queue", Codec.TEXT);
+        theirs.putAll(List.of("before", "item"), PutOptions.DEFAULT);
+        queue.take().ack();
+        ensemble.faults().isolate(client);
+        theirs.pause();
+        CompletableFuture<Delivery<String>> taken = queue.takeAsync();
+
+        ensemble.faults().restore(client);
+        ensemble.advance(Duration.ofSeconds(5));
+
+        assertFalse(taken.isDone());
+        assertEquals(List.of(), theirs.inspect().claims());
+        theirs.resume();
+        assertEquals(1, ensemble.await(taken).count());
     }
 
     private static void setDisksFull(SimulatedEnsemble ensemble, boolean full) {
