@@ -9,6 +9,8 @@ import io.pinfold.PinfoldException;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.CreateOptions;
+import io.pinfold.client.Session;
+import io.pinfold.client.SessionState;
 import io.pinfold.framework.Failures;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -19,6 +21,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * the next one.
  *
  * <p><b>Exactly once.</b> After a lost reply, the {@link ProducerMark} shows whether the transaction took effect, even
- * if consumers have already removed the items. Nothing is sent again before that is known.
+ * if consumers have already removed the items. Nothing is sent again before that is known. A server that was cut off
+ * may still have a transaction of a session that the client has given up, so that one is blocked first.
  *
  * <p>Confined to the queue's executor, except for {@link #leave}.
  */
@@ -57,8 +61,8 @@ final class ItemProducer {
     private int singles;
 
     /**
-     * The last transaction, if its session was lost and it had no effect yet. A server that was cut off may still have it, until the
-     * next one with the same mark has taken effect.
+     * The last transaction, if it was lost with a connection and had no effect yet. A member of an earlier version may
+     * still have it, until the next one with the same mark has taken effect.
      */
     private @Nullable PutBatch doubted;
 
@@ -220,11 +224,12 @@ final class ItemProducer {
 
     private void send(List<PendingPut> tickets, int into) {
         PutBatch batch = new PutBatch(context, tickets, into, mark.next(), keepsReserve);
+        Session session = context.client().session();
         async.multi(batch.ops()).whenComplete((results, failure) -> {
             if (failure == null) {
                 committed(batch, results);
             } else {
-                failed(batch, Failures.causeOf(failure));
+                failed(batch, session, Failures.causeOf(failure));
             }
         });
     }
@@ -256,9 +261,9 @@ final class ItemProducer {
         }
     }
 
-    private void failed(PutBatch batch, PinfoldException cause) {
+    private void failed(PutBatch batch, Session session, PinfoldException cause) {
         if (cause instanceof OutcomeUnknownException) {
-            resolve(batch);
+            resolve(batch, session);
             return;
         }
         notPut(batch);
@@ -374,18 +379,42 @@ final class ItemProducer {
     }
 
     /** The reply was lost. */
-    private void resolve(PutBatch batch) {
-        mark.isCounted().whenComplete((counted, failure) -> {
+    private void resolve(PutBatch batch, Session session) {
+        mark.fate().whenComplete((fate, failure) -> {
             if (failure != null && Failures.mayPass(Failures.causeOf(failure))) {
-                context.later(backoff.next(), () -> resolve(batch));
-            } else if (failure != null || counted.isEmpty()) {
+                context.later(backoff.next(), () -> resolve(batch, session));
+            } else if (failure != null || fate == ProducerMark.Fate.UNKNOWN) {
                 unknown(batch);
-            } else if (counted.get()) {
+            } else if (fate == ProducerMark.Fate.COUNTED) {
                 committed(batch, List.of());
+            } else if (fate == ProducerMark.Fate.BLOCKED) {
+                mark.counted();
+                doubted = null;
+                batch.tickets().forEach(PendingPut::notPut);
+                proceed();
+            } else if (session.state() == SessionState.EXPIRED
+                    || session.id() != context.client().session().id()) {
+                block(batch, session);
             } else {
                 notPut(batch);
                 doubted = batch;
                 proceed();
+            }
+        });
+    }
+
+    /** Until the transaction can no longer take effect, no caller may be told that its items were not put. */
+    private void block(PutBatch batch, Session session) {
+        CompletableFuture<Void> sent = async.multi(List.of(mark.block())).thenApply(results -> null);
+        Failures.onRefusal(sent, ErrorCode.NO_NODE, context::layOut).whenComplete((nothing, failure) -> {
+            PinfoldException cause = failure == null ? null : Failures.causeOf(failure);
+            if (cause == null
+                    || cause instanceof OutcomeUnknownException
+                    || Failures.mayPass(cause)
+                    || ProducerMark.isCountedAlready(cause.code())) {
+                context.later(backoff.next(), () -> resolve(batch, session));
+            } else {
+                unknown(batch);
             }
         });
     }
@@ -397,7 +426,7 @@ final class ItemProducer {
                     context.layout().root(),
                     "Item " + pending.id + " may be in " + context.layout().root()
                             + " or not: the reply was lost, and the producer's znode " + mark.path()
-                            + " could not be read or was deleted"));
+                            + " could not be read or written, or was deleted"));
         }
         idle();
     }

@@ -5,7 +5,6 @@ import io.pinfold.ErrorCode;
 import io.pinfold.Op;
 import io.pinfold.Stat;
 import io.pinfold.framework.AbandonedMarkers;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the queue's executor, except for {@link #leave}.
  */
 final class ProducerMark {
+    /** What became of the transaction under way. */
+    enum Fate {
+        /** It has had no effect yet. */
+        OPEN,
+        COUNTED,
+        /** It can never take effect, see {@link #block}. */
+        BLOCKED,
+        /** Somebody deleted or changed the znode. */
+        UNKNOWN
+    }
+
     private static final int NOT_MADE = -1;
+    /** The data that a block writes; a put writes none. */
+    private static final byte[] BLOCK = {1};
 
     private final QueueContext context;
     private String path = "";
@@ -27,6 +39,9 @@ final class ProducerMark {
      * znode.
      */
     private final AtomicReference<@Nullable String> idle = new AtomicReference<>();
+
+    /** A path that must stay: without its znode, a blocked transaction could create it and take effect. */
+    private volatile @Nullable String kept;
 
     ProducerMark(QueueContext context) {
         this.context = context;
@@ -42,12 +57,22 @@ final class ProducerMark {
             path = context.layout().producer(context.runtime().newGuid());
             version = NOT_MADE;
         }
-        return version == NOT_MADE
-                ? context.create(path, QueueContext.NOTHING, CreateMode.PERSISTENT)
-                : Op.set(path, QueueContext.NOTHING, version);
+        return count(QueueContext.NOTHING);
     }
 
-    /** The transaction took effect. */
+    /** {@return an operation that takes the place of the transaction under way; at most one of them takes effect} */
+    Op block() {
+        if (version == NOT_MADE) {
+            kept = path;
+        }
+        return count(BLOCK);
+    }
+
+    private Op count(byte[] data) {
+        return version == NOT_MADE ? context.create(path, data, CreateMode.PERSISTENT) : Op.set(path, data, version);
+    }
+
+    /** The transaction or its block took effect. */
     void counted() {
         version++;
         idle.set(path);
@@ -66,21 +91,24 @@ final class ProducerMark {
         return code == ErrorCode.NODE_EXISTS || code == ErrorCode.BAD_VERSION;
     }
 
-    /** {@return whether the transaction under way took effect; empty if somebody deleted the znode} */
-    CompletableFuture<Optional<Boolean>> isCounted() {
+    /** {@return what became of the transaction under way} */
+    CompletableFuture<Fate> fate() {
         return context.async()
                 .sync(path)
                 .thenCompose(synced -> context.async().exists(path, null))
                 .thenApply(stat -> {
                     int now = stat.map(Stat::version).orElse(NOT_MADE);
-                    return now == version || now == version + 1 ? Optional.of(now > version) : Optional.empty();
+                    if (now != version + 1) {
+                        return now == version ? Fate.OPEN : Fate.UNKNOWN;
+                    }
+                    return stat.orElseThrow().dataLength() == 0 ? Fate.COUNTED : Fate.BLOCKED;
                 });
     }
 
     /** Deletes the znode, unless a transaction is under way; any thread. */
     void leave() {
         String left = idle.getAndSet(null);
-        if (left != null) {
+        if (left != null && !left.equals(kept)) {
             context.async().deleteGuaranteed(left);
         }
     }

@@ -131,8 +131,8 @@ public final class WorkQueue<T> implements AutoCloseable {
      * @param options the priority, the delay and the keys
      * @return the receipt
      * @throws InterruptedException if the thread is interrupted before anything was sent; the item is not put
-     * @throws io.pinfold.OutcomeUnknownException if the thread is interrupted later, with its flag set again, or the
-     *     client is closed; the item may be in the queue
+     * @throws io.pinfold.OutcomeUnknownException if the thread is interrupted later, with its flag set again, the
+     *     client is closed, or the session expires and the servers then refuse changes; the item may be in the queue
      * @throws io.pinfold.BadArgumentsException if the item is larger than 1,000,000 bytes or the limit of the queue
      * @throws io.pinfold.NoAuthException if the client lacks permission for the queue
      * @throws io.pinfold.ClientClosedException if the client or the queue is closed
@@ -428,8 +428,9 @@ public final class WorkQueue<T> implements AutoCloseable {
 
     /**
      * Ends waiting puts and takes, and the watches. Does not block. Claimed items stay claimed and can still be
-     * acknowledged, rejected or released. Puts that were already sent are completed. If the client is closed during a
-     * put, a small znode may remain below {@code producers}; another producer deletes it after a day.
+     * acknowledged, rejected or released. Puts that were already sent are completed. If the client is closed or its
+     * session expires during a put, a small znode may remain below {@code producers}; another producer deletes it after
+     * a day.
      */
     @Override
     public void close() {

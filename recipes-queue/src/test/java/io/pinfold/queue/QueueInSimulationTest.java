@@ -10,15 +10,19 @@ import io.pinfold.LeaseLostException;
 import io.pinfold.Op;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.client.Session;
+import io.pinfold.client.SessionState;
 import io.pinfold.framework.Codec;
 import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
+import io.pinfold.testing.kit.Body;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 
@@ -286,6 +290,67 @@ class QueueInSimulationTest {
         assertEquals(List.of(), theirs.inspect().claims());
         theirs.resume();
         assertEquals(1, ensemble.await(taken).count());
+    }
+
+    @SimulatedTest(seeds = 15)
+    void itemThatFoundTheQueueFullIsNotPutByARequestOfAnEarlierSession(SimulatedEnsemble ensemble, PinfoldClient other)
+            throws Exception {
+        PinfoldClient client = ensemble.client("a", settings -> settings.sessionTimeout(Duration.ofSeconds(1)));
+        WorkQueue<String> queue =
+                WorkQueue.builder(client, "/queue", Codec.TEXT).maxItems(1).build();
+        WorkQueue<String> theirs = WorkQueue.at(other, "/queue", Codec.TEXT);
+        queue.put("before");
+        theirs.take().ack();
+        CompletableFuture<Optional<Receipt>> offered = new CompletableFuture<>();
+        int slow = outliveTheSession(ensemble, client, () -> offered.complete(queue.offer("item", PutOptions.DEFAULT)));
+        theirs.put("fills it");
+        ensemble.faults().restore(client);
+        boolean isPut = ensemble.await(offered).isPresent();
+
+        ensemble.faults().resume(slow);
+        ensemble.advance(Duration.ofSeconds(5));
+
+        assertEquals(isPut ? 2 : 1, theirs.size());
+    }
+
+    @SimulatedTest(seeds = 15)
+    void firstPutIsNotRepeatedByARequestOfAnEarlierSessionAfterTheQueueWasClosed(
+            SimulatedEnsemble ensemble, PinfoldClient other) throws Exception {
+        PinfoldClient client = ensemble.client("a", settings -> settings.sessionTimeout(Duration.ofSeconds(1)));
+        WorkQueue<String> queue = WorkQueue.at(client, "/queue", Codec.TEXT);
+        WorkQueue<String> theirs = WorkQueue.at(other, "/queue", Codec.TEXT);
+        theirs.put("before");
+        client.exists("/queue");
+        CompletableFuture<Receipt> put = new CompletableFuture<>();
+        int slow = outliveTheSession(ensemble, client, () -> put.complete(queue.put("item")));
+        ensemble.faults().restore(client);
+        ensemble.await(put);
+        queue.close();
+        ensemble.advance(Duration.ofMillis(20));
+
+        ensemble.faults().resume(slow);
+        ensemble.advance(Duration.ofSeconds(5));
+
+        assertEquals(2, theirs.size());
+    }
+
+    /**
+     * Suspends all members from the put's request until the client has given up its session, and isolates the client.
+     *
+     * @return a follower that is still suspended; with some seeds it has the request
+     */
+    private static int outliveTheSession(SimulatedEnsemble ensemble, PinfoldClient client, Body put)
+            throws InterruptedException {
+        Session session = client.session();
+        int slow = ensemble.faults().leader().orElseThrow() % ensemble.size() + 1;
+        List<Integer> members =
+                IntStream.rangeClosed(1, ensemble.size()).boxed().toList();
+        ensemble.faults().onRequest(client, OpType.MULTI, 1).thenRun(() -> members.forEach(ensemble.faults()::pause));
+        ensemble.start(client, "producer", put);
+        ensemble.until(() -> session.state() == SessionState.EXPIRED);
+        ensemble.faults().isolate(client);
+        members.stream().filter(member -> member != slow).forEach(ensemble.faults()::resume);
+        return slow;
     }
 
     private static void setDisksFull(SimulatedEnsemble ensemble, boolean full) {
