@@ -43,6 +43,11 @@ final class CapacityAllowance {
         seenNanos = nowNanos;
     }
 
+    /** Lets the last check hold for longer. */
+    void extend(long nanos) {
+        seenNanos += nanos;
+    }
+
     void use(long size) {
         left = Math.max(0, left - size);
         free -= size;

@@ -71,7 +71,7 @@ public interface Delivery<T> extends Lease {
 
     /**
      * Removes the item from the queue and changes other znodes in one transaction. So the results of the handling are
-     * stored exactly once.
+     * stored exactly once. If the whole queue is deleted while the request is lost, this may return without the changes.
      *
      * @param effects the other changes
      * @throws io.pinfold.LeaseLostException if the claim was lost or has ended; nothing is changed

@@ -102,6 +102,11 @@ final class ItemProducer {
      */
     void close() {
         closed = true;
+        endUnsent();
+        pump();
+    }
+
+    private void endUnsent() {
         waiting.removeIf(pending -> {
             boolean ends = !pending.isDeadLetter && !pending.isSent();
             if (ends) {
@@ -109,7 +114,6 @@ final class ItemProducer {
             }
             return ends;
         });
-        pump();
     }
 
     /** Deletes the producer's znode if no put is under way; any thread. */
@@ -146,7 +150,11 @@ final class ItemProducer {
         } else if (!capacity.isFor(waiting.element().size(), context.now())) {
             buckets.count().whenComplete((items, failure) -> measured(capacity, items, failure));
         } else if (!volume.isFor(waiting.element().bytes(), context.now())) {
-            buckets.bytes().whenComplete((bytes, failure) -> measured(volume, bytes, failure));
+            long begun = context.now();
+            buckets.bytes().whenComplete((bytes, failure) -> {
+                capacity.extend(context.now() - begun); // or slow checks would outdate each other for ever
+                measured(volume, bytes, failure);
+            });
         } else {
             List<PendingPut> next = nextTickets();
             if (next.isEmpty()) {
@@ -185,6 +193,9 @@ final class ItemProducer {
             return;
         }
         waiting.removeIf(pending -> !pending.waits && pending.done.complete(null));
+        if (closed) {
+            endUnsent(); // those that were under way when it was closed
+        }
         context.later(crowded.next(), this::proceed);
     }
 

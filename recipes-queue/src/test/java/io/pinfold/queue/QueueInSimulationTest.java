@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.BadArgumentsException;
+import io.pinfold.ClientClosedException;
 import io.pinfold.LeaseLostException;
 import io.pinfold.Op;
 import io.pinfold.ZnodePath;
@@ -270,6 +271,46 @@ class QueueInSimulationTest {
         WorkQueue<String> theirs = WorkQueue.at(other, "/queue", Codec.TEXT);
         assertEquals(Optional.of("item"), theirs.take(Duration.ofSeconds(30)).map(Delivery::item));
         assertThrows(LeaseLostException.class, () -> ensemble.await(moved));
+    }
+
+    @SimulatedTest(seeds = 5)
+    void putThatWasLostBeforeTheQueueWasClosedDoesNotWaitForCapacity(
+            SimulatedEnsemble ensemble, PinfoldClient client, PinfoldClient other) throws Exception {
+        WorkQueue<String> queue =
+                WorkQueue.builder(client, "/queue", Codec.TEXT).maxItems(1).build();
+        queue.put("before");
+        queue.take().ack();
+        CompletableFuture<Void> lost =
+                ensemble.faults().dropRequestOf(client, OpType.MULTI).once();
+        CompletableFuture<Receipt> put = queue.putAsync("item", PutOptions.DEFAULT);
+        ensemble.await(lost);
+        ensemble.faults().isolate(client);
+        queue.close();
+        WorkQueue.at(other, "/queue", Codec.TEXT).put("fills it");
+        ensemble.advance(Duration.ofSeconds(2));
+
+        ensemble.faults().restore(client);
+        ensemble.advance(Duration.ofSeconds(30));
+
+        assertTrue(put.isDone());
+        assertThrows(ClientClosedException.class, () -> ensemble.await(put));
+    }
+
+    @SimulatedTest(seeds = 5)
+    void slowProducerPutsIntoAQueueWithBothLimits(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = WorkQueue.builder(client, "/queue", Codec.TEXT)
+                .maxItems(10)
+                .maxBytes(1000)
+                .build();
+        queue.put("before");
+        ensemble.advance(Duration.ofSeconds(2));
+        ensemble.faults().delayCallbacks(client, Duration.ofSeconds(30));
+
+        CompletableFuture<Receipt> put = queue.putAsync("item", PutOptions.DEFAULT);
+        ensemble.advance(Duration.ofMinutes(10));
+
+        assertTrue(put.isDone());
+        ensemble.await(put);
     }
 
     @SimulatedTest(seeds = 5)
