@@ -90,8 +90,8 @@ final class GuardedCreation {
                 stat = created.stat();
             }
         }
-        return stat == null
-                ? identify(paths)
+        return stat == null // from a server before 3.7.2
+                ? identify(paths).exceptionallyCompose(failure -> tryOn(Failures.causeOf(failure)))
                 : CompletableFuture.completedFuture(new Made(paths, stat.czxid(), stat.ephemeralOwner()));
     }
 
