@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import io.pinfold.LeaseLostException;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
@@ -86,7 +87,9 @@ final class LockSetAttempt {
             return;
         }
         current = null;
-        if (failure != null || lease == null) {
+        if (failure != null && Failures.innermost(failure) instanceof LeaseLostException) {
+            startOver(); // it was lost between its grant and this answer
+        } else if (failure != null || lease == null) {
             pending.fail(Failures.innermost(failure));
             leave();
         } else if (lease.isEmpty()) {
