@@ -199,11 +199,16 @@ public final class ThreadOwnedLock implements Lock {
         return taken.isPresent();
     }
 
+    /** Queues again if a lease is lost before this thread gets it. */
     private Lease acquireUninterruptibly() {
-        try {
-            return Blocking.getUninterruptibly(distributed.acquireAsync());
-        } catch (ExecutionException e) {
-            throw Failures.rethrown(e);
+        while (true) {
+            try {
+                return Blocking.getUninterruptibly(distributed.acquireAsync());
+            } catch (ExecutionException e) {
+                if (!(Failures.innermost(e) instanceof LeaseLostException)) {
+                    throw Failures.rethrown(e);
+                }
+            }
         }
     }
 

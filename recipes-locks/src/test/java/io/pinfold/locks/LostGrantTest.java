@@ -23,6 +23,23 @@ class LostGrantTest {
         assertTrue(ensemble.await(waiting).isHeld());
     }
 
+    @SimulatedTest
+    void javaLockQueuesAgain(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        Lease first = DistributedLock.at(ensemble.client("other"), "/a").acquire();
+        ThreadOwnedLock lock = DistributedLock.at(client, "/a").asJavaLock();
+        CompletableFuture<Boolean> held = new CompletableFuture<>();
+        ensemble.start(client, "waiter", () -> {
+            lock.lock();
+            boolean isHeld = lock.lease().isHeld();
+            lock.unlock();
+            held.complete(isHeld);
+        });
+
+        passOnAndLose(ensemble, first, client);
+
+        assertTrue(ensemble.await(held));
+    }
+
     private static void passOnAndLose(SimulatedEnsemble ensemble, Lease first, PinfoldClient waiter)
             throws InterruptedException {
         ensemble.advance(Duration.ofSeconds(1));
