@@ -1,6 +1,7 @@
 package io.pinfold.locks;
 
 import io.pinfold.Acl;
+import io.pinfold.ConnectionLostException;
 import io.pinfold.CreateMode;
 import io.pinfold.LeaseLostException;
 import io.pinfold.Op;
@@ -18,6 +19,7 @@ import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.LeasedNodes;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * deletes the first. Thread-safe like the lease.
  */
 final class DowngradableLease extends ForwardingLease implements WriteLease {
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
     private final RecipeClient client;
     private final byte[] owner;
     private final List<Acl> acl;
@@ -48,6 +52,12 @@ final class DowngradableLease extends ForwardingLease implements WriteLease {
 
     @Override
     public CompletableFuture<Lease> downgradeAsync() {
+        CompletableFuture<Lease> answer = new CompletableFuture<>();
+        createReader(answer);
+        return answer;
+    }
+
+    private void createReader(CompletableFuture<Lease> answer) {
         SerialExecutor callbacks = new SerialExecutor(client.runtime().callbackExecutor());
         AsyncClient async = client.async(callbacks);
         Session session = client.session();
@@ -55,17 +65,19 @@ final class DowngradableLease extends ForwardingLease implements WriteLease {
         String guid = client.runtime().newGuid();
         String name = ReadWriteQueue.asReader(ZnodePath.name(path()), guid);
         Op creation = new Op.Create(ZnodePath.child(directory, name), owner, acl, CreateMode.EPHEMERAL, -1);
-        CompletableFuture<Lease> answer = new CompletableFuture<>();
         new GuardedCreation(client, async, this, directory, ReadWriteQueue.READERS.request(guid), List.of(creation))
                 .start()
                 .whenComplete((made, failure) -> callbacks.execute(() -> {
                     if (made != null) {
                         goOnAsReader(session, made, answer);
-                    } else {
+                    } else if (!(Failures.causeOf(failure) instanceof ConnectionLostException)) {
                         answer.completeExceptionally(reason(failure));
+                    } else if (isOver()) {
+                        answer.completeExceptionally(gone());
+                    } else if (!answer.isDone()) { // the transaction had no effect
+                        client.runtime().schedule(PAUSE, () -> createReader(answer));
                     }
                 }));
-        return answer;
     }
 
     private void goOnAsReader(Session session, GuardedCreation.Made made, CompletableFuture<Lease> answer) {
