@@ -55,6 +55,9 @@ final class ElectionRun {
     /** The way into the queue, which the servers may refuse. */
     private final BackgroundWork entering;
 
+    /** Completes when the znode of the last term is deleted. */
+    private CompletableFuture<Void> lastTermGone = CompletableFuture.completedFuture(null);
+
     private int failures;
     private @Nullable Subscription sessions;
 
@@ -231,7 +234,7 @@ final class ElectionRun {
         }
         entering.close();
         over.complete(null);
-        deletion.whenComplete((nothing, never) -> gone.complete(null));
+        CompletableFuture.allOf(deletion, lastTermGone).whenComplete((nothing, never) -> gone.complete(null));
     }
 
     private void lead(ElectedLeadership leader) {
@@ -253,13 +256,13 @@ final class ElectionRun {
         if (!well) {
             leader.end(Reason.BODY_FAILED);
         }
-        leader.close();
+        lastTermGone = leader.closeAsync();
         if (!well) {
             report(cause);
         }
         failures = well ? 0 : failures + 1;
         if (stopping != null) {
-            finish(leader.closeAsync());
+            finish(lastTermGone);
         } else if (failures == 0) {
             campaign();
         } else {

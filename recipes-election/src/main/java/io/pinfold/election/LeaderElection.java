@@ -75,6 +75,8 @@ public final class LeaderElection implements AutoCloseable {
     private final CloseAtShutdown closeAtShutdown = new CloseAtShutdown(this::closeBeforeExit);
     private volatile @Nullable Throwable failure;
     private volatile boolean closed;
+    /** Completes when the znodes of the latest run are deleted, which may be after its end. */
+    private volatile @Nullable CompletableFuture<Void> latestRunGone;
     /** The same for all callers of {@link #closed}. */
     private final SharedFuture<Void> end = new SharedFuture<>();
 
@@ -407,9 +409,13 @@ public final class LeaderElection implements AutoCloseable {
      */
     public CompletableFuture<Void> closeAsync() {
         Running now = endAll();
-        return now == null
+        if (now != null) {
+            return now.run().gone().thenRunAsync(() -> {}, answers());
+        }
+        CompletableFuture<Void> gone = latestRunGone;
+        return gone == null || gone.isDone()
                 ? CompletableFuture.completedFuture(null)
-                : now.run().gone().thenRunAsync(() -> {}, answers());
+                : gone.thenRunAsync(() -> {}, answers());
     }
 
     @Override
@@ -448,6 +454,7 @@ public final class LeaderElection implements AutoCloseable {
         if (settings.closeAtShutdown()) {
             closeAtShutdown.add();
         }
+        latestRunGone = run.gone();
         return begun;
     }
 
