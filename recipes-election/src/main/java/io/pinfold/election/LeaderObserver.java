@@ -166,7 +166,8 @@ public final class LeaderObserver implements AutoCloseable {
     }
 
     /**
-     * Waits until there is a leader.
+     * Waits until there is a leader. Once a server has answered, a lost connection causes no exception: the result is the last
+     * known leader, or empty although a leader may have been elected since. {@link #freshness} tells the difference.
      *
      * @param timeout how long to wait for a leader; zero asks the server once
      * @return the leader, or empty if there was none in time or the observer was closed
