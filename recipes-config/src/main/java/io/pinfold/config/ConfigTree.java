@@ -373,7 +373,7 @@ public final class ConfigTree implements AutoCloseable {
     }
 
     /** Reports that a value does not use the data of its key. */
-    Subscription refuse(Refusal refusal, ConfigEntry refused, @Nullable ConfigEntry good) {
+    RefusalReports.Reporting refuse(Refusal refusal, ConfigEntry refused, @Nullable ConfigEntry good) {
         return refusalReports.report(refusal, refused, good);
     }
 
@@ -382,7 +382,8 @@ public final class ConfigTree implements AutoCloseable {
         return refusalReports.goodOne(key);
     }
 
-    private void save() {
+    /** Writes the file in the background, if there is one. */
+    void save() {
         if (lastGoodFile != null && tree.isKnown()) {
             lastGoodFile.save(snapshot());
         }

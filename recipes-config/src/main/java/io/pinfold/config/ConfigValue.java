@@ -47,7 +47,7 @@ public final class ConfigValue<T> implements AutoCloseable {
     private volatile @Nullable ConfigEntry good;
 
     private @Nullable ConfigEntry seen;
-    private @Nullable Subscription refusal;
+    private RefusalReports.@Nullable Reporting refusal;
     private volatile boolean closed;
 
     /** Creates a value; {@code reading} throws an exception for data that are not valid. */
@@ -204,7 +204,13 @@ public final class ConfigValue<T> implements AutoCloseable {
     /** The valid data of another process are the ones that this process would have if it had run at that time. */
     private void adoptFromElsewhere(ConfigEntry entry) {
         if (good == null && problem != null) {
-            read(entry).thenAccept(found -> become(entry, found));
+            read(entry).thenAccept(found -> {
+                become(entry, found);
+                if (refusal != null) { // the other process may be the next one to end
+                    refusal.offer(entry);
+                    tree.save();
+                }
+            });
         }
     }
 

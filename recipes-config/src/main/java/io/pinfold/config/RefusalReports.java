@@ -94,23 +94,33 @@ final class RefusalReports {
     }
 
     /** {@return a new report, which exists until it is closed} Only clients that may read the key may read it. */
-    Subscription report(Refusal refusal, ConfigEntry refused, @Nullable ConfigEntry good) {
+    Reporting report(Refusal refusal, ConfigEntry refused, @Nullable ConfigEntry good) {
         Reporting reporting = new Reporting(new Report(keys.root(), refusal, refused.changedAt(), good));
         reporting.executor.execute(reporting::create);
         return reporting;
     }
 
     /** Creates the znode of one report. Confined to its executor. */
-    private final class Reporting implements Subscription {
-        private final Report report;
+    final class Reporting implements Subscription {
+        private Report report;
         private final SerialExecutor executor =
                 new SerialExecutor(client.runtime().callbackExecutor());
         private final BackgroundWork work = new BackgroundWork(client, directory, executor);
         private @Nullable OwnedNode node;
         private boolean closed;
 
-        Reporting(Report report) {
+        private Reporting(Report report) {
             this.report = report;
+        }
+
+        /** Adds the last valid data, which this process has learned of since. Thread-safe. */
+        void offer(ConfigEntry good) {
+            executor.execute(() -> {
+                report = new Report(report.root(), report.refusal(), report.refusedAt(), good);
+                if (node != null && !closed) {
+                    var unused = node.update(report.encode()); // if the server refuses them, the report stays as it is
+                }
+            });
         }
 
         private void create() {

@@ -1,0 +1,64 @@
+package io.pinfold.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.Codec;
+import io.pinfold.testing.junit.SimulatedTest;
+import io.pinfold.testing.kit.SimulatedEnsemble;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The last valid value of a key outlasts restarts and outages. */
+class LastValidValueTest {
+    private static final Duration REST = Duration.ofSeconds(2);
+
+    @TempDir
+    private Path directory;
+
+    @SimulatedTest
+    void adoptedValueIsPassedOnAndSaved(SimulatedEnsemble ensemble, PinfoldClient a, PinfoldClient b) throws Exception {
+        ConfigTree first = ConfigTree.at(a, "/config");
+        limit(first);
+        publish(ensemble, first, 50);
+        publish(ensemble, first, -1);
+        ConfigValue<Integer> second = limit(withFile(b));
+        ensemble.until(() -> second.get() == 50);
+        first.close();
+        ensemble.advance(REST);
+
+        ConfigValue<Integer> third = limit(ConfigTree.at(a, "/config"));
+        ensemble.advance(REST);
+
+        assertEquals(50, third.get());
+        assertEquals(50, limit(withoutServer(ensemble)).get());
+    }
+
+    private static void publish(SimulatedEnsemble ensemble, ConfigTree config, int limit) throws InterruptedException {
+        config.publish(Map.of("limit", Codec.INT_TEXT.encode(limit)));
+        ensemble.advance(REST);
+    }
+
+    private static ConfigValue<Integer> limit(ConfigTree config) {
+        return config.value("limit", Codec.INT_TEXT, 1, n -> n > 0);
+    }
+
+    private ConfigTree withoutServer(SimulatedEnsemble ensemble) {
+        PinfoldClient restarted = ensemble.client("restarted");
+        ensemble.faults().isolate(restarted);
+        return withFile(restarted);
+    }
+
+    private ConfigTree withFile(PinfoldClient client) {
+        return ConfigTree.builder(client, "/config")
+                .lastGood(file())
+                .member("m")
+                .build();
+    }
+
+    private Path file() {
+        return directory.resolve("last-good");
+    }
+}
