@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Subscription;
 import io.pinfold.client.UserCode;
+import io.pinfold.framework.BackgroundWork;
+import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
 import java.util.List;
 import java.util.Objects;
@@ -38,6 +40,7 @@ public final class ConfigValue<T> implements AutoCloseable {
     private final Function<byte[], T> reading;
     private final T fallback;
     private final SerialExecutor following;
+    private final BackgroundWork asking;
     private final List<Listening<T>> listeners = new CopyOnWriteArrayList<>();
     private final Subscription changes;
 
@@ -59,6 +62,7 @@ public final class ConfigValue<T> implements AutoCloseable {
         this.fallback = fallback;
         this.value = fallback;
         this.following = new SerialExecutor(client.runtime().callbackExecutor());
+        this.asking = new BackgroundWork(client, tree.root(), following);
         take(tree.atFirst());
         take(tree.snapshot());
         this.changes = tree.onChange(change -> following.execute(() -> take(change.after())));
@@ -126,6 +130,7 @@ public final class ConfigValue<T> implements AutoCloseable {
     void end() {
         following.execute(() -> {
             closed = true;
+            asking.close();
             withdrawRefusal();
         });
     }
@@ -195,10 +200,23 @@ public final class ConfigValue<T> implements AutoCloseable {
         LOG.warn("config-rejected root={} key={} reason={}", tree.root(), key, reason);
         withdrawRefusal();
         refusal = tree.refuse(new Refusal(key, client.runtime().processName(), reason), entry, good);
-        if (good == null) {
-            tree.goodElsewhere(key)
-                    .thenAccept(found -> following.execute(() -> found.ifPresent(this::adoptFromElsewhere)));
+        askElsewhere();
+    }
+
+    /** Asks for the valid data of other processes if this one has none, however long an outage lasts. */
+    private void askElsewhere() {
+        if (good != null || problem == null) {
+            return;
         }
+        tree.goodElsewhere(key)
+                .whenComplete((found, failure) -> following.execute(() -> {
+                    if (failure == null) {
+                        asking.succeeded();
+                        found.ifPresent(this::adoptFromElsewhere);
+                    } else if (Failures.mayPass(Failures.causeOf(failure))) {
+                        asking.tryAgain(failure, this::askElsewhere);
+                    }
+                }));
     }
 
     /** The valid data of another process are the ones that this process would have if it had run at that time. */

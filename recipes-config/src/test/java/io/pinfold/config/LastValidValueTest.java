@@ -36,6 +36,25 @@ class LastValidValueTest {
         assertEquals(50, limit(withoutServer(ensemble)).get());
     }
 
+    @SimulatedTest
+    void valueOfAnotherProcessIsAdoptedAfterAnOutage(SimulatedEnsemble ensemble, PinfoldClient a, PinfoldClient b)
+            throws Exception {
+        ConfigTree first = ConfigTree.at(a, "/config");
+        limit(first);
+        publish(ensemble, first, 50);
+        publish(ensemble, first, -1);
+        ConfigTree second = ConfigTree.at(b, "/config");
+        ensemble.await(second.ready());
+        ensemble.faults().isolate(b);
+        ConfigValue<Integer> limit = limit(second);
+        ensemble.advance(Duration.ofMinutes(2));
+
+        ensemble.faults().restore(b);
+        ensemble.advance(Duration.ofMinutes(1));
+
+        assertEquals(50, limit.get());
+    }
+
     private static void publish(SimulatedEnsemble ensemble, ConfigTree config, int limit) throws InterruptedException {
         config.publish(Map.of("limit", Codec.INT_TEXT.encode(limit)));
         ensemble.advance(REST);
