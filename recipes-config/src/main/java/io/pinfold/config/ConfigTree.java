@@ -393,8 +393,21 @@ public final class ConfigTree implements AutoCloseable {
         ConfigEntry found = entry;
         for (ConfigValue<?> value : values) {
             found = value.key().equals(entry.key()) ? value.goodOne(found) : found;
+            found = StagedValue.keyOf(value.key()).equals(entry.key()) ? goodStagedOne(value, found) : found;
         }
         return found;
+    }
+
+    /** {@return the staged value to save: with the last valid data, if this member gets it and refuses it} */
+    private ConfigEntry goodStagedOne(ConfigValue<?> value, ConfigEntry entry) {
+        StagedValue staged = StagedValue.decode(entry.data()).orElse(null);
+        if (member == null || staged == null || !StagedValue.isMeant(member, value.key(), staged.percent())) {
+            return entry;
+        }
+        ConfigEntry good = value.goodOne(
+                new ConfigEntry(value.key(), staged.data(), entry.version(), entry.createdAt(), entry.changedAt()));
+        byte[] data = new StagedValue(staged.percent(), good.data()).encode();
+        return new ConfigEntry(entry.key(), data, good.version(), good.createdAt(), good.changedAt());
     }
 
     /** {@return a future that completes when the latest configuration is in the file} */

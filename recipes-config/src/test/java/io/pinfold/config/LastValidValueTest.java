@@ -55,6 +55,18 @@ class LastValidValueTest {
         assertEquals(50, limit.get());
     }
 
+    @SimulatedTest
+    void refusedStagedValueIsNotSaved(SimulatedEnsemble ensemble, PinfoldClient a) throws Exception {
+        ConfigTree config = withFile(a);
+        limit(config);
+        publish(ensemble, config, 50);
+        config.rollout("limit", Codec.INT_TEXT).stage(-1, 100);
+        ensemble.advance(REST);
+        ensemble.await(config.closeAsync());
+
+        assertEquals(50, limit(withoutServer(ensemble)).get());
+    }
+
     private static void publish(SimulatedEnsemble ensemble, ConfigTree config, int limit) throws InterruptedException {
         config.publish(Map.of("limit", Codec.INT_TEXT.encode(limit)));
         ensemble.advance(REST);
