@@ -346,7 +346,8 @@ public final class ConfigTree implements AutoCloseable {
      * Stops following the server.
      *
      * @return a future that completes when the latest configuration is in the {@linkplain Builder#lastGood file}, or
-     *     could not be written; it never fails
+     *     could not be written; it never fails. A stale configuration keeps its age, and does not replace a later one
+     *     that another process has saved
      */
     public CompletableFuture<Void> closeAsync() {
         close();
@@ -385,7 +386,8 @@ public final class ConfigTree implements AutoCloseable {
     /** Writes the file in the background, if there is one. */
     void save() {
         if (lastGoodFile != null && tree.isKnown()) {
-            lastGoodFile.save(snapshot());
+            Freshness age = freshness(); // first, because the snapshot only gets newer
+            lastGoodFile.save(snapshot(), age);
         }
     }
 

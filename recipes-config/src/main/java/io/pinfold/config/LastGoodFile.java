@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -53,7 +54,19 @@ final class LastGoodFile {
     /** When the configuration that was loaded was written. Others, and this process, may have replaced the file since. */
     private volatile @Nullable Instant loaded;
 
-    private final AtomicReference<Optional<ConfigSnapshot>> newest = new AtomicReference<>(Optional.empty());
+    /** The modification time of the file that this object loaded or wrote last. */
+    private volatile @Nullable Instant own;
+
+    /**
+     * A configuration to save. Immutable.
+     *
+     * @param snapshot the configuration
+     * @param staleSince since when it may have missed changes; null if it is live
+     */
+    private record Pending(
+            ConfigSnapshot snapshot, @Nullable Instant staleSince) {}
+
+    private final AtomicReference<Optional<Pending>> newest = new AtomicReference<>(Optional.empty());
 
     LastGoodFile(Path file, KeyPaths keys, Executor threads) {
         this(file, keys, threads, UnaryOperator.identity());
@@ -94,6 +107,7 @@ final class LastGoodFile {
             Instant written = Files.getLastModifiedTime(file).toInstant(); // before others replace it
             ConfigSnapshot saved = decode(Files.readAllBytes(file));
             loaded = written;
+            own = written;
             return Optional.of(saved);
         } catch (NoSuchFileException e) {
             return Optional.empty(); // nothing was saved yet
@@ -113,9 +127,16 @@ final class LastGoodFile {
         return age.isNegative() ? Freshness.UNKNOWN : Freshness.stale(age); // a clock was set
     }
 
-    /** Saves a configuration, unless a newer one arrives first. Does not block. */
+    /** Saves a live configuration, unless a newer one arrives first. Does not block. */
     void save(ConfigSnapshot snapshot) {
-        newest.set(Optional.of(snapshot));
+        save(snapshot, Freshness.LIVE);
+    }
+
+    /** Saves a configuration with its age, which the modification time of the file records. Does not block. */
+    void save(ConfigSnapshot snapshot, Freshness age) {
+        Instant now = Instant.now();
+        Instant since = age.isWithin(Duration.between(Instant.EPOCH, now)) ? now.minus(age.staleFor()) : Instant.EPOCH;
+        newest.set(Optional.of(new Pending(snapshot, age.live() ? null : since)));
         disk.execute(this::flush);
     }
 
@@ -132,7 +153,24 @@ final class LastGoodFile {
         }
     }
 
-    private void write(ConfigSnapshot snapshot) {
+    /** {@return whether another configuration has saved a later state since a stale one lost its server} */
+    private boolean isOvertaken(ConfigSnapshot snapshot, Instant staleSince) {
+        try {
+            Instant written = Files.getLastModifiedTime(file).toInstant();
+            return !written.equals(own)
+                    && written.isAfter(staleSince)
+                    && decode(Files.readAllBytes(file)).zxid() > snapshot.zxid();
+        } catch (IOException e) {
+            return false; // missing or damaged
+        }
+    }
+
+    private void write(Pending pending) {
+        ConfigSnapshot snapshot = pending.snapshot();
+        Instant staleSince = pending.staleSince();
+        if (staleSince != null && isOvertaken(snapshot, staleSince)) {
+            return;
+        }
         // Other configurations and processes may save the same one at this moment.
         Path beside = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".new");
         try {
@@ -144,7 +182,12 @@ final class LastGoodFile {
                         StandardOpenOption.CREATE_NEW,
                         StandardOpenOption.WRITE,
                         StandardOpenOption.DSYNC);
+                if (staleSince != null) {
+                    Files.setLastModifiedTime(beside, FileTime.from(staleSince));
+                }
+                Instant written = Files.getLastModifiedTime(beside).toInstant();
                 Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                own = written;
             } finally {
                 Files.deleteIfExists(beside);
             }

@@ -6,8 +6,11 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,6 +68,35 @@ class LastValidValueTest {
         ensemble.await(config.closeAsync());
 
         assertEquals(50, limit(withoutServer(ensemble)).get());
+    }
+
+    @SimulatedTest
+    void savingDuringAnOutageKeepsTheAge(SimulatedEnsemble ensemble, PinfoldClient a) throws Exception {
+        ConfigTree config = withFile(a);
+        publish(ensemble, config, 50);
+        ensemble.faults().isolate(a);
+        ensemble.advance(Duration.ofMinutes(5));
+
+        ensemble.await(config.closeAsync());
+
+        assertEquals(
+                5, withoutServer(ensemble).freshness().staleFor().plus(REST).toMinutes());
+    }
+
+    @SimulatedTest
+    void staleConfigurationDoesNotReplaceALaterOne(SimulatedEnsemble ensemble, PinfoldClient a, PinfoldClient b)
+            throws Exception {
+        ConfigTree cutOff = withFile(a);
+        ConfigTree connected = withFile(b);
+        publish(ensemble, connected, 50);
+        ensemble.faults().isolate(a);
+        ensemble.advance(Duration.ofMinutes(1));
+        publish(ensemble, connected, 60);
+        Files.setLastModifiedTime(file(), FileTime.from(Instant.now().minus(REST))); // files have no simulated time
+
+        ensemble.await(cutOff.closeAsync());
+
+        assertEquals(60, limit(withoutServer(ensemble)).get());
     }
 
     private static void publish(SimulatedEnsemble ensemble, ConfigTree config, int limit) throws InterruptedException {
