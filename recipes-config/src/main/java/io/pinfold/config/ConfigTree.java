@@ -465,7 +465,8 @@ public final class ConfigTree implements AutoCloseable {
          *
          * @param path a file for the last known configuration; its directory must exist. It is read by {@link #build} and
          *     written in the background after each change. Only configurations with the same root may share it. A damaged
-         *     file, or one for another root, is ignored with a warning in the log; failed writes are also logged
+         *     file, or one for another root, is ignored with a warning in the log; failed writes are also logged. An existing
+         *     file keeps its POSIX permissions, and its group if this process may set it; a new one gets those of the umask
          */
         public Builder lastGood(Path path) {
             this.file = requireNonNull(path, "path");

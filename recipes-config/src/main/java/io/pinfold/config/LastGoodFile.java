@@ -14,6 +14,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -175,13 +178,18 @@ final class LastGoodFile {
         Path beside = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".new");
         try {
             try {
+                PosixFileAttributes access = access();
+                if (access == null) {
+                    Files.createFile(beside);
+                } else {
+                    Files.createFile(
+                            beside, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                }
                 // On the disk before it replaces the old one: after a power failure the file must not be empty.
-                Files.write(
-                        beside,
-                        encode(snapshot),
-                        StandardOpenOption.CREATE_NEW,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.DSYNC);
+                Files.write(beside, encode(snapshot), StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
+                if (access != null) {
+                    grant(beside, access);
+                }
                 if (staleSince != null) {
                     Files.setLastModifiedTime(beside, FileTime.from(staleSince));
                 }
@@ -193,6 +201,26 @@ final class LastGoodFile {
             }
         } catch (IOException e) {
             LOG.warn("last-good-unwritable file={} reason={}", file, e.toString());
+        }
+    }
+
+    /** {@return who may use the present file; null if there is none, or it has no POSIX permissions} */
+    private @Nullable PosixFileAttributes access() throws IOException {
+        try {
+            return Files.readAttributes(file, PosixFileAttributes.class);
+        } catch (NoSuchFileException | UnsupportedOperationException e) {
+            return null;
+        }
+    }
+
+    /** Some file systems refuse these changes; the configuration must be saved there too. */
+    private void grant(Path beside, PosixFileAttributes access) {
+        PosixFileAttributeView view = Files.getFileAttributeView(beside, PosixFileAttributeView.class);
+        try {
+            view.setPermissions(access.permissions());
+            view.setGroup(access.group());
+        } catch (IOException e) {
+            LOG.debug("last-good-access-not-kept file={} reason={}", file, e.toString());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.pinfold.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
@@ -9,6 +10,7 @@ import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -96,6 +98,19 @@ class LastValidValueTest {
 
         ensemble.await(cutOff.closeAsync());
 
+        assertEquals(60, limit(withoutServer(ensemble)).get());
+    }
+
+    @SimulatedTest
+    void fileKeepsItsPermissions(SimulatedEnsemble ensemble, PinfoldClient a) throws Exception {
+        assumeTrue(directory.getFileSystem().supportedFileAttributeViews().contains("posix"));
+        ConfigTree config = withFile(a);
+        publish(ensemble, config, 50);
+        Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("r--r-----"));
+
+        publish(ensemble, config, 60);
+
+        assertEquals("r--r-----", PosixFilePermissions.toString(Files.getPosixFilePermissions(file())));
         assertEquals(60, limit(withoutServer(ensemble)).get());
     }
 
