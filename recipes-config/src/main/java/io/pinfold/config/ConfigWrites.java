@@ -154,10 +154,18 @@ final class ConfigWrites {
      *
      * @param op the change, which expects the version that the key had after the publication
      * @param life the expected znode, as far as it is known; a znode that was created again may have the same version
+     * @param data the published data, which stand in for an unknown {@code life}; otherwise null
      */
-    record Undo(Op op, @Nullable Stat life) {
-        boolean isFor(Optional<Stat> now) {
-            return now.isPresent() && (life == null || isSameLife(life, now.get()));
+    record Undo(Op op, @Nullable Stat life, byte @Nullable [] data) {
+        /** {@return whether the key is the published one} */
+        CompletableFuture<Boolean> applies(AsyncClient async) {
+            if (life != null) {
+                return async.exists(op.path(), null).thenApply(now -> now.isPresent() && isSameLife(life, now.get()));
+            }
+            return Failures.ifRefused(
+                    async.get(op.path(), null).thenApply(now -> Arrays.equals(data, now.data())),
+                    ErrorCode.NO_NODE,
+                    false);
         }
     }
 
@@ -172,12 +180,12 @@ final class ConfigWrites {
         }
         AsyncClient async = async();
         async.sync(root());
-        List<CompletableFuture<Optional<Stat>>> looks =
-                back.stream().map(undo -> async.exists(undo.op().path(), null)).toList();
+        List<CompletableFuture<Boolean>> looks =
+                back.stream().map(undo -> undo.applies(async)).toList();
         return CompletableFuture.allOf(looks.toArray(new CompletableFuture<?>[0]))
                 .thenCompose(looked -> {
                     for (int i = 0; i < looks.size(); i++) {
-                        if (!back.get(i).isFor(looks.get(i).join())) {
+                        if (!looks.get(i).join()) {
                             return CompletableFuture.failedFuture(
                                     changedSince(back.get(i).op().path()));
                         }
@@ -322,12 +330,13 @@ final class ConfigWrites {
                 Optional<Node> before = found.getOrDefault(path, Optional.empty());
                 if (before.isPresent()) {
                     Node old = before.get();
-                    back.add(0, new Undo(new Op.SetData(path, old.data(), old.version() + 1), old.stat()));
+                    back.add(0, new Undo(new Op.SetData(path, old.data(), old.version() + 1), old.stat(), null));
                 } else if (decision.values().containsKey(path)) {
                     Stat created = results.isPresent() && results.get().get(i) instanceof OpResult.Created made
                             ? made.stat()
                             : null;
-                    back.add(0, new Undo(Op.delete(path, 0), created));
+                    byte[] data = created == null && ops.get(i) instanceof Op.Create create ? create.data() : null;
+                    back.add(0, new Undo(Op.delete(path, 0), created, data == null ? null : data.clone()));
                 }
             }
             return back;

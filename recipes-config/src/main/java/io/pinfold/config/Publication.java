@@ -28,7 +28,8 @@ public final class Publication {
     /**
      * Restores the previous state of the keys in one transaction, and deletes those that did not exist. Waits for the
      * server. Keys that were created only as parents remain. If a key was deleted and created again during this call,
-     * and has the same version, it is taken for the published one.
+     * and has the same version, it is taken for the published one. If the publication created the key and its reply was
+     * lost, so is a key that was created again earlier with the same data.
      *
      * @throws io.pinfold.BadVersionException if a key was changed since, or has new keys below it; nothing is changed
      * @throws io.pinfold.OutcomeUnknownException if it is unknown whether the keys were restored; another call is safe,

@@ -153,6 +153,20 @@ class ConfigInSimulationTest {
         assertEquals("3", text(ensemble, "/config/limit"));
     }
 
+    @SimulatedTest
+    void undoAfterALostReplyLeavesAKeyThatWasCreatedAgain(SimulatedEnsemble ensemble, PinfoldClient a, PinfoldClient b)
+            throws Exception {
+        ConfigTree ours = ConfigTree.at(a, "/config");
+        ours.publish(Map.of("other", new byte[0])); // creates the directory for markers
+        ensemble.faults().dropReplyOf(a, OpType.MULTI).once();
+        Publication publication = ours.publish(Map.of("flag", Codec.TEXT.encode("ours")));
+        b.delete("/config/flag");
+        b.create("/config/flag", Codec.TEXT.encode("theirs"));
+
+        assertThrows(BadVersionException.class, publication::undo);
+        assertEquals("theirs", text(ensemble, "/config/flag"));
+    }
+
     private static void killLeaders(SimulatedEnsemble ensemble) throws InterruptedException {
         for (int i = 0; i < 3; i++) {
             ensemble.advance(Duration.ofMillis(40));
