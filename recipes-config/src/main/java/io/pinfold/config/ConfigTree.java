@@ -163,7 +163,9 @@ public final class ConfigTree implements AutoCloseable {
     }
 
     /**
-     * {@return a value that follows a key and accepts only valid values}
+     * {@return a value that follows a key and accepts only valid values} Until this call the {@linkplain
+     * Builder#lastGood file} gets the data of the key unchecked, so call it directly after {@link Builder#build}: a process
+     * that ends in between may have replaced the last valid data in the file.
      *
      * @param key the key
      * @param codec encodes and decodes the value
@@ -206,7 +208,8 @@ public final class ConfigTree implements AutoCloseable {
     }
 
     /**
-     * Computes a new value of a key from the current one. Waits for the server.
+     * Computes a new value of a key from the current one. Waits for the server. If the key is deleted and created again
+     * during this call, and has the same version, that is not noticed as a concurrent change.
      *
      * @param key the key; created with its parents if it is missing
      * @param codec encodes and decodes the value
