@@ -209,7 +209,7 @@ final class LastGoodFile {
         try {
             return Files.readAttributes(file, PosixFileAttributes.class);
         } catch (NoSuchFileException | UnsupportedOperationException e) {
-            return null;
+            return null; // there are no permissions to keep
         }
     }
 
@@ -220,7 +220,7 @@ final class LastGoodFile {
             view.setPermissions(access.permissions());
             view.setGroup(access.group());
         } catch (IOException e) {
-            LOG.debug("last-good-access-not-kept file={} reason={}", file, e.toString());
+            LOG.warn("last-good-access-not-kept file={} reason={}", file, e.toString());
         }
     }
 
