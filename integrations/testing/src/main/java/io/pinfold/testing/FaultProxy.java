@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,9 @@ public final class FaultProxy implements AutoCloseable {
     private final Queue<FrameDrop> losses;
     private final FrameGate requests = new FrameGate();
     private final FrameGate replies = new FrameGate();
+    /** Held during the call that accepts a connection. The port stays in use until that call has returned. */
+    private final ReentrantLock accepting = new ReentrantLock();
+
     private volatile boolean refusing;
     private volatile boolean closed;
 
@@ -228,7 +232,7 @@ public final class FaultProxy implements AutoCloseable {
         losses.clear();
     }
 
-    /** Cuts every connection and stops listening. */
+    /** Cuts every connection and stops listening; the port is free afterwards. */
     @Override
     public void close() {
         closed = true;
@@ -237,6 +241,8 @@ public final class FaultProxy implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        accepting.lock();
+        accepting.unlock();
         cut();
     }
 
@@ -273,7 +279,7 @@ public final class FaultProxy implements AutoCloseable {
     private void accept() {
         while (!closed) {
             try {
-                Socket client = listener.accept();
+                Socket client = nextClient();
                 if (refusing) {
                     client.close();
                 } else {
@@ -282,6 +288,15 @@ public final class FaultProxy implements AutoCloseable {
             } catch (IOException e) {
                 // the listener was closed, or the connection was closed while it was accepted
             }
+        }
+    }
+
+    private Socket nextClient() throws IOException {
+        accepting.lock();
+        try {
+            return listener.accept();
+        } finally {
+            accepting.unlock();
         }
     }
 

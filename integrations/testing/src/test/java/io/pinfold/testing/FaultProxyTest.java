@@ -54,6 +54,20 @@ class FaultProxyTest {
     }
 
     @Test
+    void portIsFreeAsSoonAsTheProxyIsClosed() throws IOException {
+        int port = ServerProcess.freePort();
+        for (int i = 0; i < 200; i++) {
+            proxy.close();
+            proxy = FaultProxy.to(server.port(), port);
+            client.close();
+            client = connected(); // so the proxy waits for the next connection
+        }
+
+        client.sendFrame(request(7, CREATE));
+        assertArrayEquals(request(7, CREATE), client.receive());
+    }
+
+    @Test
     void proxyCutsConnectionsAndAcceptsNewOnes() throws IOException {
         proxy.cut();
         assertThrows(EOFException.class, client::receive);
