@@ -314,14 +314,14 @@ final class ItemProducer {
             mark.leave(); // it was deleted or refused; the next transaction creates another one
             again(refusal);
         } else if (batch.owner(op).isEmpty()) {
-            reserveRefused(batch.ops().get(op).path(), refusal);
+            reserveRefused(batch, batch.ops().get(op).path(), refusal);
         } else {
             refused(batch.owner(op).orElseThrow(), batch.placeWithin(op), refusal);
         }
     }
 
     /** A claim has used the reserve. Items must not take its space, because nobody could claim them afterwards. */
-    private void reserveRefused(String znode, TransactionFailedException refusal) {
+    private void reserveRefused(PutBatch batch, String znode, TransactionFailedException refusal) {
         if (refusal.code() != ErrorCode.NO_NODE) {
             withoutReserve(PinfoldException.of(refusal.code(), znode));
             return;
@@ -330,10 +330,24 @@ final class ItemProducer {
         async.create(znode, QueueContext.NOTHING, options).whenComplete((created, failure) -> {
             if (failure == null || Failures.causeOf(failure).code() == ErrorCode.NODE_EXISTS) {
                 proceed();
+            } else if (Failures.causeOf(failure).code() == ErrorCode.QUOTA_EXCEEDED) {
+                withoutSpace(batch, Failures.causeOf(failure));
             } else {
                 withoutReserve(Failures.causeOf(failure));
             }
         });
+    }
+
+    /** The quota is full to the last znode, so the server only accepts a put that frees the space it takes. */
+    private void withoutSpace(PutBatch batch, PinfoldException cause) {
+        PendingPut first = batch.tickets().get(0);
+        if (first.deletes()) {
+            first.skipsReserve = true;
+            singles = Math.max(singles, 1);
+            proceed();
+        } else {
+            refuse(first, cause);
+        }
     }
 
     private void withoutReserve(PinfoldException cause) {

@@ -33,6 +33,9 @@ final class PendingPut {
      */
     int staleEntry = DedupEntry.NONE;
 
+    /** Whether it is sent even if the quota has no space for the {@link QuotaReserve}. */
+    boolean skipsReserve;
+
     final CompletableFuture<@Nullable Receipt> done = new CompletableFuture<>();
     private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.WAITING);
     private volatile boolean isAbandoned;
@@ -75,6 +78,11 @@ final class PendingPut {
     /** {@return whether it will be sent; false if the caller has withdrawn it} */
     boolean send() {
         return stage.compareAndSet(Stage.WAITING, Stage.SENT);
+    }
+
+    /** {@return whether its transaction deletes znodes, like that of a move, and so may need no space} */
+    boolean deletes() {
+        return along.stream().anyMatch(Op.Delete.class::isInstance);
     }
 
     boolean isSent() {

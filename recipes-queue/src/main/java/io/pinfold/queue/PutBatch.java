@@ -53,7 +53,7 @@ final class PutBatch {
                 add(i, item(context, ZnodePath.child(place, name(context, pending, part.id())), part.data()));
             }
         }
-        if (keepsReserve && !tickets.stream().allMatch(pending -> pending.isDeadLetter)) {
+        if (keepsReserve && !tickets.stream().allMatch(pending -> pending.isDeadLetter || pending.skipsReserve)) {
             context.layout().reserve().forEach(znode -> add(-1, Op.check(znode)));
         }
     }

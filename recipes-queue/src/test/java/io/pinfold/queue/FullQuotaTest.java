@@ -97,6 +97,27 @@ class FullQuotaTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/app/queue", "/app/next"})
+    void itemIsMovedWhileAClaimUsesTheReserveOfTheTarget(String path) throws Exception {
+        start(false); // Apache ZooKeeper does not count what the same transaction deletes
+        try (PinfoldClient client = PinfoldClient.connect(address)) {
+            WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT);
+            WorkQueue<String> next = WorkQueue.at(client, "/app/next", Codec.TEXT);
+            WorkQueue<String> target = path.equals(queue.path()) ? queue : next;
+            queue.put("first");
+            next.put("claimed");
+            setQuota(client);
+            int items = 2 + fill(queue);
+            next.take(LONG).orElseThrow();
+
+            queue.take(LONG).orElseThrow().moveTo(target);
+
+            assertEquals(items, queue.size() + next.size());
+            assertEquals("0", queue.take(LONG).orElseThrow().item());
+        }
+    }
+
     private void fillAndDrain(PinfoldClient client) throws Exception {
         WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT);
         queue.put("first");
