@@ -3,6 +3,7 @@ package io.pinfold.queue;
 import io.pinfold.ClientClosedException;
 import io.pinfold.ErrorCode;
 import io.pinfold.NoNodeException;
+import io.pinfold.Op;
 import io.pinfold.OpResult;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
@@ -326,8 +327,7 @@ final class ItemProducer {
             withoutReserve(PinfoldException.of(refusal.code(), znode));
             return;
         }
-        CreateOptions options = CreateOptions.PERSISTENT.withAcl(context.acl());
-        async.create(znode, QueueContext.NOTHING, options).whenComplete((created, failure) -> {
+        createReserve(znode).whenComplete((created, failure) -> {
             if (failure == null || Failures.causeOf(failure).code() == ErrorCode.NODE_EXISTS) {
                 proceed();
             } else if (Failures.causeOf(failure).code() == ErrorCode.QUOTA_EXCEEDED) {
@@ -336,6 +336,10 @@ final class ItemProducer {
                 withoutReserve(Failures.causeOf(failure));
             }
         });
+    }
+
+    private CompletableFuture<?> createReserve(String znode) {
+        return async.create(znode, QueueContext.NOTHING, CreateOptions.PERSISTENT.withAcl(context.acl()));
     }
 
     /** The quota is full to the last znode, so the server only accepts a put that frees the space it takes. */
@@ -430,7 +434,12 @@ final class ItemProducer {
 
     /** Until the transaction can no longer take effect, no caller may be told that its items were not put. */
     private void block(PutBatch batch, Session session) {
-        CompletableFuture<Void> sent = async.multi(List.of(mark.block())).thenApply(results -> null);
+        Op block = mark.block();
+        if (keepsReserve && block instanceof Op.Create) {
+            // The new znode stays, so it must not take the space of the reserve. The server keeps the order.
+            context.layout().reserve().forEach(this::createReserve);
+        }
+        CompletableFuture<Void> sent = async.multi(List.of(block)).thenApply(results -> null);
         Failures.onRefusal(sent, ErrorCode.NO_NODE, context::layOut).whenComplete((nothing, failure) -> {
             PinfoldException cause = failure == null ? null : Failures.causeOf(failure);
             if (cause == null

@@ -6,13 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pinfold.QuotaExceededException;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.client.Session;
+import io.pinfold.client.SessionState;
 import io.pinfold.framework.Codec;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
 import io.pinfold.testing.ApacheZooKeeper;
+import io.pinfold.testing.FaultProxy;
+import io.pinfold.testing.OpType;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -115,6 +120,36 @@ class FullQuotaTest {
 
             assertEquals(items, queue.size() + next.size());
             assertEquals("0", queue.take(LONG).orElseThrow().item());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void firstPutOfALostSessionLeavesSpaceForAClaim(boolean isZooKeeper) throws Exception {
+        start(isZooKeeper);
+        try (PinfoldClient client = PinfoldClient.connect(address);
+                FaultProxy network = FaultProxy.to(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
+                PinfoldClient producer = PinfoldClient.builder(network.connectString())
+                        .sessionTimeout(Duration.ofSeconds(4))
+                        .build()) {
+            WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT);
+            queue.put("first");
+            setQuota(client);
+            fill(queue);
+            try (PinfoldClient ending = PinfoldClient.connect(address)) {
+                WorkQueue.at(ending, "/app/queue", Codec.TEXT).take(LONG).orElseThrow();
+            }
+            producer.exists("/app");
+            Session session = producer.session();
+            network.loseRequest(OpType.MULTI, 1).thenRun(network::isolate);
+            CompletableFuture<Receipt> put =
+                    WorkQueue.at(producer, "/app/queue", Codec.TEXT).putAsync("lost", PutOptions.DEFAULT);
+            await().atMost(LONG).until(() -> session.state() == SessionState.EXPIRED);
+
+            network.restore();
+            await().atMost(LONG).until(put::isDone);
+
+            assertEquals("first", queue.take(LONG).orElseThrow().item());
         }
     }
 
