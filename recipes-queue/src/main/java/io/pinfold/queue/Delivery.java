@@ -71,7 +71,11 @@ public interface Delivery<T> extends Lease {
 
     /**
      * Removes the item from the queue and changes other znodes in one transaction. So the results of the handling are
-     * stored exactly once. If the whole queue is deleted while the request is lost, this may return without the changes.
+     * stored exactly once. This may return without the changes if the request is lost, both znodes of the claim are
+     * deleted by hand meanwhile, and the item leaves the queue; for example if the whole queue is deleted.
+     *
+     * <p>Changes that create more than one znode under the queue's quota may use up the space that claims need. If that
+     * quota is full, no item can be taken until something is deleted.
      *
      * @param effects the other changes
      * @throws io.pinfold.LeaseLostException if the claim was lost or has ended; nothing is changed
