@@ -48,7 +48,10 @@ final class DeliverySwitch {
     /** Ends one pause: after a lost reply, a pause that has begun since stays. Needs no space, unlike {@link #off}. */
     CompletableFuture<Void> on() {
         AtomicLong meant = new AtomicLong();
-        return Failures.ifRefused(IdempotentWrite.repeat(() -> endPause(meant)), ErrorCode.NO_NODE, null);
+        // The deletion only needs a permission for the directory, so a pause that may not be read is ended as well.
+        Supplier<CompletableFuture<Void>> end = () -> Failures.onRefusal(
+                endPause(meant), ErrorCode.NO_AUTH, () -> context.async().delete(path, -1));
+        return Failures.ifRefused(IdempotentWrite.repeat(end), ErrorCode.NO_NODE, null);
     }
 
     /** Deletes the znode if it has the czxid of the first one that was seen, which is 0 until then. */

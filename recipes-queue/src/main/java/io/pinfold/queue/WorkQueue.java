@@ -390,7 +390,8 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /**
-     * Resumes the delivery. Has no effect if the queue is not paused.
+     * Resumes the delivery. Has no effect if the queue is not paused. After a lost reply, a pause that has begun since
+     * stays, unless this client may not read its znode.
      *
      * @throws io.pinfold.PinfoldException if the change fails
      */

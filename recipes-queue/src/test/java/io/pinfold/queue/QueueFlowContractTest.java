@@ -215,6 +215,17 @@ class QueueFlowContractTest extends QueueContract {
     }
 
     @Test
+    void pauseThatMayNotBeReadIsEnded() throws Exception {
+        queue.put("a");
+        client.addAuth("digest", "ada:secret".getBytes(UTF_8));
+        on(client, builder -> builder.acl(Acl.CREATOR_ALL)).pause();
+
+        theirs.resume();
+
+        assertEquals("a", next(theirs).item());
+    }
+
+    @Test
     void refusedSubscriberGetsItemsWhenItIsPermitted() throws Exception {
         queue.put("a");
         other.setAcl(path + "/items", List.of(new Acl(Acl.ALL & ~Acl.READ, "world", "anyone")), -1);
