@@ -42,7 +42,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Lost connections.</b> The last snapshot stays; {@link #freshness()} returns how long it has been without
  * updates. After the reconnection the tree compares everything with the server, with at most 256 concurrent reads, and
- * reports the differences as one change.
+ * reports the differences as one change. An older state from a server {@linkplain SessionState#READ_ONLY without a
+ * quorum} does not replace the snapshot, but a first snapshot from there may lack committed changes.
  *
  * <p><b>Limits.</b> If a listing or the data of a znode is longer than
  * {@link io.pinfold.client.ClientBuilder#maxReplyBytes} allows, {@link #ready()} and {@link #when} fail with an
@@ -384,6 +385,9 @@ public final class WatchedTree implements AutoCloseable {
 
     private void publish(boolean exact) {
         TreeSnapshot before = snapshot;
+        if (synchronizer.zxid() < before.zxid() && client.session().state() != SessionState.CONNECTED) {
+            return; // a server without a quorum may lag behind the copy; the next connection reads everything again
+        }
         TreeSnapshot after = new TreeSnapshot(
                 options.root(), synchronizer.zxid(), exact, synchronizer.nodes(), synchronizer.unreadable());
         List<NodeChange> changes = new ArrayList<>();
