@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p><b>Lost connections.</b> Processes wait through outages and expired sessions. After a lost
  * reply, a change is repeated only if it did not take effect, because another process may have changed the barrier since.
+ * No process passes while its server has no quorum.
  *
  * <p><b>Layout.</b> The same as for Apache Curator's {@code DistributedBarrier}: the barrier is lowered while the znode
  * exists. After a lost reply, a container {@code _pinfold-marks} beside it shows whether it was lowered.
@@ -159,7 +160,8 @@ public final class DistributedBarrier {
                     if (snapshot.size() > 0) {
                         ifLowered.run();
                     }
-                    return snapshot.size() == 0;
+                    // A server without a quorum may have missed that the barrier was lowered.
+                    return snapshot.size() == 0 && tree.freshness().live();
                 })
                 .whenComplete((snapshot, failure) -> {
                     if (snapshot != null) {

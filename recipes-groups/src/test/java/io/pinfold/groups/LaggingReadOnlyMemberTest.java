@@ -3,7 +3,9 @@ package io.pinfold.groups;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.ConnectionLostException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.SessionState;
 import io.pinfold.server.Ensemble;
@@ -62,6 +64,21 @@ class LaggingReadOnlyMemberTest {
         regainQuorum();
         latch.countDown("part");
         open.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @Test
+    void nobodyPassesALoweredBarrier() throws Exception {
+        DistributedBarrier gate = DistributedBarrier.at(client, "/gate");
+        gate.lower();
+
+        loseQuorum();
+
+        CompletableFuture<Void> raised = gate.whenRaised();
+        assertThrows(ConnectionLostException.class, () -> gate.awaitRaised(Duration.ZERO));
+        assertFalse(raised.isDone());
+        regainQuorum();
+        assertTrue(gate.raise());
+        raised.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void loseQuorum() throws Exception {
