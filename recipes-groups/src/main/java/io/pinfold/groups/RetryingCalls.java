@@ -38,8 +38,10 @@ final class RetryingCalls {
     static CompletableFuture<Boolean> delete(AsyncClient async, String path) {
         AtomicReference<@Nullable Stat> first = new AtomicReference<>();
         CompletableFuture<Boolean> deleted = IdempotentWrite.repeat(() -> {
-            async.sync(path);
-            return async.exists(path, null).thenCompose(found -> {
+            // If the sync fails, the znode may exist although this server does not know it.
+            CompletableFuture<Optional<Stat>> now =
+                    async.sync(path).thenCombine(async.exists(path, null), (synced, stat) -> stat);
+            return now.thenCompose(found -> {
                 found.ifPresent(stat -> first.compareAndSet(null, stat));
                 Stat meant = first.get();
                 boolean isThere = meant != null

@@ -1,11 +1,14 @@
 package io.pinfold.groups;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.ConnectionLostException;
+import io.pinfold.ErrorCode;
+import io.pinfold.PinfoldException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.SessionState;
 import io.pinfold.server.Ensemble;
@@ -79,6 +82,18 @@ class LaggingReadOnlyMemberTest {
         regainQuorum();
         assertTrue(gate.raise());
         raised.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @Test
+    void raisingFails() throws Exception {
+        DistributedBarrier gate = DistributedBarrier.at(client, "/gate");
+        gate.lower();
+
+        loseQuorum();
+
+        assertEquals(
+                ErrorCode.NOT_READ_ONLY,
+                assertThrows(PinfoldException.class, gate::raise).code());
     }
 
     private void loseQuorum() throws Exception {
