@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
+import io.pinfold.NoAuthException;
 import io.pinfold.Op;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
@@ -39,7 +40,8 @@ import java.util.concurrent.CompletableFuture;
  * No process passes while its server has no quorum.
  *
  * <p><b>Layout.</b> The same as for Apache Curator's {@code DistributedBarrier}: the barrier is lowered while the znode
- * exists. After a lost reply, a container {@code _pinfold-marks} beside it shows whether it was lowered.
+ * exists. After a lost reply, a container {@code _pinfold-marks} beside it shows whether it was lowered. If the client may
+ * not create znodes in it, a lost reply makes {@link #lower()} throw {@link io.pinfold.OutcomeUnknownException}.
  *
  * <p>Immutable and thread-safe. It needs no closing.
  */
@@ -87,9 +89,13 @@ public final class DistributedBarrier {
     /** Creates the znode exactly once: repeated after a lost reply, it could stop processes for which it was raised since. */
     private CompletableFuture<Boolean> lower(AsyncClient async, byte[] who) {
         String parent = ZnodePath.parent(path);
-        CompletableFuture<Boolean> lowered = async.multiOnce(
-                        List.of(Op.create(path, who)), ZnodePath.child(parent, "_pinfold-marks"))
-                .thenApply(done -> true);
+        List<Op> ops = List.of(Op.create(path, who));
+        CompletableFuture<Boolean> lowered = async.multiOnce(ops, ZnodePath.child(parent, "_pinfold-marks"))
+                .thenApply(done -> true)
+                // Only the mark was refused; a refusal of the barrier is a TransactionFailedException.
+                .exceptionallyCompose(failure -> Failures.innermost(failure) instanceof NoAuthException
+                        ? async.multi(ops).thenApply(done -> true)
+                        : CompletableFuture.failedFuture(failure));
         CompletableFuture<Boolean> withParent = Failures.onRefusal(
                 lowered,
                 ErrorCode.NO_NODE,

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.Acl;
 import io.pinfold.ClientClosedException;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
@@ -39,6 +40,18 @@ class BarrierTest extends RecipeScene {
         get(first);
         get(second);
         assertFalse(gate.raise(), "was raised before");
+    }
+
+    @Test
+    void barrierIsLoweredWithoutPermissionForMarks() {
+        other.create(path + "/_pinfold-marks", null, CreateOptions.PERSISTENT.withParents());
+        other.setAcl(path + "/_pinfold-marks", Acl.READ_ONLY);
+        DistributedBarrier gate = DistributedBarrier.at(client, path + "/gate");
+
+        assertTrue(gate.lower());
+
+        assertFalse(gate.lower(), "was lowered before");
+        assertTrue(gate.raise());
     }
 
     @Test
