@@ -194,7 +194,8 @@ public final class Group<T> implements AutoCloseable {
     }
 
     /**
-     * Waits until the group has a number of members.
+     * Waits until the group has a number of members. Without a connection the last view counts if it has enough members, although
+     * they may have left since: see {@link #freshness()}.
      *
      * @param size the minimum number of members
      * @param timeout how long to wait; zero asks the server once

@@ -9,7 +9,6 @@ import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.client.AsyncClient;
-import io.pinfold.client.CreateOptions;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.Failures;
@@ -327,7 +326,7 @@ final class ItemProducer {
             withoutReserve(PinfoldException.of(refusal.code(), znode));
             return;
         }
-        createReserve(znode).whenComplete((created, failure) -> {
+        QuotaReserve.create(context, znode).whenComplete((created, failure) -> {
             if (failure == null || Failures.causeOf(failure).code() == ErrorCode.NODE_EXISTS) {
                 proceed();
             } else if (Failures.causeOf(failure).code() == ErrorCode.QUOTA_EXCEEDED) {
@@ -336,10 +335,6 @@ final class ItemProducer {
                 withoutReserve(Failures.causeOf(failure));
             }
         });
-    }
-
-    private CompletableFuture<?> createReserve(String znode) {
-        return async.create(znode, QueueContext.NOTHING, CreateOptions.PERSISTENT.withAcl(context.acl()));
     }
 
     /** The quota is full to the last znode, so the server only accepts a put that frees the space it takes. */
@@ -437,7 +432,7 @@ final class ItemProducer {
         Op block = mark.block();
         if (keepsReserve && block instanceof Op.Create) {
             // The new znode stays, so it must not take the space of the reserve. The server keeps the order.
-            context.layout().reserve().forEach(this::createReserve);
+            QuotaReserve.createAll(context);
         }
         CompletableFuture<Void> sent = async.multi(List.of(block)).thenApply(results -> null);
         Failures.onRefusal(sent, ErrorCode.NO_NODE, context::layOut).whenComplete((nothing, failure) -> {

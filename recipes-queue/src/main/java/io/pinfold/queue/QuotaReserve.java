@@ -3,6 +3,7 @@ package io.pinfold.queue;
 import io.pinfold.Op;
 import io.pinfold.client.CreateOptions;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Two empty znodes of a queue that free capacity for a claim while the quota is full. Without them, nobody could remove the
@@ -25,9 +26,17 @@ final class QuotaReserve {
     void complete() {
         if (!isComplete && !isUsed) {
             isComplete = true;
-            CreateOptions options = CreateOptions.PERSISTENT.withAcl(context.acl());
-            context.layout().reserve().forEach(znode -> context.async().create(znode, QueueContext.NOTHING, options));
+            createAll(context);
         }
+    }
+
+    /** Creates the znodes that are missing, if they fit. */
+    static void createAll(QueueContext context) {
+        context.layout().reserve().forEach(znode -> create(context, znode));
+    }
+
+    static CompletableFuture<?> create(QueueContext context, String znode) {
+        return context.async().create(znode, QueueContext.NOTHING, CreateOptions.PERSISTENT.withAcl(context.acl()));
     }
 
     /** {@return the operations that free quota for a claim} */
