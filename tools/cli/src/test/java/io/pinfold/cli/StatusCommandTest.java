@@ -22,8 +22,11 @@ class StatusCommandTest {
                 PinfoldServer.start(ServerConfig.standalone().withClientPort(0).withAdminAddress(anyPort))) {
             assertTrue(server.awaitServing(Duration.ofSeconds(60)));
             port = server.adminAddress().getPort();
+            String command = "status 127.0.0.1:" + port;
 
-            Invocation status = Invocation.of("status 127.0.0.1:" + port);
+            // Right after the start, the server says what it has not checked yet.
+            Invocation status = await().atMost(Duration.ofSeconds(60))
+                    .until(() -> Invocation.of(command), answer -> !answer.out().contains("\n? "));
 
             assertEquals(0, status.exitCode(), status.err());
             assertTrue(status.out().matches("member 1: leads epoch \\d+\nready\n"), status.out());
