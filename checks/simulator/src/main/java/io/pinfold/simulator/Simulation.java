@@ -87,10 +87,11 @@ public final class Simulation {
         cluster.run(end);
         cluster.checker().end(end);
         clients.requireDone();
+        letCatchUp(); // a session may expire just now
         requireEqual();
         requireAnswers(before);
         faults.powerCycle(majority());
-        requireLeader(end + RESTARTED_FOR);
+        requireLeader(cluster.nowNanos() + RESTARTED_FOR);
         cluster.members().forEach(faults::start);
         cluster.run(cluster.nowNanos() + RESTARTED_FOR);
         letCatchUp();

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /**
  * A leader has all entries that were committed in earlier epochs. A leader that is elected after a later epoch has
- * begun can commit nothing, and need not have the entries of that epoch. The model itself checks that committed entries
+ * begun can commit nothing, and need not have what that epoch committed, however old it is. The model itself checks that committed entries
  * stay.
  */
 final class LeaderCompleteness implements Invariant {
@@ -16,11 +16,16 @@ final class LeaderCompleteness implements Invariant {
     private static final class Log {
         final TreeMap<Long, LogEntry> entries = new TreeMap<>();
         long snapshotZxid;
+        /** The last epoch that the member led. */
+        long ledEpoch;
     }
+
+    /** An entry, and the epoch of the leader that committed it. */
+    private record Commit(LogEntry entry, long epoch) {}
 
     private final boolean isZooKeeper;
     private final Map<Integer, Log> logs = new HashMap<>();
-    private final TreeMap<Long, LogEntry> committed = new TreeMap<>();
+    private final TreeMap<Long, Commit> committed = new TreeMap<>();
 
     /** @param isZooKeeper whether members copied a ZooKeeper ensemble; they may skip the beginning of an epoch, which changes nothing */
     LeaderCompleteness(boolean isZooKeeper) {
@@ -30,7 +35,7 @@ final class LeaderCompleteness implements Invariant {
     @Override
     public void onEvent(SimEvent event, History history) {
         if (event instanceof SimEvent.Committed one && history.newStep() != null) {
-            committed.put(one.entry().zxid(), one.entry());
+            committed.put(one.entry().zxid(), new Commit(one.entry(), log(one.member()).ledEpoch));
         } else if (event instanceof SimEvent.Appended appended) {
             log(appended.member()).entries.put(appended.entry().zxid(), appended.entry());
         } else if (event instanceof SimEvent.LogTruncated cut) {
@@ -42,6 +47,7 @@ final class LeaderCompleteness implements Invariant {
             log.entries.clear();
             log.snapshotZxid = installed.zxid();
         } else if (event instanceof SimEvent.LeadershipBegun led) {
+            log(led.member()).ledEpoch = led.epoch();
             requireAll(led);
         }
     }
@@ -53,8 +59,9 @@ final class LeaderCompleteness implements Invariant {
     private void requireAll(SimEvent.LeadershipBegun led) {
         Log log = log(led.member());
         long end = led.epoch() << 32;
-        for (LogEntry entry : committed.tailMap(log.snapshotZxid, false).values()) {
-            if (entry.zxid() >= end) {
+        for (Commit commit : committed.tailMap(log.snapshotZxid, false).values()) {
+            LogEntry entry = commit.entry();
+            if (entry.zxid() >= end || commit.epoch() > led.epoch()) {
                 return;
             }
             LogEntry own = log.entries.get(entry.zxid());

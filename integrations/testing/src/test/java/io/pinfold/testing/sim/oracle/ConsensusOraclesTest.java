@@ -84,6 +84,17 @@ class ConsensusOraclesTest {
     }
 
     @Test
+    void leaderElectedByALateVoteNeedNotHaveWhatALaterEpochCommitted() {
+        harness.onEvent(new SimEvent.LeadershipBegun(0, 1, 3));
+        harness.onEvent(new SimEvent.Committed(0, 1, entry(1, 2)));
+
+        harness.onEvent(new SimEvent.LeadershipBegun(0, 2, 2));
+
+        InvariantHarness.assertViolates(
+                LeaderCompleteness.class, () -> harness.onEvent(new SimEvent.LeadershipBegun(0, 2, 4)));
+    }
+
+    @Test
     void entryCommittedWithDifferentBytesIsDetected() {
         harness.onEvent(new SimEvent.Committed(0, 1, entry(1, 2)));
         harness.onEvent(new SimEvent.Committed(0, 2, entry(1, 2)));
