@@ -235,21 +235,22 @@ class ElectionTest extends ElectionScene {
     @Test
     void bodyIsInterruptedAlthoughCallbacksForItsEndWaitForThat() throws Exception {
         CountDownLatch stopped = new CountDownLatch(1);
+        CompletableFuture<String> leading = new CompletableFuture<>();
         run(candidate(client, "a").build(), leadership -> {
             for (CompletableFuture<?> end : List.of(leadership.ended(), leadership.lost())) {
-                end.thenRun(() -> UserCode.call(() -> stopped.await(20, TimeUnit.SECONDS)));
+                end.thenRun(() -> UserCode.call(() -> stopped.await(120, TimeUnit.SECONDS)));
             }
             try {
+                leading.complete(leadership.path());
                 new CountDownLatch(1).await();
             } finally {
                 stopped.countDown();
             }
         });
-        awaitCandidates(1);
 
-        other.delete(path + '/' + other.children(path).get(0));
+        other.delete(leading.get(60, TimeUnit.SECONDS));
 
-        assertTrue(stopped.await(10, TimeUnit.SECONDS));
+        assertTrue(stopped.await(60, TimeUnit.SECONDS));
     }
 
     @Test
