@@ -27,7 +27,10 @@ enum ReplicationRule {
     READ_INDEX_CONFIRMED(Result.TRUE, "ReadIndexTracker.isAnswered"),
     /** A member with a new data directory has no vote until the others know it. Otherwise its lost votes and entries count. */
     INCARNATION_CHECKED(
-            Result.TRUE, "VoterEligibility.mayVote", "VoterEligibility.ackCounts", "VoterEligibility.voteCounts"),
+            Result.TRUE,
+            "VoterEligibility.mayVote",
+            "VoterEligibility.hasRecordedDirectory",
+            "VoterEligibility.voteCounts"),
     /** While the membership changes, old and new majority are both needed. Otherwise each can decide alone. */
     JOINT_QUORUM(Result.FALSE, "ClusterMembership.needsOutgoing"),
     /** A leader that does not hear from a quorum steps down. Otherwise it keeps clients that it cannot serve. */

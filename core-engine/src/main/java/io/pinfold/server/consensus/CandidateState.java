@@ -100,8 +100,7 @@ final class CandidateState extends RoleState {
     }
 
     private void count() {
-        boolean won = replica.membership().isQuorum(id -> granted.contains(id) && replica.eligibility.voteCounts(id));
-        if (!won) {
+        if (!replica.membership().isQuorum(granted::contains, replica.eligibility::voteCounts)) {
             return;
         }
         if (pre) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,7 +110,16 @@ public record ClusterMembership(
 
     /** {@return whether the members that match are a quorum} */
     public boolean isQuorum(IntPredicate yes) {
-        return isMajority(voters, yes) && (!needsOutgoing() || isMajority(outgoing, yes));
+        return isQuorum(yes, id -> true);
+    }
+
+    /**
+     * {@return whether the members that agree are a quorum}
+     *
+     * @param counts the members whose data directories count; of two voters, one is enough
+     */
+    boolean isQuorum(IntPredicate yes, IntPredicate counts) {
+        return isMajority(voters, yes, counts) && (!needsOutgoing() || isMajority(outgoing, yes, counts));
     }
 
     /** {@return whether the old majority is needed, too: otherwise both could decide alone} */
@@ -117,26 +127,48 @@ public record ClusterMembership(
         return !outgoing.isEmpty();
     }
 
-    private static boolean isMajority(List<Integer> ids, IntPredicate yes) {
+    private static boolean isMajority(List<Integer> ids, IntPredicate yes, IntPredicate counts) {
+        boolean allCount = isPairThatCounts(ids, counts);
         int count = 0;
         for (int i = 0; i < ids.size(); i++) {
-            if (yes.test(ids.get(i))) {
+            if (yes.test(ids.get(i)) && (allCount || counts.test(ids.get(i)))) {
                 count++;
             }
         }
         return count > ids.size() / 2;
     }
 
-    /** {@return the highest zxid that a quorum has reached} */
-    public long reachedByQuorum(IntToLongFunction reached) {
-        long now = reachedByMajority(voters, reached);
-        return needsOutgoing() ? Math.min(now, reachedByMajority(outgoing, reached)) : now;
+    /**
+     * {@return whether these are two voters, of which one has a data directory that counts} Each of their decisions needed that one,
+     * so the other may have any directory. Otherwise two voters would never decide again when one loses its disk.
+     */
+    private static boolean isPairThatCounts(List<Integer> ids, IntPredicate counts) {
+        return ids.size() == 2 && (counts.test(ids.get(0)) || counts.test(ids.get(1)));
     }
 
-    private static long reachedByMajority(List<Integer> ids, IntToLongFunction reached) {
+    /** {@return the other one of two voters with this member; during a change, for the old and for the new voters} */
+    List<Integer> partnersOf(int id) {
+        return Stream.of(voters, outgoing)
+                .filter(ids -> ids.size() == 2 && ids.contains(id))
+                .map(ids -> ids.get(1 - ids.indexOf(id)))
+                .toList();
+    }
+
+    /**
+     * {@return the highest zxid that a quorum has reached}
+     *
+     * @param counts the members whose data directories count; of two voters, one is enough
+     */
+    long reachedByQuorum(IntToLongFunction reached, IntPredicate counts) {
+        long now = reachedByMajority(voters, reached, counts);
+        return needsOutgoing() ? Math.min(now, reachedByMajority(outgoing, reached, counts)) : now;
+    }
+
+    private static long reachedByMajority(List<Integer> ids, IntToLongFunction reached, IntPredicate counts) {
+        boolean allCount = isPairThatCounts(ids, counts);
         long[] all = new long[ids.size()];
         for (int i = 0; i < all.length; i++) {
-            all[i] = reached.applyAsLong(ids.get(i));
+            all[i] = allCount || counts.test(ids.get(i)) ? reached.applyAsLong(ids.get(i)) : 0;
         }
         Arrays.sort(all);
         // The lowest of the highest that are a majority; nobody has reached less than nothing.

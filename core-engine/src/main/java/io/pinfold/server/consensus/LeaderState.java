@@ -6,6 +6,7 @@ import io.pinfold.server.storage.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
 import java.util.function.ToLongFunction;
 
 /**
@@ -140,12 +141,25 @@ final class LeaderState extends RoleState {
 
     /** {@return how far a quorum has come, of the members whose acknowledgements count} */
     private long reachedByQuorum(long own, ToLongFunction<LogReplicator> ofPeer) {
-        return replica.membership().reachedByQuorum(id -> {
-            if (!replica.eligibility.ackCounts(id)) {
-                return 0;
+        IntToLongFunction reached =
+                id -> id == replica.self ? own : replica.isUp(id) ? ofPeer.applyAsLong(peer(id)) : 0;
+        return replica.membership().reachedByQuorum(reached, replica.eligibility::hasRecordedDirectory);
+    }
+
+    /**
+     * {@return the last entry that a peer may have now} The new disk of one of two voters must not get ahead of the other one: it
+     * cannot lead yet, and would not vote for a member with a shorter log.
+     */
+    private long lastSendable(int id) {
+        long last = replica.log.lastZxid();
+        if (replica.membership().isVoter(id) && !replica.eligibility.hasRecordedDirectory(id)) {
+            for (int partner : replica.membership().partnersOf(id)) {
+                LogReplicator peer = peers.get(partner);
+                last = Math.min(
+                        last, partner == replica.self ? replica.durableZxid() : peer == null ? 0 : peer.durableZxid);
             }
-            return id == replica.self ? own : ofPeer.applyAsLong(peer(id));
-        });
+        }
+        return last;
     }
 
     /** {@return the last entry that every linked peer has from this leader} */
@@ -203,7 +217,7 @@ final class LeaderState extends RoleState {
     /** The disk has read something for a peer. */
     void onDisk(DiskResult result) {
         if (result instanceof DiskResult.LogRead read) {
-            peer(read.peer()).onLogRead(read.slice());
+            peer(read.peer()).onLogRead(read.slice(), lastSendable(read.peer()));
         } else if (result instanceof DiskResult.SnapshotRead read) {
             peer(read.peer()).onSnapshotRead(read);
         } else if (result instanceof DiskResult.SnapshotGone gone) {
@@ -241,7 +255,7 @@ final class LeaderState extends RoleState {
     }
 
     private boolean hearsQuorum() {
-        return replica.membership().isQuorum(id -> isHeard(id) && !replica.eligibility.isPowerless(id));
+        return replica.membership().isQuorum(this::isHeard, id -> !replica.eligibility.isPowerless(id));
     }
 
     boolean isHeard(int id) {
@@ -274,7 +288,7 @@ final class LeaderState extends RoleState {
     void endOfTurn() {
         flushBatch();
         readIndexes.open();
-        peers.values().forEach(LogReplicator::feed);
+        peers.values().forEach(peer -> peer.feed(lastSendable(peer.id)));
         readIndexes.confirm();
         handover.endOfTurn();
         if (rolling) {

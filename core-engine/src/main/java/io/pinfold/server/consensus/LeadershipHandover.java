@@ -44,7 +44,7 @@ final class LeadershipHandover {
             boolean able =
                     (needsDiskSpace ? peer.isSynced() && !peer.diskSpaceLow : peer.mode != LogReplicator.Mode.DOWN)
                             && replica.membership().voters().contains(peer.id)
-                            && replica.eligibility.ackCounts(peer.id);
+                            && replica.eligibility.hasRecordedDirectory(peer.id);
             if (able && (best == null || isBetter(peer, best))) {
                 best = peer;
             }

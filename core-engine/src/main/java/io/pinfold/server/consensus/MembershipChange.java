@@ -184,7 +184,10 @@ final class MembershipChange {
      * @param gains the members whose acknowledgements count only from then on
      */
     private boolean canAgree(ClusterMembership next, IntPredicate gains) {
-        return next.isQuorum(id -> leader.isHeard(id) && (gains.test(id) || replica.eligibility.ackCounts(id, next)));
+        IntPredicate counts = gains.or(replica.eligibility::hasRecordedDirectory);
+        // Clients must not wait until a member has copied all data, unless they wait for that already.
+        IntPredicate answers = counts.or(id -> replica.isUp(id) && replica.eligibility.isOtherOfTwo(id));
+        return next.isQuorum(answers.and(leader::isHeard), counts);
     }
 
     private long learnedIncarnation(int id) {

@@ -1,6 +1,5 @@
 package io.pinfold.server.consensus;
 
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -81,19 +80,8 @@ final class VoterEligibility {
 
     // ---- all members ----
 
-    /** {@return whether the acknowledgements of a member count} */
-    boolean ackCounts(int id) {
-        return ackCounts(id, memberships.current());
-    }
-
-    /** {@return whether the acknowledgements of a member will count with a membership that gives no new directory a vote} */
-    boolean ackCounts(int id, ClusterMembership membership) {
-        return hasRecordedDirectory(id)
-                || membership.isVoter(id) && currentIncarnation(id) != 0 && isOtherOfTwo(id, membership);
-    }
-
     /**
-     * {@return whether a voter has the recorded data directory} The record of a new one must be committed without it, or those who know
+     * {@return whether a voter has the recorded data directory, so that its acknowledgements count} The record of a new one must be committed without it, or those who know
      * the old one would not learn of that.
      */
     boolean hasRecordedDirectory(int id) {
@@ -114,9 +102,7 @@ final class VoterEligibility {
         }
         long current = currentIncarnation(id);
         long recorded = memberships.recordedIncarnation(id);
-        return current != 0
-                && (isOtherOfTwo(id, memberships.current())
-                        || (recorded == 0 || recorded == current) && !memberships.replaces(id, current));
+        return current != 0 && (recorded == 0 || recorded == current) && !memberships.replaces(id, current);
     }
 
     /** {@return whether a member is linked whose data directory does not count} With such members alone, nothing can be decided. */
@@ -124,20 +110,9 @@ final class VoterEligibility {
         return currentIncarnation(id) != 0 && !voteCounts(id);
     }
 
-    /**
-     * {@return whether this member and that one are the only voters} Then each decision needed this member, which has everything that
-     * was committed, so the other one may have any directory. Otherwise two voters would have no leader again when one loses its disk.
-     */
-    private boolean isOtherOfTwo(int id, ClusterMembership membership) {
-        return id != self
-                && membership.isVoter(id)
-                && isPairOrWithout(membership.voters(), id)
-                && isPairOrWithout(membership.outgoing(), id)
-                && memberships.recordedIncarnation(self) == ownIncarnation;
-    }
-
-    private boolean isPairOrWithout(List<Integer> voters, int id) {
-        return !voters.contains(id) || voters.size() == 2 && voters.contains(self);
+    /** {@return whether a member is one of two voters, and the other one has the recorded directory} Then it may have any. */
+    boolean isOtherOfTwo(int id) {
+        return memberships.current().partnersOf(id).stream().anyMatch(this::hasRecordedDirectory);
     }
 
     /** {@return the incarnation of a member, as it says; 0 while it is not linked} */
@@ -155,7 +130,7 @@ final class VoterEligibility {
      */
     long admittedIncarnation(int id) {
         long current = currentIncarnation(id);
-        boolean votes = isOtherOfTwo(id, memberships.current()) || memberships.newlyNames(id, current);
+        boolean votes = isOtherOfTwo(id) || memberships.newlyNames(id, current);
         return current != 0 && votes ? current : memberships.committedIncarnation(id);
     }
 }

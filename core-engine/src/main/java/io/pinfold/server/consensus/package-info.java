@@ -158,8 +158,8 @@
  *       incarnation, so it votes for candidates that know it, and for no others.
  *   <li><em>Two voters:</em> every decision needed both, so each of them has everything. If one loses its directory,
  *       votes and acknowledgements of its new one count all the same. It votes only for a candidate whose log is not
- *       shorter than its own, like every member. That does not hold during a change from or to two voters: if one of the two
- *       loses its directory then, or before the leader has noticed, nobody is elected until that directory is back.
+ *       shorter than its own, like every member, so the leader sends it nothing that the other one lacks. During a
+ *       change, this holds for the old and for the new voters separately: among more than two, the new directory does not count.
  *   <li><em>Former data directory:</em> if a volume was not mounted at one start and is at the next, the old
  *       incarnation is back. It does not count for a member whose log names the newer one, committed or not, because
  *       entries that the newer directory acknowledged may be missing.

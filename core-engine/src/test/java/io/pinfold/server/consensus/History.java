@@ -22,6 +22,8 @@ final class History extends RandomScript {
 
     private final TreeSet<Integer> kept = new TreeSet<>();
     private int proposals;
+    /** Until all are ready again, the directories of those that leave may still be needed. */
+    private boolean isDiskLostInChange;
 
     History(long seed) {
         super(seed);
@@ -51,7 +53,7 @@ final class History extends RandomScript {
     private void step() {
         List<Integer> running = cluster.running();
         int some = any(List.copyOf(installed));
-        switch (random.nextInt(17)) {
+        switch (random.nextInt(18)) {
             case 0, 1 -> propose();
             case 2 -> say("run " + 10 * (1 + random.nextInt(10)));
             case 3 -> say("run " + 100 * (1 + random.nextInt(30)));
@@ -80,6 +82,7 @@ final class History extends RandomScript {
                     say("crash " + words(running));
                 }
             }
+            case 16 -> loseDiskDuringChange();
             default -> {
                 SmallMember leader = cluster.leader();
                 if (leader != null) {
@@ -128,7 +131,8 @@ final class History extends RandomScript {
     /** Adds or removes members; a new one starts with an empty directory, as the manual says. */
     private void change() {
         SmallMember leader = cluster.leader();
-        if (leader == null) {
+        isDiskLostInChange &= !allReady();
+        if (leader == null || isDiskLostInChange) {
             return;
         }
         TreeSet<Integer> voters = new TreeSet<>(leader.replica.membership().voters());
@@ -195,6 +199,34 @@ final class History extends RandomScript {
             default -> say("wipe " + id);
         }
         if (random.nextBoolean() || cluster.configured().voters().size() == 1) {
+            say("start " + id);
+            say("link all");
+            meetOthers();
+        }
+    }
+
+    /** Nobody chooses the moment at which a disk fails. Only a voter that is a majority by itself must keep its own. */
+    private void loseDiskDuringChange() {
+        if (!allReady() || !cluster.isFounded()) {
+            return;
+        }
+        SmallMember leader = cluster.leader();
+        List<Integer> before = leader.replica.membership().voters();
+        change();
+        for (int i = random.nextInt(12); i > 0; i--) {
+            List<Integer> running = cluster.running();
+            running.stream().filter(id -> random.nextInt(4) > 0).forEach(id -> say("disk " + id));
+            say("deliver " + leader.id + ">" + any(running) + " " + any(running) + ">" + leader.id);
+            say(random.nextBoolean() ? "deliver" : "time 20");
+        }
+        ClusterMembership now = leader.replica.membership();
+        int id = any(now.members().stream().map(ClusterMember::id).toList());
+        if (installed.contains(id)
+                && !before.equals(List.of(id))
+                && !now.voters().equals(List.of(id))) {
+            isDiskLostInChange = true;
+            crash(id);
+            say("wipe " + id);
             say("start " + id);
             say("link all");
             meetOthers();
