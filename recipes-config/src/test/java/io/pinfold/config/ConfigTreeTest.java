@@ -553,9 +553,8 @@ class ConfigTreeTest extends RecipeScene {
         eventually(() -> !config.refusals().isEmpty());
 
         String marks = "/" + getClass().getSimpleName() + "/_pinfold-marks";
-        for (String name : other.children(marks)) {
-            assertEquals(list, other.getAcl(marks + '/' + name), name);
-        }
+        eventually(() -> other.children(marks).size() == 1); // the mark of the publication goes in the background
+        assertEquals(list, other.getAcl(marks + '/' + other.children(marks).get(0)));
     }
 
     @Test
