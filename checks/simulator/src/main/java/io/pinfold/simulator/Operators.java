@@ -45,8 +45,6 @@ final class Operators {
 
     private Runnable correction = () -> {};
     private boolean looking;
-    /** From when on the leader knows that the last disk was replaced. */
-    private long newDiskKnownNanos;
 
     /**
      * Creates the operators.
@@ -231,8 +229,7 @@ final class Operators {
 
     /** Calls {@code reconfig} until the member is a voter, or is none. */
     private void reconfigure(int member, boolean isAdded) {
-        // A known limit: a disk that is lost during a change from or to two voters stops the ensemble.
-        long[] nextNanos = {view.voters().size() <= (isAdded ? 2 : 3) ? newDiskKnownNanos : 0};
+        long[] nextNanos = new long[1];
         steps.add(() -> {
             List<Integer> voters = view.voters();
             if (!voters.isEmpty() && voters.contains(member) == isAdded) {
@@ -256,7 +253,6 @@ final class Operators {
             boolean isUnlisted = isUnlisted(member);
             faults.crash(member, PowerLossMode.ALL, true, downNanos);
             faults.wipeDisk(member);
-            newDiskKnownNanos = cluster.nowNanos() + ANSWER_NANOS;
             if (isUnlisted) {
                 // It finds no others. Its log and /status say so.
                 correction = () -> restart(member, cluster.members());

@@ -142,7 +142,7 @@ final class LogReplicator {
                 replica.effects.disk(new DiskCommand.ReadSnapshot(id, 0));
             }
             heartbeat();
-        } else if (readIndexes.size() > 0 && askedRound < readIndexes.current()) {
+        } else if (askedRound < readIndexes.current()) {
             long before = sentNanos;
             heartbeat();
             sentNanos = before; // or many reads would put off what is tried again at each heartbeat

@@ -23,6 +23,9 @@ final class MembershipChange {
     private final LeaderState leader;
     private final TreeMap<Integer, LogReplicator> peers;
     private @Nullable ClusterMembership target;
+    /** The round of messages that began with the last change. */
+    private long round;
+
     private long timeoutNanos;
     /** What was committed one to two heartbeats ago. */
     private long earlierCommitZxid = Long.MAX_VALUE;
@@ -53,6 +56,7 @@ final class MembershipChange {
         }
         target = wanted;
         outcome = UNDER_WAY;
+        round = leader.readIndexes.nextRound();
         extend();
         ClusterMembership current = replica.membership();
         List<ClusterMember> learners = wanted.members().stream()
@@ -187,7 +191,13 @@ final class MembershipChange {
         IntPredicate counts = gains.or(replica.eligibility::hasRecordedDirectory);
         // Clients must not wait until a member has copied all data, unless they wait for that already.
         IntPredicate answers = counts.or(id -> replica.isUp(id) && replica.eligibility.isOtherOfTwo(id));
-        return next.isQuorum(answers.and(leader::isHeard), counts);
+        return next.isQuorum(answers.and(this::isAlive), counts);
+    }
+
+    /** A member that was heard a moment before a change was requested may be gone by then. */
+    private boolean isAlive(int id) {
+        LogReplicator peer = peers.get(id);
+        return id == replica.self || peer != null && peer.round >= round && leader.isHeard(id);
     }
 
     private long learnedIncarnation(int id) {

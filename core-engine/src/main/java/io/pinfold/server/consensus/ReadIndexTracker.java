@@ -14,6 +14,7 @@ final class ReadIndexTracker {
     private final LongSupplier answeredRound;
     private final ArrayDeque<Question> questions = new ArrayDeque<>();
     private long round;
+    private long nextRound;
 
     /** @param answeredRound the highest round that a quorum has answered */
     ReadIndexTracker(ReplicaEffects effects, LongSupplier answeredRound) {
@@ -22,7 +23,13 @@ final class ReadIndexTracker {
     }
 
     void ask(long token) {
-        questions.add(new Question(round + 1, token));
+        questions.add(new Question(nextRound(), token));
+    }
+
+    /** {@return a round that begins at the end of this turn} Whoever answers it was alive after this call. */
+    long nextRound() {
+        nextRound = round + 1;
+        return nextRound;
     }
 
     /** {@return how many requests wait} */
@@ -32,9 +39,7 @@ final class ReadIndexTracker {
 
     /** Begins the round for the requests of this turn. */
     void open() {
-        if (!questions.isEmpty()) {
-            round = questions.peekLast().round;
-        }
+        round = nextRound;
     }
 
     /** {@return the round for the messages of this turn} */

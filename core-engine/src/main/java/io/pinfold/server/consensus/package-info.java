@@ -134,8 +134,8 @@
  * all but the last.
  *
  * <p>A change has three entries: the new members learn, then old and new majority decide together, then the new
- * membership counts alone ({@code MembershipChange}). There is one change at a time. It waits until majorities answer
- * whose acknowledgements count, so it also waits for a voter that learns again. The leader gives it up if those that
+ * membership counts alone ({@code MembershipChange}). There is one change at a time. It waits until majorities whose
+ * acknowledgements count have answered a message sent after the request, so it also waits for a voter that learns again. The leader gives it up if those that
  * learn make no progress for nine seconds. Until it is committed, a member that leaves can still be elected, because
  * the entry may exist in its log only.
  *

@@ -295,7 +295,7 @@ class ReconfigTest {
         EngineClient client = team.member(2).session();
         client.send(new Request.Reconfig(null, "1", null, -1));
         team.member(2).turn(() -> {});
-        team.deliver("2>1");
+        List.of("2>1", "1>2", "1>3", "2>1", "3>1").forEach(team::deliver); // the request, and a round of answers
         team.blocked.addAll(List.of("2>1", "3>1"));
         team.settle();
         team.isolate(1, false);
