@@ -160,11 +160,7 @@ final class CyclicBarrierAttempt {
         }
         int version = barrier.get().version();
         if (round < 0) {
-            if (onlyAsLast && arrivals(now, state.round()).size() < parties - 1) {
-                othersMissing.run();
-            } else {
-                arrive(state, version);
-            }
+            arrive(now, state, version);
         } else if (state.round() == round) {
             count(now, state, version);
         } else {
@@ -172,7 +168,11 @@ final class CyclicBarrierAttempt {
         }
     }
 
-    private void arrive(RoundState state, int version) {
+    private void arrive(TreeSnapshot now, RoundState state, int version) {
+        if (onlyAsLast && arrivals(now, state.round()).size() < parties - 1) {
+            othersMissing.run();
+            return;
+        }
         String name = ZnodePath.child(path, state.round() + "-" + guid + KNOWS_MARKS);
         own = name;
         Session session = client.session();
@@ -216,17 +216,17 @@ final class CyclicBarrierAttempt {
     }
 
     private void count(TreeSnapshot now, RoundState state, int version) {
-        List<Node> here = arrivals(now, round);
-        List<String> paths = here.stream().map(Node::path).toList();
+        List<String> paths = arrivals(now, round).stream().map(Node::path).toList();
         if (lost || !paths.containsAll(seen)) {
             List<Op> ops = markLeftBehind(now, state);
             ops.add(Op.set(path, state.ended(RoundState.BROKEN).bytes(), version));
             run(async, ops, failure -> {});
             return;
         }
-        seen.addAll(paths);
-        if (here.size() >= parties && paths.get(parties - 1).equals(own)) {
-            trip(now, paths.subList(0, parties), state, version);
+        List<String> needed = paths.subList(0, Math.min(parties, paths.size()));
+        seen.addAll(needed); // those that came later may leave without harm
+        if (needed.size() == parties && needed.get(parties - 1).equals(own)) {
+            trip(now, needed, state, version);
         } else {
             othersMissing.run();
         }
@@ -286,7 +286,7 @@ final class CyclicBarrierAttempt {
         if (marked && !surplus && !Arrays.equals(mark, BROKEN)) {
             passed.complete(new Arrival(round));
         } else if (surplus) {
-            comeAgain(state, version);
+            comeAgain(now, state, version);
         } else {
             fail(broken(round));
         }
@@ -298,14 +298,14 @@ final class CyclicBarrierAttempt {
     }
 
     /** The others completed the round without this process. */
-    private void comeAgain(RoundState state, int version) {
+    private void comeAgain(TreeSnapshot now, RoundState state, int version) {
         if (own != null) {
             async.deleteGuaranteed(own);
         }
         seen.clear();
         round = -1;
         guid = client.runtime().newGuid();
-        arrive(state, version);
+        arrive(now, state, version);
     }
 
     /** Runs a transaction, and then checks the state again. */

@@ -1,6 +1,7 @@
 package io.pinfold.groups;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -61,6 +62,38 @@ class CyclicBarrierInSimulationTest {
 
             assertTrue(first.isDone() && second.isDone());
         }
+    }
+
+    @SimulatedTest(seeds = 5)
+    void processThatOnlyAsksBreaksNoRoundIfAnotherIsFaster(
+            SimulatedEnsemble ensemble, PinfoldClient waiting, PinfoldClient one, PinfoldClient other)
+            throws Exception {
+        ensemble.faults().delayCallbacks(one, Duration.ofMillis(10));
+        ensemble.faults().delayCallbacks(other, Duration.ofMillis(10));
+
+        for (int lead = 0; lead < 20; lead++) {
+            DistributedCyclicBarrier barrier = DistributedCyclicBarrier.at(waiting, "/rounds-" + lead, 3);
+            CompletableFuture<Arrival> first = barrier.arrive();
+            CompletableFuture<Arrival> next = barrier.arrive().thenCompose(passed -> barrier.arrive());
+            ensemble.advance(Duration.ofSeconds(1));
+
+            askOnce(one, barrier);
+            ensemble.advance(Duration.ofMillis(lead));
+            askOnce(other, barrier);
+            ensemble.advance(Duration.ofSeconds(5));
+
+            assertTrue(first.isDone() && !first.isCompletedExceptionally(), first::toString);
+            assertFalse(next.isDone(), next::toString);
+        }
+    }
+
+    /** Does what {@code await(Duration.ZERO)} does, without blocking. */
+    private static void askOnce(PinfoldClient client, DistributedCyclicBarrier barrier) {
+        CompletableFuture<Void> missing = new CompletableFuture<>();
+        CompletableFuture<Arrival> passed = new CyclicBarrierAttempt(
+                        client, barrier.path(), barrier.parties(), true, () -> missing.complete(null))
+                .begin();
+        missing.thenRun(() -> passed.cancel(false));
     }
 
     private static DistributedCyclicBarrier rounds(PinfoldClient client) {
