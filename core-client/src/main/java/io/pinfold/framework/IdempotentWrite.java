@@ -1,13 +1,22 @@
 package io.pinfold.framework;
 
 import io.pinfold.ClientClosedException;
+import io.pinfold.ErrorCode;
+import io.pinfold.NoAuthException;
+import io.pinfold.NoChildrenForEphemeralsException;
+import io.pinfold.Op;
+import io.pinfold.OpResult;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
+import io.pinfold.client.AsyncClient;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Repeats changes that are safe to repeat, such as the deletion of a znode. Stateless. */
+/** Makes changes so that repeating them after a lost reply does no harm. Stateless. */
 public final class IdempotentWrite {
     private static final int ATTEMPTS = 10;
 
@@ -35,6 +44,50 @@ public final class IdempotentWrite {
                 return repeat(write, attempts - 1, unknown);
             }
             return CompletableFuture.failedFuture(outcome(earlier, cause));
+        });
+    }
+
+    /**
+     * Deletes a znode. If a reply is lost and another process creates the znode again, that one stays, unless this client may not read it.
+     *
+     * @param async makes the calls
+     * @param path the znode
+     * @return whether the znode existed before; fails like {@link #repeat(Supplier)}
+     */
+    public static CompletableFuture<Boolean> delete(AsyncClient async, String path) {
+        AtomicLong meantCzxid = new AtomicLong();
+        Supplier<CompletableFuture<Boolean>> delete =
+                () -> async.delete(path, -1).thenApply(gone -> true);
+        CompletableFuture<Boolean> deleted = repeat(() -> {
+            // If the sync fails, the znode may exist although this server does not know it.
+            CompletableFuture<Boolean> ifMeant = async.sync(path)
+                    .thenCombine(async.exists(path, null), (synced, found) -> found)
+                    .thenCompose(found -> {
+                        found.ifPresent(stat -> meantCzxid.compareAndSet(0, stat.czxid()));
+                        return found.isPresent() && found.get().czxid() == meantCzxid.get()
+                                ? delete.get()
+                                : CompletableFuture.completedFuture(meantCzxid.get() != 0);
+                    });
+            return Failures.onRefusal(ifMeant, ErrorCode.NO_AUTH, delete); // needs only a permission for the parent
+        });
+        return Failures.ifRefused(deleted, ErrorCode.NO_NODE, false);
+    }
+
+    /**
+     * Runs a transaction like {@link AsyncClient#multiOnce}, or without a marker if this client cannot create one. Then a lost reply leads to an {@link OutcomeUnknownException}.
+     *
+     * @param async makes the calls
+     * @param ops the operations
+     * @param markers the directory for the marker
+     * @return the results; empty if they were lost with the reply
+     */
+    public static CompletableFuture<Optional<List<OpResult>>> once(AsyncClient async, List<Op> ops, String markers) {
+        return async.multiOnce(ops, markers).exceptionallyCompose(failure -> {
+            // A refusal of the transaction itself is a TransactionFailedException.
+            PinfoldException cause = Failures.causeOf(failure);
+            return cause instanceof NoAuthException || cause instanceof NoChildrenForEphemeralsException
+                    ? async.multi(ops).thenApply(Optional::of)
+                    : CompletableFuture.failedFuture(cause);
         });
     }
 

@@ -2,8 +2,6 @@ package io.pinfold.config;
 
 import io.pinfold.BadVersionException;
 import io.pinfold.ErrorCode;
-import io.pinfold.NoAuthException;
-import io.pinfold.NoChildrenForEphemeralsException;
 import io.pinfold.NoNodeException;
 import io.pinfold.NodeExistsException;
 import io.pinfold.Op;
@@ -22,6 +20,7 @@ import io.pinfold.client.RecipeClient;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
+import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -208,18 +207,9 @@ final class ConfigWrites {
                 path, "Cannot undo the publication: " + path + " has been changed since. Nothing was changed");
     }
 
-    /**
-     * {@return the results of a transaction that takes effect at most once; empty if the results were lost} Without
-     * permission to create markers, a lost reply leads to an {@link OutcomeUnknownException}.
-     */
+    /** {@return the results of a transaction that takes effect at most once; empty if the results were lost} */
     CompletableFuture<Optional<List<OpResult>>> once(AsyncClient async, List<Op> ops) {
-        return async.multiOnce(ops, marks).exceptionallyCompose(failure -> {
-            // A refusal of the transaction itself is a TransactionFailedException.
-            PinfoldException cause = Failures.causeOf(failure);
-            return cause instanceof NoAuthException || cause instanceof NoChildrenForEphemeralsException
-                    ? async.multi(ops).thenApply(Optional::of)
-                    : CompletableFuture.failedFuture(cause);
-        });
+        return IdempotentWrite.once(async, ops, marks);
     }
 
     /**

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
-import io.pinfold.NoAuthException;
 import io.pinfold.Op;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
@@ -12,6 +11,7 @@ import io.pinfold.client.Blocking;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Failures;
+import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
@@ -90,12 +90,8 @@ public final class DistributedBarrier {
     private CompletableFuture<Boolean> lower(AsyncClient async, byte[] who) {
         String parent = ZnodePath.parent(path);
         List<Op> ops = List.of(Op.create(path, who));
-        CompletableFuture<Boolean> lowered = async.multiOnce(ops, ZnodePath.child(parent, "_pinfold-marks"))
-                .thenApply(done -> true)
-                // Only the mark was refused; a refusal of the barrier is a TransactionFailedException.
-                .exceptionallyCompose(failure -> Failures.innermost(failure) instanceof NoAuthException
-                        ? async.multi(ops).thenApply(done -> true)
-                        : CompletableFuture.failedFuture(failure));
+        CompletableFuture<Boolean> lowered = IdempotentWrite.once(async, ops, ZnodePath.child(parent, "_pinfold-marks"))
+                .thenApply(done -> true);
         CompletableFuture<Boolean> withParent = Failures.onRefusal(
                 lowered,
                 ErrorCode.NO_NODE,
@@ -121,7 +117,7 @@ public final class DistributedBarrier {
 
     /** {@return a future that completes like {@link #raise()}, on the client's callback executor} */
     public CompletableFuture<Boolean> raiseAsync() {
-        return Failures.unwrapped(RetryingCalls.delete(async(), path));
+        return Failures.unwrapped(IdempotentWrite.delete(async(), path));
     }
 
     /**

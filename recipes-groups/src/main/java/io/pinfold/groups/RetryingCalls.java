@@ -13,9 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Calls that are repeated after a lost reply; most of them also for as long as an outage lasts. Stateless. */
 final class RetryingCalls {
@@ -29,29 +27,6 @@ final class RetryingCalls {
         CompletableFuture<Boolean> created =
                 IdempotentWrite.repeat(() -> async.create(path, data, options).thenApply(made -> true));
         return Failures.ifRefused(created, ErrorCode.NODE_EXISTS, false);
-    }
-
-    /**
-     * {@return whether the znode existed before} If a reply is lost, another process may create the znode again: that one
-     * stays.
-     */
-    static CompletableFuture<Boolean> delete(AsyncClient async, String path) {
-        AtomicReference<@Nullable Stat> first = new AtomicReference<>();
-        CompletableFuture<Boolean> deleted = IdempotentWrite.repeat(() -> {
-            // If the sync fails, the znode may exist although this server does not know it.
-            CompletableFuture<Optional<Stat>> now =
-                    async.sync(path).thenCombine(async.exists(path, null), (synced, stat) -> stat);
-            return now.thenCompose(found -> {
-                found.ifPresent(stat -> first.compareAndSet(null, stat));
-                Stat meant = first.get();
-                boolean isThere = meant != null
-                        && found.filter(stat -> stat.czxid() == meant.czxid()).isPresent();
-                return isThere
-                        ? async.delete(path, -1).thenApply(gone -> true)
-                        : CompletableFuture.completedFuture(meant != null);
-            });
-        });
-        return Failures.ifRefused(deleted, ErrorCode.NO_NODE, false);
     }
 
     /** {@return the names of the children, however long an outage lasts; none if the znode is missing} */

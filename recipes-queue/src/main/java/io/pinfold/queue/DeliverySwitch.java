@@ -9,7 +9,6 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -47,23 +46,6 @@ final class DeliverySwitch {
 
     /** Ends one pause: after a lost reply, a pause that has begun since stays. Needs no space, unlike {@link #off}. */
     CompletableFuture<Void> on() {
-        AtomicLong meant = new AtomicLong();
-        // The deletion only needs a permission for the directory, so a pause that may not be read is ended as well.
-        Supplier<CompletableFuture<Void>> end = () -> Failures.onRefusal(
-                endPause(meant), ErrorCode.NO_AUTH, () -> context.async().delete(path, -1));
-        return Failures.ifRefused(IdempotentWrite.repeat(end), ErrorCode.NO_NODE, null);
-    }
-
-    /** Deletes the znode if it has the czxid of the first one that was seen, which is 0 until then. */
-    private CompletableFuture<Void> endPause(AtomicLong meant) {
-        return context.async()
-                .sync(path)
-                .thenCompose(synced -> context.async().exists(path, null))
-                .thenCompose(found -> {
-                    found.ifPresent(stat -> meant.compareAndSet(0, stat.czxid()));
-                    return found.isPresent() && found.get().czxid() == meant.get()
-                            ? context.async().delete(path, -1)
-                            : CompletableFuture.completedFuture(null);
-                });
+        return IdempotentWrite.delete(context.async(), path).thenApply(existed -> null);
     }
 }
