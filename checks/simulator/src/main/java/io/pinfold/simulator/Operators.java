@@ -295,6 +295,17 @@ final class Operators {
     private void damageDisk(int member, int choice) {
         // Of two voters, neither can show that it has what the other one lost.
         if (view.voters().size() > 2 && isVoter(member) && areOthersIntact(member)) {
+            if (isUnlisted(member)) {
+                // If the record of the members is damaged, too, it refuses all others, and waits until its file lists
+                // them.
+                correction = () -> {
+                    if (!view.isReady(member)) {
+                        restart(member, cluster.members());
+                    }
+                };
+                await(() -> view.isReady(member), SUSPICION_NANOS);
+                act(this::correct);
+            }
             faults.crash(member, PowerLossMode.ALL, true, RESTART_NANOS);
             if (choice % 2 == 0) {
                 faults.rotDisk(member, choice);
