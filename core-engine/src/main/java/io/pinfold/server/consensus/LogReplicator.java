@@ -211,11 +211,12 @@ final class LogReplicator {
     /** {@return whether more is durable on the peer} */
     boolean onReply(Message.AppendReply reply) {
         lastContactNanos = replica.now;
-        round = Math.max(round, reply.round());
         if (!reply.accepted()) {
             onRefusal(reply.lastZxid());
             return false;
         }
+        // A refusal may repeat a round of an earlier epoch. A follower answers each new round with an acceptance, too.
+        round = Math.max(round, reply.round());
         diskSpaceLow = reply.diskSpaceLow();
         matched(reply.lastZxid());
         boolean bySnapshot = mode == Mode.SNAPSHOT && snapshotZxid != 0 && reply.lastZxid() >= snapshotZxid;
