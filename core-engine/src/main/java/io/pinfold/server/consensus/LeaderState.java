@@ -152,12 +152,10 @@ final class LeaderState extends RoleState {
      */
     private long lastSendable(int id) {
         long last = replica.log.lastZxid();
-        if (replica.membership().isVoter(id) && !replica.eligibility.hasRecordedDirectory(id)) {
-            for (int partner : replica.membership().partnersOf(id)) {
-                LogReplicator peer = peers.get(partner);
-                last = Math.min(
-                        last, partner == replica.self ? replica.durableZxid() : peer == null ? 0 : peer.durableZxid);
-            }
+        for (int partner : replica.eligibility.partnersOfNewDirectory(id)) {
+            LogReplicator peer = peers.get(partner);
+            last = Math.min(
+                    last, partner == replica.self ? replica.durableZxid() : peer == null ? 0 : peer.durableZxid);
         }
         return last;
     }

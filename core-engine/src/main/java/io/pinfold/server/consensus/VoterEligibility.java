@@ -1,5 +1,6 @@
 package io.pinfold.server.consensus;
 
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -113,6 +114,22 @@ final class VoterEligibility {
     /** {@return whether a member is one of two voters, and the other one has the recorded directory} Then it may have any. */
     boolean isOtherOfTwo(int id) {
         return memberships.current().partnersOf(id).stream().anyMatch(this::hasRecordedDirectory);
+    }
+
+    /**
+     * {@return the voters that may need the vote of a member although its directory is new} The last entry of a change ends a pair,
+     * but until it is committed, a candidate may lack that entry.
+     */
+    List<Integer> partnersOfNewDirectory(int id) {
+        if (hasRecordedDirectory(id)) {
+            return List.of();
+        }
+        ClusterMembership current = memberships.current();
+        List<Integer> partners = current.isVoter(id) ? current.partnersOf(id) : List.of();
+        boolean mayHaveBeenInPair = partners.isEmpty()
+                && memberships.isChanging()
+                && memberships.committedIncarnation(id) != currentIncarnation(id);
+        return mayHaveBeenInPair ? memberships.committed().partnersOf(id) : partners;
     }
 
     /** {@return the incarnation of a member, as it says; 0 while it is not linked} */
