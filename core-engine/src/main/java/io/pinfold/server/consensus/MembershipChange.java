@@ -168,6 +168,7 @@ final class MembershipChange {
         ClusterMembership wanted = target;
         ClusterMembership current = replica.membership();
         if (wanted == null
+                || !leader.isAccepting()
                 || !replica.memberships.isSettled()
                 || !wanted.voters().stream().allMatch(id -> current.isVoter(id) || hasLearned(id))) {
             return;
@@ -176,22 +177,10 @@ final class MembershipChange {
         IntPredicate gains = id -> wanted.isVoter(id) && !current.isVoter(id);
         ClusterMembership joint = current.joinedWith(wanted.withIncarnations(id ->
                 gains.test(id) || current.incarnationOf(id) == 0 ? learnedIncarnation(id) : current.incarnationOf(id)));
-        if (canAgree(joint, gains)) {
+        // Without a quorum for it, this leadership would end, and no other one could begin.
+        if (joint.isQuorum(gains.or(replica.eligibility::hasRecordedDirectory).and(this::isAlive))) {
             leader.propose(joint.toPayload());
         }
-    }
-
-    /**
-     * {@return whether a majority can agree on a membership} Otherwise this leadership would end, and no other one could begin, because
-     * the votes of old directories may not count any more.
-     *
-     * @param gains the members whose acknowledgements count only from then on
-     */
-    private boolean canAgree(ClusterMembership next, IntPredicate gains) {
-        IntPredicate counts = gains.or(replica.eligibility::hasRecordedDirectory);
-        // Clients must not wait until a member has copied all data, unless they wait for that already.
-        IntPredicate answers = counts.or(id -> replica.isUp(id) && replica.eligibility.isOtherOfTwo(id));
-        return next.isQuorum(answers.and(this::isAlive), counts);
     }
 
     /** A member that was heard a moment before a change was requested may be gone by then. */
@@ -243,7 +232,8 @@ final class MembershipChange {
         boolean replaced = recorded != 0 && current.hasVote(id);
         long noted = replaced ? ClusterMember.NO_DIRECTORY : incarnation;
         ClusterMembership next = current.withIncarnations(other -> other == id ? noted : current.incarnationOf(other));
-        if (canAgree(next, other -> other == id && !replaced)) {
+        IntPredicate counts = other -> other == id && !replaced || replica.eligibility.hasRecordedDirectory(other);
+        if (next.isQuorum(other -> replica.isUp(other) && leader.isHeard(other), counts)) {
             leader.propose(next.toPayload());
         }
     }

@@ -112,7 +112,7 @@ final class VoterEligibility {
     }
 
     /** {@return whether a member is one of two voters, and the other one has the recorded directory} Then it may have any. */
-    boolean isOtherOfTwo(int id) {
+    private boolean isOtherOfTwo(int id) {
         return memberships.current().partnersOf(id).stream().anyMatch(this::hasRecordedDirectory);
     }
 
