@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -60,6 +61,9 @@ public final class ConfigTree implements AutoCloseable {
     private final ConfigSnapshot atFirst;
     private final RefusalReports refusalReports;
     private final List<ConfigValue<?>> values = new CopyOnWriteArrayList<>();
+    /** Held from taking a snapshot until it is queued for the file, so that an older snapshot never follows a newer one. */
+    private final ReentrantLock saving = new ReentrantLock();
+
     private volatile boolean closed;
 
     private ConfigTree(Builder builder) {
@@ -389,8 +393,13 @@ public final class ConfigTree implements AutoCloseable {
     /** Writes the file in the background, if there is one. */
     void save() {
         if (lastGoodFile != null && tree.isKnown()) {
-            Freshness age = freshness(); // first, because the snapshot only gets newer
-            lastGoodFile.save(snapshot(), age);
+            saving.lock();
+            try {
+                Freshness age = freshness(); // first, because the snapshot only gets newer
+                lastGoodFile.save(snapshot(), age);
+            } finally {
+                saving.unlock();
+            }
         }
     }
 
