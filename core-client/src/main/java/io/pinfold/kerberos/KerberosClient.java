@@ -107,11 +107,12 @@ public final class KerberosClient implements SaslExchange {
     /** Gets what the first message needs. {@return why there is none now; null if there is one, or never will be} */
     private @Nullable String begin(ServerAddress server) {
         try {
+            String service = service(server);
             if (isOutdated) {
                 isOutdated = false;
-                tickets.forget();
+                tickets.replace(service);
             }
-            beginning = begin(service(server));
+            beginning = begin(service);
             return null;
         } catch (IOException | LoginException | PrivilegedActionException | RuntimeException e) {
             String reason = "no Kerberos ticket for it: " + KerberosTickets.reason(e);

@@ -105,9 +105,25 @@ public final class KerberosTickets implements AutoCloseable {
         return !services.isEmpty();
     }
 
-    /** Asks for new tickets at the next use. */
-    void forget() {
-        subject = null;
+    /** Asks for new tickets. The present ones stay unless there is a new one for the service: servers may still accept them. */
+    void replace(String service) {
+        try {
+            Subject next = section.login();
+            fetch(next, service);
+            subject = next;
+        } catch (LoginException | PrivilegedActionException e) {
+            LOG.warn("kerberos-ticket-not-replaced service={} reason={}", service, reason(e));
+        }
+    }
+
+    /** Lets a subject have a ticket for a service. */
+    private static void fetch(Subject owner, String service) throws PrivilegedActionException {
+        Subject.doAs(owner, (PrivilegedExceptionAction<Boolean>) () -> {
+            GSSContext unused = contextFor(service);
+            unused.initSecContext(new byte[0], 0, 0);
+            unused.dispose();
+            return true;
+        });
     }
 
     /** Gets new tickets. Those of a cache that nobody fills are renewed here as long as they can be. */
@@ -156,12 +172,7 @@ public final class KerberosTickets implements AutoCloseable {
         try {
             Subject current = renew();
             for (String service : services) {
-                Subject.doAs(current, (PrivilegedExceptionAction<Boolean>) () -> {
-                    GSSContext unused = contextFor(service);
-                    unused.initSecContext(new byte[0], 0, 0);
-                    unused.dispose();
-                    return true;
-                });
+                fetch(current, service);
             }
             isRenewing = false;
             pauseMillis = SHORTEST_PAUSE_MILLIS;

@@ -1,8 +1,10 @@
 package io.pinfold.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +17,9 @@ import io.pinfold.Stat;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.net.SocketEnvironment;
+import io.pinfold.client.session.ServerAddress;
+import io.pinfold.kerberos.JaasSection;
+import io.pinfold.kerberos.KerberosClient;
 import io.pinfold.server.ConfigException;
 import io.pinfold.server.PinfoldServer;
 import java.io.IOException;
@@ -40,6 +45,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -168,6 +174,31 @@ class KerberosLoginTest {
             assertTrue(erin.exists("/").isPresent());
             assertEquals(session, erin.session().id());
         }
+    }
+
+    /** One server may refuse a ticket that the others accept, or that it accepts itself a moment later. */
+    @Test
+    void ourClientKeepsARefusedTicketUntilItHasAnother() throws Exception {
+        realm.configureClients("heidi");
+        KerberosClient heidi = new KerberosClient(requireNonNull(JaasSection.find("Client")));
+        try {
+            assertNull(obstacleToLogin(heidi));
+            realm.reachable(false);
+
+            heidi.refused();
+
+            assertNull(obstacleToLogin(heidi));
+            assertTrue(heidi.begin().length > 0);
+        } finally {
+            realm.reachable(true);
+            heidi.close();
+        }
+    }
+
+    private static @Nullable String obstacleToLogin(KerberosClient client) throws Exception {
+        CompletableFuture<@Nullable String> obstacle = new CompletableFuture<>();
+        assertTrue(client.prepare(new ServerAddress("localhost", 0), obstacle::complete));
+        return obstacle.get(SOON.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
