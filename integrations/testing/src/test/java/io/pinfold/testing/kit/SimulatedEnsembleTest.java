@@ -1,5 +1,6 @@
 package io.pinfold.testing.kit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.Acl;
 import io.pinfold.CreateMode;
+import io.pinfold.InvalidAclException;
+import io.pinfold.NodeExistsException;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
@@ -31,6 +35,23 @@ class SimulatedEnsembleTest {
         assertArrayEquals(DATA, client.get("/a").data());
         assertArrayEquals(DATA, ensemble.read("/a").orElseThrow());
         assertTrue(ensemble.read("/b").isEmpty());
+    }
+
+    @SimulatedTest
+    void aclOfTheCreatorIsNoViolation(SimulatedEnsemble ensemble, PinfoldClient client) {
+        CreateOptions own = CreateOptions.PERSISTENT.withAcl(Acl.CREATOR_ALL);
+        assertThrows(InvalidAclException.class, () -> client.create("/a", DATA, own));
+        client.addAuth("digest", "first:secret".getBytes(UTF_8));
+
+        client.create("/a", DATA, own);
+        assertThrows(NodeExistsException.class, () -> client.create("/a", DATA, own));
+        assertEquals(1, client.getAcl("/a").size());
+
+        client.addAuth("digest", "second:secret".getBytes(UTF_8));
+        ensemble.faults().disconnect(client);
+        client.sync("/a");
+        client.setAcl("/a", Acl.CREATOR_ALL);
+        assertEquals(2, client.getAcl("/a").size());
     }
 
     @SimulatedTest

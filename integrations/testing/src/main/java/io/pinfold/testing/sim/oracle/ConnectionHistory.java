@@ -1,11 +1,17 @@
 package io.pinfold.testing.sim.oracle;
 
+import io.pinfold.AuthId;
+import io.pinfold.server.engine.Policy;
 import io.pinfold.wire.OpCode;
+import io.pinfold.wire.Request;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The frames of one connection between a client and a member. Confined to the simulation thread. */
@@ -14,6 +20,9 @@ final class ConnectionHistory {
 
     final long connection;
     final long greetedNanos;
+    /** The identities that the client has shown, in order; simulated servers know only the scheme {@code digest}. */
+    final Set<AuthId> logins = new LinkedHashSet<>();
+
     private final List<RequestRecord> writes = new ArrayList<>();
     private final Map<Integer, List<RequestRecord>> writesByXid = new HashMap<>();
     private final ArrayDeque<RequestRecord> unanswered = new ArrayDeque<>();
@@ -41,6 +50,9 @@ final class ConnectionHistory {
     }
 
     void ask(RequestRecord request) {
+        if (request.request instanceof Request.Auth auth && auth.scheme().equals("digest")) {
+            logins.add(Objects.requireNonNull(Policy.Login.DEFAULT.digestOf(auth.auth())));
+        }
         if (request.isWrite()) {
             writes.add(request);
             writesByXid.computeIfAbsent(request.xid, xid -> new ArrayList<>(1)).add(request);

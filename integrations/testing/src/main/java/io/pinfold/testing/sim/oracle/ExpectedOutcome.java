@@ -1,6 +1,7 @@
 package io.pinfold.testing.sim.oracle;
 
 import io.pinfold.Acl;
+import io.pinfold.AuthId;
 import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.ZnodePath;
@@ -41,15 +42,24 @@ final class ExpectedOutcome {
 
     private ExpectedOutcome() {}
 
-    /** {@return the correct result for a request of a session; time is not taken into account} */
+    /** {@return the correct result for a request that a client sent; time is not taken into account} */
+    static Verdict expect(State state, RequestRecord sent) {
+        return expect(state, sent.request, sent.connectionHistory.session, sent.logins);
+    }
+
+    /** {@return the correct result for a request of a session that has not authenticated} */
     static Verdict expect(State state, Request request, long session) {
+        return expect(state, request, session, List.of());
+    }
+
+    private static Verdict expect(State state, Request request, long session, List<AuthId> logins) {
         if (request instanceof Request.CloseSession) {
             return state.sessions.containsKey(session)
                     ? new Verdict(ErrorCode.OK, 0, new Txn.CloseSession(state.ephemerals(session)))
                     : new Verdict(ErrorCode.SESSION_EXPIRED, 0, null);
         }
         if (request instanceof Request.Multi multi) {
-            return expectMulti(state, multi, session);
+            return expectMulti(state, multi, session, logins);
         }
         if (request instanceof Request.Check) {
             return new Verdict(ErrorCode.UNIMPLEMENTED, 0, null);
@@ -58,18 +68,18 @@ final class ExpectedOutcome {
             return new Verdict(ErrorCode.RECONFIG_DISABLED, 0, null);
         }
         try {
-            return new Verdict(ErrorCode.OK, 0, one(state, request, session));
+            return new Verdict(ErrorCode.OK, 0, one(state, request, session, logins));
         } catch (Refused refused) {
             return new Verdict(refused.code, 0, null);
         }
     }
 
-    private static Verdict expectMulti(State state, Request.Multi multi, long session) {
+    private static Verdict expectMulti(State state, Request.Multi multi, long session, List<AuthId> logins) {
         State draft = state.next(state.zxid + 1);
         List<Txn.Body> ops = new ArrayList<>();
         for (Request request : multi.ops()) {
             try {
-                Txn.Body op = one(draft, request, session);
+                Txn.Body op = one(draft, request, session, logins);
                 draft.applyOne(op, new Txn(draft.zxid, 0, session, 0, op), ops.size());
                 ops.add(op);
             } catch (Refused refused) {
@@ -79,9 +89,9 @@ final class ExpectedOutcome {
         return new Verdict(ErrorCode.OK, 0, new Txn.Multi(ops));
     }
 
-    private static Txn.Body one(State state, Request request, long session) throws Refused {
+    private static Txn.Body one(State state, Request request, long session, List<AuthId> logins) throws Refused {
         if (request instanceof Request.Create create) {
-            return create(state, create, session);
+            return create(state, create, session, logins);
         }
         need(state.sessions.containsKey(session), ErrorCode.SESSION_EXPIRED);
         if (request instanceof Request.Delete delete) {
@@ -98,7 +108,7 @@ final class ExpectedOutcome {
         }
         if (request instanceof Request.SetAcl set) {
             need(ZnodePath.problem(set.path()) == null, ErrorCode.BAD_ARGUMENTS);
-            List<Acl> acl = stored(set.acl());
+            List<Acl> acl = stored(set.acl(), logins);
             ModelNode node = legal(state, set.path());
             version(set.version(), node.aversion);
             return new Txn.SetAcl(set.path(), acl, node.aversion + 1);
@@ -106,7 +116,8 @@ final class ExpectedOutcome {
         throw new IllegalArgumentException(request.opCode() + " changes no znode");
     }
 
-    private static Txn.Body create(State state, Request.Create request, long session) throws Refused {
+    private static Txn.Body create(State state, Request.Create request, long session, List<AuthId> logins)
+            throws Refused {
         CreateMode mode = CreateMode.ofFlag(request.flags());
         if (mode == null) {
             throw new Refused(ErrorCode.BAD_ARGUMENTS);
@@ -118,7 +129,7 @@ final class ExpectedOutcome {
         need(state.sessions.containsKey(session), ErrorCode.SESSION_EXPIRED);
         String path = request.path();
         need(path.contains("/") && path.indexOf('\0') < 0, ErrorCode.BAD_ARGUMENTS);
-        List<Acl> acl = stored(request.acl());
+        List<Acl> acl = stored(request.acl(), logins);
         ModelNode parent = state.node(path.substring(0, path.lastIndexOf('/')));
         if (parent == null) {
             throw new Refused(ErrorCode.NO_NODE);
@@ -150,12 +161,18 @@ final class ExpectedOutcome {
         return new Txn.Delete(path);
     }
 
-    private static List<Acl> stored(List<Acl> asked) throws Refused {
-        for (Acl acl : asked) {
-            need(LEGAL_SCHEMES.contains(acl.scheme()), ErrorCode.INVALID_ACL);
+    private static List<Acl> stored(List<Acl> asked, List<AuthId> logins) throws Refused {
+        List<Acl> stored = new ArrayList<>();
+        for (Acl acl : new LinkedHashSet<>(asked)) {
+            if (acl.scheme().equals("auth") && !logins.isEmpty()) {
+                logins.forEach(login -> stored.add(new Acl(acl.permissions(), login.scheme(), login.id())));
+            } else {
+                need(LEGAL_SCHEMES.contains(acl.scheme()), ErrorCode.INVALID_ACL);
+                stored.add(acl);
+            }
         }
         need(!asked.isEmpty(), ErrorCode.INVALID_ACL);
-        return new ArrayList<>(new LinkedHashSet<>(asked));
+        return stored;
     }
 
     private static ModelNode legal(State state, String path) throws Refused {

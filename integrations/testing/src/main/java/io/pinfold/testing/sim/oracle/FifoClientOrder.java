@@ -69,18 +69,14 @@ final class FifoClientOrder implements Invariant {
         if (history.diskSpaceWasLow() && !(request.request instanceof Request.Delete)) {
             return true;
         }
-        if (ExpectedOutcome.expect(match.step().before(), request.request, request.connectionHistory.session)
-                        .txn()
-                == null) {
+        if (ExpectedOutcome.expect(match.step().before(), request).txn() == null) {
             return true;
         }
         int looked = 0;
         for (Model.Step step : history.model()
                 .between(history.earliest(request), match.step().entry().zxid())) {
             if (++looked > GAP_STATES
-                    || ExpectedOutcome.expect(step.before(), request.request, request.connectionHistory.session)
-                                    .txn()
-                            == null) {
+                    || ExpectedOutcome.expect(step.before(), request).txn() == null) {
                 return true;
             }
         }

@@ -99,8 +99,7 @@ final class LinearizableWrites implements Invariant {
             states.add(last);
         }
         for (State state : states) {
-            ExpectedOutcome.Verdict verdict =
-                    ExpectedOutcome.expect(state, requestRecord.request, requestRecord.connectionHistory.session);
+            ExpectedOutcome.Verdict verdict = ExpectedOutcome.expect(state, requestRecord);
             if (verdict.txn() == null && verdict.error() == error && samePlace(requestRecord, verdict)) {
                 return;
             }

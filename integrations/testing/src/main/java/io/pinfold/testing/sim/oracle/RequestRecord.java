@@ -1,5 +1,6 @@
 package io.pinfold.testing.sim.oracle;
 
+import io.pinfold.AuthId;
 import io.pinfold.ErrorCode;
 import io.pinfold.OpResult;
 import io.pinfold.wire.JuteReader;
@@ -22,6 +23,8 @@ final class RequestRecord {
     final long askedNanos;
     /** The highest zxid that any client had seen when this request was sent. */
     final long seenBefore;
+    /** The identities that its connection had shown before. */
+    final List<AuthId> logins;
 
     @Nullable
     ReplyHeader header;
@@ -39,6 +42,7 @@ final class RequestRecord {
         this.request = asked.request();
         this.askedNanos = asked.atNanos();
         this.seenBefore = seenBefore;
+        this.logins = List.copyOf(connection.logins);
     }
 
     boolean isWrite() {

@@ -132,8 +132,7 @@ final class SessionHistory {
     }
 
     private static Txn.@Nullable Body expected(RequestRecord request, State before) {
-        return ExpectedOutcome.expect(before, request.request, request.connectionHistory.session)
-                .txn();
+        return ExpectedOutcome.expect(before, request).txn();
     }
 
     private static boolean same(Txn.Body expected, Txn actual) {
