@@ -10,17 +10,17 @@ import io.pinfold.client.Node;
 import io.pinfold.client.Subscription;
 import io.pinfold.framework.PlaceNames;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reports every term, however short. It keeps a copy of the whole queue through one persistent watch, whose events
- * report each arrival and departure in order. After each of them, the first candidate in the queue is the leader. The
+ * report each arrival and departure in order. After each transaction, the first candidate in the queue is the leader. The
  * data of a candidate are read when it arrives. If it has left by then, the zxid of its creation is known, which is its
  * term.
  *
@@ -37,10 +37,12 @@ final class AllTermsWatcher implements LeaderWatcher {
     /** The candidates with their data. */
     private final Map<String, CompletableFuture<ObservedLeader>> queue = new LinkedHashMap<>();
     /** The observations to report, in order. */
-    private final Queue<CompletableFuture<ObservedLeader>> sights = new ArrayDeque<>();
+    private final Deque<CompletableFuture<ObservedLeader>> sights = new ArrayDeque<>();
 
     private @Nullable Subscription subscription;
     private @Nullable String first;
+    /** The zxid at which the first candidate left last. */
+    private long firstLeftAt;
     /** Whether the copy of the queue is complete, so that events can be applied to it. */
     private boolean listed;
 
@@ -129,7 +131,12 @@ final class AllTermsWatcher implements LeaderWatcher {
         }
         switch (event.type()) {
             case NODE_CREATED -> queue.put(name, read(name, event.zxid()));
-            case NODE_DELETED -> queue.remove(name);
+            case NODE_DELETED -> {
+                queue.remove(name);
+                if (name.equals(first)) {
+                    onFirstLeft(event.zxid());
+                }
+            }
             case NODE_DATA_CHANGED -> {
                 queue.replace(name, read(name, -1));
                 if (name.equals(first)) {
@@ -139,6 +146,24 @@ final class AllTermsWatcher implements LeaderWatcher {
             default -> {} // the event does not concern the queue
         }
         reportFirstIfNew();
+    }
+
+    /**
+     * One transaction, such as the end of a session, may remove the next candidates too, which then never lead. So the
+     * next one is reported only after a round trip, whose reply follows all events of that transaction.
+     */
+    private void onFirstLeft(long zxid) {
+        if (zxid > 0 && zxid == firstLeftAt) {
+            sights.pollLast();
+        } else if (zxid > 0 && !queue.isEmpty()) {
+            firstLeftAt = zxid;
+            CompletableFuture<ObservedLeader> roundTrip = new CompletableFuture<>();
+            sights.add(roundTrip);
+            async.exists(path, null).whenComplete((stat, failure) -> {
+                roundTrip.complete(ObservedLeader.MISSED); // after a failure no more events of it come either
+                report();
+            });
+        }
     }
 
     private void reportFirstIfNew() {

@@ -440,6 +440,9 @@ public final class LeaderObserver implements AutoCloseable {
          * arrival and departure, and reads each candidate. This needs servers from version 3.6 on. If a candidate led
          * and left before it could be read, its name is unknown; with servers before 3.9 its term is skipped.
          *
+         * <p>A candidate is reported once it is the first in the queue, even if it leaves before it learns of that. One
+         * that leaves in the same transaction as the leader is not, except with servers before 3.9.
+         *
          * @return this builder
          */
         public Builder everyTerm() {

@@ -12,6 +12,8 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -104,6 +106,26 @@ class ElectionInSimulationTest {
         ensemble.advance(Duration.ofSeconds(1));
 
         assertEquals(changes, leading.exists("/election").orElseThrow().cversion());
+    }
+
+    @SimulatedTest(seeds = 5)
+    void candidateThatLeavesTogetherWithTheLeaderHasNoTerm(
+            SimulatedEnsemble ensemble, PinfoldClient both, PinfoldClient other) throws Exception {
+        List<String> seen = new ArrayList<>();
+        LeaderObserver.builder(other, "/election")
+                .everyTerm()
+                .build()
+                .onChange(leader -> leader.ifPresent(each -> seen.add(each.id())));
+        candidate(both, "a").campaign();
+        candidate(both, "waiting").campaignAsync();
+        ensemble.until(() -> both.children("/election").size() == 2);
+        candidate(other, "b").campaignAsync();
+        ensemble.until(() -> both.children("/election").size() == 3 && seen.contains("a"));
+
+        ensemble.faults().kill(both); // one transaction deletes both znodes of its session
+        ensemble.until(() -> seen.contains("b"));
+
+        assertEquals(List.of("a", "b"), seen);
     }
 
     private static LeaderElection candidate(PinfoldClient client, String id) {
