@@ -130,12 +130,7 @@ final class LastGoodFile {
         return age.isNegative() ? Freshness.UNKNOWN : Freshness.stale(age); // a clock was set
     }
 
-    /** Saves a live configuration, unless a newer one arrives first. Does not block. */
-    void save(ConfigSnapshot snapshot) {
-        save(snapshot, Freshness.LIVE);
-    }
-
-    /** Saves a configuration with its age, which the modification time of the file records. Does not block. */
+    /** Saves a configuration unless a newer one arrives first. The modification time of the file records its age. Does not block. */
     void save(ConfigSnapshot snapshot, Freshness age) {
         Instant now = Instant.now();
         Instant since = age.isWithin(Duration.between(Instant.EPOCH, now)) ? now.minus(age.staleFor()) : Instant.EPOCH;

@@ -256,7 +256,7 @@ class ConfigTreeTest extends RecipeScene {
         Path file = directory.resolve("last-good");
         ConfigEntry entry = new ConfigEntry("a", "1".getBytes(UTF_8), 0, 5, 5);
         LastGoodFile good = new LastGoodFile(file, new KeyPaths(path), Runnable::run);
-        good.save(new ConfigSnapshot(new KeyPaths(path), 7, true, new TreeMap<>(Map.of("a", entry))));
+        good.save(new ConfigSnapshot(new KeyPaths(path), 7, true, new TreeMap<>(Map.of("a", entry))), Freshness.LIVE);
         good.flush();
         assertEquals(7, saved(file).zxid());
         assertEquals(Optional.empty(), new LastGoodFile(file, new KeyPaths("/elsewhere"), Runnable::run).load());
@@ -276,7 +276,7 @@ class ConfigTreeTest extends RecipeScene {
     @Test
     void savedConfigurationRemembersWhetherItIsExact() {
         LastGoodFile file = new LastGoodFile(directory.resolve("config"), new KeyPaths(path), Runnable::run);
-        file.save(new ConfigSnapshot(new KeyPaths(path), 7, false, new TreeMap<>()));
+        file.save(new ConfigSnapshot(new KeyPaths(path), 7, false, new TreeMap<>()), Freshness.LIVE);
         file.flush();
 
         assertFalse(file.load().orElseThrow().exact());
@@ -424,12 +424,12 @@ class ConfigTreeTest extends RecipeScene {
         network.isolate();
         ConfigTree empty = open(ConfigTree.builder(client, path).lastGood(file).build());
         LastGoodFile ofAnotherProcess = new LastGoodFile(file, new KeyPaths(path), Runnable::run);
-        ofAnotherProcess.save(ConfigSnapshot.empty(new KeyPaths(path)));
+        ofAnotherProcess.save(ConfigSnapshot.empty(new KeyPaths(path)), Freshness.LIVE);
         assertEquals(Freshness.UNKNOWN, empty.freshness(), "there was no file when it began");
 
         Files.setLastModifiedTime(file, FileTime.from(Instant.now().minus(Duration.ofHours(1))));
         ConfigTree old = open(ConfigTree.builder(client, path).lastGood(file).build());
-        ofAnotherProcess.save(ConfigSnapshot.empty(new KeyPaths(path)));
+        ofAnotherProcess.save(ConfigSnapshot.empty(new KeyPaths(path)), Freshness.LIVE);
         assertFalse(old.freshness().isWithin(Duration.ofMinutes(59)), old.toString());
 
         Files.writeString(file, "damaged");

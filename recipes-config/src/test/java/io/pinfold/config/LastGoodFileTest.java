@@ -3,6 +3,7 @@ package io.pinfold.config;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pinfold.framework.Freshness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ class LastGoodFileTest {
         CompletableFuture<Integer> flags = CompletableFuture.supplyAsync(this::flagsOfTheNewFile);
 
         while (!flags.isDone()) {
-            file.save(snapshot);
+            file.save(snapshot, Freshness.LIVE);
         }
 
         assertTrue((flags.join() & DSYNC) != 0, () -> Integer.toOctalString(flags.join()));
