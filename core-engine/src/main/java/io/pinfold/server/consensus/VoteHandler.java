@@ -8,6 +8,8 @@ final class VoteHandler {
     private final Replica replica;
     private Vote vote;
     private long savedEpoch;
+    /** Whether the candidate asked for the vote over its present link. */
+    private boolean isAwaited;
     /** The last pre-vote that was refused only because the leader was alive, and who asked for it. */
     private Message.@Nullable VoteRequest early;
 
@@ -111,6 +113,7 @@ final class VoteHandler {
         if (vote.epoch() != request.epoch() || vote.candidate() != from) {
             give(from);
         }
+        isAwaited = true;
         if (isSaved()) {
             grant(from);
         }
@@ -127,12 +130,15 @@ final class VoteHandler {
 
     void onSaved(long epoch) {
         savedEpoch = Math.max(savedEpoch, epoch);
-        int candidate = vote.candidate();
-        if (vote.epoch() == epoch
-                && epoch == replica.epoch
-                && candidate != replica.self
-                && replica.links.containsKey(candidate)) {
-            grant(candidate);
+        if (isAwaited && vote.epoch() == epoch && epoch == replica.epoch && vote.candidate() != replica.self) {
+            grant(vote.candidate());
+        }
+    }
+
+    /** A candidate has to ask again on its next link: after a restart it may want the same epoch with a shorter log. */
+    void onPeerDown(int peer) {
+        if (peer == vote.candidate()) {
+            isAwaited = false;
         }
     }
 
