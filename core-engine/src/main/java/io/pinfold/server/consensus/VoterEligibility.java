@@ -118,10 +118,12 @@ final class VoterEligibility {
 
     /**
      * {@return the voters that may need the vote of a member although its directory is new} The last entry of a change ends a pair,
-     * but until it is committed, a candidate may lack that entry.
+     * but until it is committed, a candidate may lack that entry. Likewise, a directory is new until its record is committed.
      */
     List<Integer> partnersOfNewDirectory(int id) {
-        if (hasRecordedDirectory(id)) {
+        ClusterMembership committed = memberships.committed();
+        boolean hasLostVote = committed.isVoter(id) && !committed.hasVote(id);
+        if (hasRecordedDirectory(id) && !hasLostVote) {
             return List.of();
         }
         ClusterMembership current = memberships.current();
@@ -129,7 +131,7 @@ final class VoterEligibility {
         boolean mayHaveBeenInPair = partners.isEmpty()
                 && memberships.isChanging()
                 && memberships.committedIncarnation(id) != currentIncarnation(id);
-        return mayHaveBeenInPair ? memberships.committed().partnersOf(id) : partners;
+        return mayHaveBeenInPair ? committed.partnersOf(id) : partners;
     }
 
     /** {@return the incarnation of a member, as it says; 0 while it is not linked} */

@@ -161,6 +161,7 @@
  *       shorter than its own, like every member, so the leader sends it nothing that the other one lacks. During a
  *       change, this holds for the old and for the new voters separately: among more than two, the new directory does not count.
  *       It stays behind the other old voter until the last entry of the change is committed, because a candidate may lack that.
+ *       The same holds for the entry that gives it the vote.
  *   <li><em>Former data directory:</em> if a volume was not mounted at one start and is at the next, the old
  *       incarnation is back. It does not count for a member whose log names the newer one, committed or not, because
  *       entries that the newer directory acknowledged may be missing.
