@@ -176,7 +176,8 @@
  * </ul>
  *
  * <p>If the leader's disk is lost just after it committed a new incarnation and before any other member learned of
- * this, the others wait for that leader.
+ * this, the others wait for that leader. The acknowledgements of a member that was down at the first election count only when a
+ * majority without it has recorded its directory; if another disk is lost before that, the others may commit nothing.
  */
 @NullMarked
 package io.pinfold.server.consensus;
