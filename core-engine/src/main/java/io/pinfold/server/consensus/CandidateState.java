@@ -71,7 +71,7 @@ final class CandidateState extends RoleState {
     private void campaign() {
         pre = false;
         granted.clear();
-        replica.epoch = wantedEpoch();
+        replica.enterEpoch(wantedEpoch());
         replica.status().campaigns(replica.self, replica.epoch, transfer);
         replica.votes.voteForMyself();
         ask();

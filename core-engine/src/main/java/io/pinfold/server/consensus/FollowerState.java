@@ -17,8 +17,6 @@ final class FollowerState extends RoleState {
     private long electionAtNanos;
     /** Whether the timeout has passed, and only messages that have already arrived are still processed. */
     private boolean graceGiven;
-    /** The log is known to equal the leader's up to here. */
-    private long agreedZxid;
 
     private long round;
     private boolean owesReply;
@@ -43,7 +41,7 @@ final class FollowerState extends RoleState {
 
     /** A new epoch began, or its leader is known now. */
     void leaderFound() {
-        agreedZxid = replica.commitZxid();
+        replica.agree(replica.commitZxid());
         round = 0;
         owesReply = false;
         missedEntries = false;
@@ -189,7 +187,7 @@ final class FollowerState extends RoleState {
             return;
         }
         long matched = take(append.entries(), place);
-        agreedZxid = Math.max(agreedZxid, matched);
+        replica.agree(matched);
         replica.commit(agreed(append.commitZxid()));
         if (append.entries().isEmpty() || durableAndAgreed() >= matched) {
             owesReply = true;
@@ -206,7 +204,7 @@ final class FollowerState extends RoleState {
 
     /** {@return this zxid, or the one up to which the log equals the leader's: what follows that may be truncated later} */
     private long agreed(long zxid) {
-        return Math.min(zxid, agreedZxid);
+        return Math.min(zxid, replica.agreedZxid());
     }
 
     private void refuse(int from, long hint) {
@@ -268,7 +266,7 @@ final class FollowerState extends RoleState {
         rest();
         if (block.zxid() <= replica.commitZxid() || holds(block)) {
             owesReply = true; // the log already has all of it
-            agreedZxid = Math.max(agreedZxid, Math.max(block.zxid(), replica.commitZxid()));
+            replica.agree(Math.max(block.zxid(), replica.commitZxid()));
             return;
         }
         replica.receiver.offer(block);
@@ -280,7 +278,6 @@ final class FollowerState extends RoleState {
     }
 
     void onSnapshotInstalled() {
-        agreedZxid = replica.commitZxid();
         owesReply = true;
     }
 
@@ -299,12 +296,17 @@ final class FollowerState extends RoleState {
             replica.effects.send(
                     replica.leader,
                     new Message.AppendReply(
-                            replica.epoch, true, agreedZxid, durableAndAgreed(), round, replica.diskSpaceLow));
+                            replica.epoch,
+                            true,
+                            replica.agreedZxid(),
+                            durableAndAgreed(),
+                            round,
+                            replica.diskSpaceLow));
         }
     }
 
     @Override
     public String toString() {
-        return role() + " agreed=0x" + Long.toHexString(agreedZxid) + replica.receiver;
+        return role() + " agreed=0x" + Long.toHexString(replica.agreedZxid()) + replica.receiver;
     }
 }

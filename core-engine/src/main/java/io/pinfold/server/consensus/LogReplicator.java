@@ -174,12 +174,9 @@ final class LogReplicator {
         probedZxid = Math.min(probedZxid, prevZxid);
     }
 
-    /**
-     * Sends a heartbeat with the zxid of the probe or of the last entry that was streamed, or else up to which the logs are known to be
-     * equal. A peer that suspected this leader has forgotten that it agrees to entries which it has not answered yet.
-     */
+    /** Sends a heartbeat with the last zxid up to which the logs are known to be equal, or with that of the probe. */
     private void heartbeat() {
-        long place = mode == Mode.PROBING || mode == Mode.STREAMING ? sentZxid : matchedZxid;
+        long place = mode == Mode.PROBING ? sentZxid : matchedZxid;
         if (place >= log.sendableZxid()) {
             send(log.floorZxid(place), log.chainAt(place), List.of());
         } else {

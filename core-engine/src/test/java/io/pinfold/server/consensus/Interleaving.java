@@ -3,6 +3,7 @@ package io.pinfold.server.consensus;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -23,7 +24,7 @@ final class Interleaving extends RandomScript {
         voters = IntStream.rangeClosed(1, seed % 2 == 0 ? 3 : 5).boxed().toList();
         say("members voters " + words(voters));
         say("chance " + seed);
-        say("memory 400");
+        say("memory " + any(List.of(0, 100, 400, 2000)));
         say("counter " + (seed % 3 == 0 ? 20 : 1 << 30));
         say("start " + words(voters));
         say("link all");
@@ -36,6 +37,7 @@ final class Interleaving extends RandomScript {
             requireDurable();
         }
         voters.stream().filter(id -> !cluster.running().contains(id)).forEach(id -> say("start " + id));
+        say("fast " + words(voters));
         recover(this::haveAllEverything);
     }
 
@@ -53,7 +55,7 @@ final class Interleaving extends RandomScript {
             return;
         } else if (dice < 850) {
             int id = any(running);
-            if (!cluster.member(id).diskWork.isEmpty()) {
+            if (!cluster.slow.contains(id) && !cluster.member(id).diskWork.isEmpty()) {
                 say("piece " + id);
             }
         } else if (dice < 900) {
@@ -75,7 +77,7 @@ final class Interleaving extends RandomScript {
 
     private void fail(int id) {
         boolean isRunning = cluster.running().contains(id);
-        int kind = random.nextInt(6);
+        int kind = random.nextInt(11);
         if (kind == 0) {
             say("link all");
         } else if (kind == 1) {
@@ -89,7 +91,23 @@ final class Interleaving extends RandomScript {
             cluster.running().stream().filter(other -> other != id).forEach(other -> say("link " + id + "-" + other));
         } else if (kind == 5 && !isRunning) {
             damage(id);
+        } else if (kind == 6 && isRunning) {
+            say("time 700 " + id); // it stood still, and suspects its leader
+            say("time 10 " + id);
+        } else if (kind == 7) {
+            say((cluster.slow.contains(id) ? "fast " : "slow ") + id);
+        } else if (kind == 8) {
+            say("run " + 10 * (1 + random.nextInt(50)));
+        } else if (kind > 8 && cluster.leader() != null) {
+            say("propose " + cluster.leader().id + burst());
         }
+    }
+
+    /** {@return more payloads than may be under way to a member} */
+    private String burst() {
+        return IntStream.range(0, 20)
+                .mapToObj(i -> " " + "q".repeat(20) + ++numbers)
+                .collect(Collectors.joining());
     }
 
     /** Takes away the end of the log, of a minority at a time. */
