@@ -81,7 +81,8 @@
  * </ol>
  *
  * <p>A leader serves clients when its barrier is committed. A member stops if it has committed an entry that its leader
- * lacks, or hears two leaders in one epoch.
+ * lacks, or hears two leaders in one epoch. That can be a false alarm: a member saves an epoch only with a vote or an entry of it, so
+ * just after a restart it may follow a deposed leader that stood still meanwhile. Nothing is lost, and its next start succeeds.
  *
  * <h2>Elections</h2>
  *
