@@ -29,6 +29,11 @@ final class Logging {
         System.setProperty("pinfold.log", "ERROR");
     }
 
+    /** {@return whether the command wants only errors} Its servers, if it has any, are only there to be shown. */
+    static boolean isErrorsOnly() {
+        return "ERROR".equals(System.getProperty("pinfold.log"));
+    }
+
     /**
      * For short commands: nothing is logged, and no time is spent on that, unless {@code PINFOLD_LOG} is set. Netty would otherwise
      * start another framework.

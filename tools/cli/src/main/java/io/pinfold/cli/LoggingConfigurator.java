@@ -42,8 +42,10 @@ public final class LoggingConfigurator extends DefaultJoranConfigurator {
         root.addAppender(appender);
         root.setLevel(Logging.level());
         logging.getLogger("io.netty").setLevel(Level.WARN);
-        logging.getLogger("io.pinfold.audit")
-                .setLevel(Level.INFO); // its own settings say what it has, not how much is logged
+        if (!Logging.isErrorsOnly()) {
+            // Its own settings say what it has, not how much is logged.
+            logging.getLogger("io.pinfold.audit").setLevel(Level.INFO);
+        }
         String missing = System.getProperty("logback.configurationFile");
         if (missing != null) {
             root.warn("-Dlogback.configurationFile={} names no file; logging to standard error", missing);

@@ -1,12 +1,14 @@
 package io.pinfold.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +39,14 @@ class LoggingConfiguratorTest {
         Output output = serve(Map.of("PINFOLD_LOG", "ERROR"), "-Dunused=x");
 
         assertTrue(output.err().startsWith("pinfold: "), output.err());
+    }
+
+    @Test
+    void sampleShowsNoAuditLogOfItsServers() throws IOException, InterruptedException {
+        Output output = run(Map.of(), "-Dunused=x", "sample", "chaos");
+
+        assertTrue(output.out().contains("ok: "), output.toString());
+        assertFalse(output.err().contains("audit"), output.err());
     }
 
     @Test
@@ -78,20 +88,22 @@ class LoggingConfiguratorTest {
 
     private Output serve(Map<String, String> environment, String option) throws IOException, InterruptedException {
         Path file = Files.createFile(dir.resolve("file"));
-        ProcessBuilder builder = new ProcessBuilder(List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dzookeeper.x=y",
-                        option,
-                        "-cp",
-                        dir + File.pathSeparator + System.getProperty("java.class.path"),
-                        Main.class.getName(),
-                        "server",
-                        "--port",
-                        "0",
-                        "--data",
-                        file.toString()))
+        return run(environment, option, "server", "--port", "0", "--data", file.toString());
+    }
+
+    private Output run(Map<String, String> environment, String option, String... arguments)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Dzookeeper.x=y",
+                option,
+                "-cp",
+                dir + File.pathSeparator + System.getProperty("java.class.path"),
+                Main.class.getName()));
+        command.addAll(List.of(arguments));
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectOutput(dir.resolve("out").toFile())
                 .redirectError(dir.resolve("err").toFile());
         builder.environment().remove("PINFOLD_LOG");
