@@ -38,6 +38,12 @@ module io.pinfold.client {
             io.pinfold.console,
             io.pinfold.server,
             io.pinfold.testing;
+    exports io.pinfold.internal to
+            io.pinfold.config,
+            io.pinfold.election,
+            io.pinfold.groups,
+            io.pinfold.locks,
+            io.pinfold.queue;
     exports io.pinfold.kerberos to
             io.pinfold.migration,
             io.pinfold.server;

@@ -46,6 +46,7 @@ class ArchitectureTest {
     private static final String JMX = "io.pinfold.client.jmx";
     private static final String KERBEROS = "io.pinfold.kerberos";
     private static final String FRAMEWORK = "io.pinfold.framework";
+    private static final String INTERNAL = "io.pinfold.internal";
     private static final String EVIDENCE = "io.pinfold.evidence";
     private static final String MISTAKES = "io.pinfold.mistakes";
     private static final String ANNOTATIONS = "org.jspecify.annotations";
@@ -164,6 +165,8 @@ class ArchitectureTest {
                 .withOptionalLayers(true)
                 .layer("framework")
                 .definedBy(FRAMEWORK)
+                .layer("internal")
+                .definedBy(INTERNAL)
                 .layer("meters")
                 .definedBy(METERS, JMX)
                 .layer("client")
@@ -188,12 +191,14 @@ class ArchitectureTest {
                 .definedBy(VALUES)
                 .whereLayer("framework")
                 .mayNotBeAccessedByAnyLayer()
+                .whereLayer("internal")
+                .mayOnlyBeAccessedByLayers("framework")
                 .whereLayer("meters")
                 .mayNotBeAccessedByAnyLayer()
                 .whereLayer("client")
-                .mayOnlyBeAccessedByLayers("framework", "meters")
+                .mayOnlyBeAccessedByLayers("framework", "internal", "meters")
                 .whereLayer("mistakes")
-                .mayOnlyBeAccessedByLayers("client", "framework")
+                .mayOnlyBeAccessedByLayers("client", "framework", "internal")
                 .whereLayer("kerberos")
                 .mayOnlyBeAccessedByLayers("client")
                 .whereLayer("net")
@@ -217,7 +222,7 @@ class ArchitectureTest {
                 .should()
                 .resideInAnyPackage(
                         VALUES, WIRE, SESSION, NET, NETTY, TLS, LIVE_TLS, CLIENT, KERBEROS, METERS, JMX, FRAMEWORK,
-                        EVIDENCE, MISTAKES)
+                        INTERNAL, EVIDENCE, MISTAKES)
                 .because("a new package needs a layer in this test")
                 .check(classes);
     }
