@@ -27,8 +27,6 @@ module io.pinfold.server {
     exports io.pinfold.server;
     exports io.pinfold.server.admin to
             io.pinfold.console;
-    exports io.pinfold.server.transport to
-            io.pinfold.testing;
 
     uses io.pinfold.server.admin.ConsoleProvider;
     uses io.pinfold.server.admin.SnapshotProvider;

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -53,6 +54,79 @@ class WrongAddressTest {
         assertEquals(productionEpoch, productionLeader.epoch(), "nobody elected another leader");
     }
 
+    /** Neither ensemble has a reason to refuse the new member, because both list its address. */
+    @Test
+    @Tag("slow")
+    void newMemberThatTwoEnsemblesListJoinsNeither() throws Exception {
+        List<Integer> ports = Ensemble.freePorts(5);
+        List<MemberAddress> staging = members(ports.subList(0, 3));
+        List<MemberAddress> production = members(List.of(ports.get(3), ports.get(4), ports.get(2)));
+        startWithoutThird(staging);
+        startWithoutThird(production);
+
+        PinfoldServer third = start(3, List.of(staging.get(0), production.get(1), staging.get(2)));
+
+        awaitReason(third, "the members [1, 2] belong to different ensembles: correct their addresses");
+        assertFalse(third.isServing());
+    }
+
+    @Test
+    @Tag("slow")
+    void newMemberIgnoresAnEnsembleThatCallsItByMistake() throws Exception {
+        List<Integer> ports = Ensemble.freePorts(5);
+        List<MemberAddress> production = members(ports.subList(0, 3));
+        List<MemberAddress> staging = members(List.of(ports.get(3), ports.get(4), ports.get(2)));
+        PinfoldServer third = startEmpty(3, production);
+        PinfoldServer first = startEmpty(1, staging);
+        PinfoldServer second = startEmpty(2, staging);
+
+        awaitReason(first, "[3] belong to different ensembles");
+        awaitReason(second, "[3] belong to different ensembles");
+        startEmpty(1, production);
+        startEmpty(2, production);
+
+        assertTrue(third.awaitReady(SOON), third::notReadyReason);
+        assertFalse(first.isServing() || second.isServing());
+    }
+
+    /** It would pass the data on to the other new members of its own ensemble. */
+    @Test
+    @Tag("slow")
+    void newMemberDoesNotJoinTheEnsembleThatOneWrongLineNames() throws Exception {
+        List<Integer> ports = Ensemble.freePorts(5);
+        List<MemberAddress> production = members(ports.subList(0, 3));
+        startWithoutThird(production);
+
+        PinfoldServer third = startEmpty(3, members(List.of(ports.get(0), ports.get(3), ports.get(4))));
+
+        awaitReason(third, "[1] belong to different ensembles");
+        assertFalse(third.isServing());
+    }
+
+    @Test
+    @Tag("slow")
+    void membersMaySpellAllAddressesDifferently() throws Exception {
+        List<MemberAddress> byAddress = members(Ensemble.freePorts(3));
+        List<MemberAddress> byName = byAddress.stream()
+                .map(member -> new MemberAddress(member.id(), "localhost", member.peerPort()))
+                .toList();
+        startEmpty(1, byAddress);
+        startEmpty(2, byName);
+        PinfoldServer third = startEmpty(3, byName);
+        assertTrue(third.awaitReady(SOON), third::notReadyReason);
+
+        servers.get(0).close();
+        PinfoldServer withNewDisk = startEmpty(1, byAddress);
+        assertTrue(withNewDisk.awaitReady(SOON), withNewDisk::notReadyReason);
+    }
+
+    private static void awaitReason(PinfoldServer server, String part) {
+        await().atMost(SOON).untilAsserted(() -> {
+            String reason = server.notReadyReason();
+            assertTrue(reason.contains(part), reason);
+        });
+    }
+
     private static List<MemberAddress> members(List<Integer> ports) {
         List<MemberAddress> members = new ArrayList<>();
         for (int port : ports) {
@@ -71,12 +145,22 @@ class WrongAddressTest {
     }
 
     private PinfoldServer start(int id, List<MemberAddress> members) throws IOException {
+        Duration election = Duration.ofSeconds(id < 3 ? 1 : 60); // a new member waits a few of them for links
+        return start(id, members, id < 3, election);
+    }
+
+    private PinfoldServer startEmpty(int id, List<MemberAddress> members) throws IOException {
+        return start(id, members, false, Duration.ofSeconds(1));
+    }
+
+    private PinfoldServer start(int id, List<MemberAddress> members, boolean declaredNew, Duration election)
+            throws IOException {
         ServerConfig config = ServerConfig.standalone()
                 .withMemberId(id)
                 .withClientPort(0)
                 .withMembers(List.copyOf(members))
-                .withElectionTimeout(Duration.ofSeconds(id < 3 ? 1 : 60)); // a new member waits a few of them for links
-        PinfoldServer server = PinfoldServer.start(config, new InMemoryDisk("memory"), id < 3);
+                .withElectionTimeout(election);
+        PinfoldServer server = PinfoldServer.start(config, new InMemoryDisk("memory"), declaredNew);
         servers.add(server);
         return server;
     }

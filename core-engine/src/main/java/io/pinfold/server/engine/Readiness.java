@@ -2,6 +2,8 @@ package io.pinfold.server.engine;
 
 import io.pinfold.server.consensus.Replica;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Decides whether an operator may restart the next member, or replace its disk. Confined to the node loop.
@@ -18,6 +20,7 @@ public final class Readiness {
 
     private final Replica replica;
     private final LeaderChannel leaderChannel;
+    private final Set<Integer> addressConflicts = new TreeSet<>();
     private boolean hasBeenReady;
 
     Readiness(Replica replica, LeaderChannel leaderChannel) {
@@ -28,6 +31,15 @@ public final class Readiness {
     /** Checks at the end of each turn whether the member has become ready. */
     void turn() {
         hasBeenReady = hasBeenReady || obstacle().isEmpty();
+    }
+
+    /** Sets whether a peer refuses a link because its configuration has other addresses for the members. */
+    public void setAddressConflict(int peer, boolean conflict) {
+        if (conflict) {
+            addressConflicts.add(peer);
+        } else {
+            addressConflicts.remove(peer);
+        }
     }
 
     /** {@return whether this member is ready} */
@@ -65,7 +77,11 @@ public final class Readiness {
 
     private String ownObstacle() {
         if (!leaderChannel.isServed()) {
-            return replica.status().whyNoLeader();
+            return replica.status().whyNoLeader()
+                    + (addressConflicts.isEmpty()
+                            ? ""
+                            : "; this member and the members " + addressConflicts + " belong to different ensembles,"
+                                    + " judging by their addresses: compare the server.N lines of their configurations");
         }
         if (replica.status().isRelearning()) {
             return "this member learns from member " + replica.leader() + " and has no vote yet";

@@ -16,6 +16,7 @@ import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.PeerHello;
 import io.pinfold.server.engine.AuditLine;
+import io.pinfold.server.engine.KnownMembers;
 import io.pinfold.tls.netty.ReloadingSslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -24,7 +25,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
@@ -47,6 +50,9 @@ public final class PeerConnectionManager implements AutoCloseable {
     private static final long COPIED_NANOS = 5_000_000_000L;
 
     static final String FOREIGN = "it belongs to another cluster; one of the two has a wrong address or data directory";
+    static final String CROSSED =
+            "one of the two is new, and their configurations do not show that they belong to the same"
+                    + " ensemble; if this persists, compare their server.N lines";
     private static final String COPIED = "another server, which has run for longer, has a copy of this data directory:"
             + " stop one of them, and never start it with that directory again";
 
@@ -69,6 +75,11 @@ public final class PeerConnectionManager implements AutoCloseable {
 
     /** The members that have a link with another process that has the same data directory, and when they said so. */
     private final Map<Integer, Long> copiedNanos = new TreeMap<>();
+
+    /** The process that refused this member as {@link #CROSSED} at the address of each peer. */
+    private final Map<Integer, Long> foundProcesses = new TreeMap<>();
+    /** The peers that this member refused as {@link #CROSSED}, and calls back without delay. */
+    private final Set<Integer> callBacks = new TreeSet<>();
 
     private volatile Supplier<String> health = () -> "";
     private boolean isolated;
@@ -190,7 +201,7 @@ public final class PeerConnectionManager implements AutoCloseable {
             return false;
         }
         // Whoever has the lower number waits to be called, unless the others may not know where.
-        return known.isListed(peer) && (peer < memberId || waitedNanos > 1_000_000_000L);
+        return known.isListed(peer) && (peer < memberId || callBacks.contains(peer) || waitedNanos > 1_000_000_000L);
     }
 
     /** {@return whether there is no link to a member} */
@@ -200,7 +211,10 @@ public final class PeerConnectionManager implements AutoCloseable {
 
     /** {@return where a peer may be found} */
     List<InetSocketAddress> addresses(int peer) {
-        return known.addresses(peer);
+        return known.addresses(peer).stream()
+                .map(member -> InetSocketAddress.createUnresolved(member.host(), member.peerPort()))
+                .distinct()
+                .toList();
     }
 
     /** {@return whether a connection to a peer was made whose greeting is not over} */
@@ -271,8 +285,54 @@ public final class PeerConnectionManager implements AutoCloseable {
         if (foreign) {
             return FOREIGN;
         }
-        String problem = known.problemWith(hello.from(), leader(), security.hostProof(link));
-        return problem.isEmpty() ? problemWithNumber(hello) : problem;
+        KnownMembers.Peer self =
+                new KnownMembers.Peer(memberId, own, node.turn().lastZxid());
+        if (!known.admits(hello.sender(), self, leader())) {
+            return known.refusal(hello.sender());
+        }
+        PeerSecurity.HostProof proof = security.hostProof(link);
+        if (proof != null && hostsOf(hello, self).stream().noneMatch(proof.names())) {
+            return "its " + proof.what() + " is not one of member " + hello.from()
+                    + (isMember(hello.from()) ? "" : "; if that is a new member, list it in the configuration file");
+        }
+        if (dialled == 0 && isCrossed(hello, own)) {
+            callBacks.add(hello.from());
+            return CROSSED;
+        }
+        return problemWithNumber(hello);
+    }
+
+    /** {@return the hosts on which a peer may run} A cluster ID is no secret, so a host that is unknown here needs a signature. */
+    private List<String> hostsOf(PeerHandshakeFrame.Hello hello, KnownMembers.Peer self) {
+        List<String> hosts = new ArrayList<>();
+        known.addresses(hello.from()).forEach(member -> hosts.add(member.host()));
+        known.reported(hello.from(), leader()).forEach(member -> hosts.add(member.host()));
+        if (known.mayKnowMore(hello.sender(), self, leader())
+                && hello.view().isSigned(hello.from(), node.turn().sessionKey())) {
+            hosts.add(hello.view().host());
+        }
+        return hosts;
+    }
+
+    /**
+     * {@return whether a caller may have reached this member through a wrong address} Until both have a cluster ID, only their
+     * configurations can tell. These may spell one address in different ways, so a caller is also accepted if this member has found the
+     * same process at the address in its own configuration.
+     */
+    private boolean isCrossed(PeerHandshakeFrame.Hello hello, PeerHello own) {
+        boolean found = hello.process() != 0 && foundProcesses.getOrDefault(hello.from(), 0L) == hello.process();
+        return !(own.joined() && hello.state().joined()) && !found && view().doubts(hello, own.joined());
+    }
+
+    /** A peer refused a call. Its process is 0 unless the reason is {@link #CROSSED}. */
+    void refusedBy(int peer, long process) {
+        foundProcesses.put(peer, process);
+        node.input(engine -> engine.readiness().setAddressConflict(peer, process != 0 && !links.containsKey(peer)));
+    }
+
+    /** {@return what this member tells a peer about its ensemble} */
+    PeerView view() {
+        return PeerView.of(memberId, node.turn().lastZxid(), known, node.turn().sessionKey());
     }
 
     /** {@return whether a server without data looks for this member, whose ensemble does not know it} */
@@ -347,6 +407,7 @@ public final class PeerConnectionManager implements AutoCloseable {
             return;
         }
         links.put(peer, link);
+        callBacks.remove(peer);
         if (former != null) {
             node.input(engine -> engine.onPeerDown(peer, former, false));
             former.close("there is a newer connection");

@@ -335,7 +335,14 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
         PeerHello state = node.turn().hello().withClients(connections.clients());
         said = state;
         say(new PeerHandshakeFrame.Hello(
-                connections.memberId(), to, state, true, connections.process(), node.nowNanos(), true));
+                connections.memberId(),
+                to,
+                state,
+                true,
+                connections.process(),
+                node.nowNanos(),
+                true,
+                connections.view()));
     }
 
     private void say(PeerHandshakeFrame words) {
@@ -359,6 +366,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
                 if (refusal.unknown()) {
                     node.input(engine -> engine.onRefused(dialled));
                 }
+                connections.refusedBy(dialled, refusal.process());
                 close("it refuses: " + refusal.reason());
             } else {
                 close("a greeting out of order");
@@ -415,7 +423,8 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
             boolean copied = hello != null && connections.isCopy(hello);
             boolean unknown =
                     hello != null && connections.isUnknown(hello, node.turn().hello());
-            say(new PeerHandshakeFrame.Refusal(problem, copied, unknown));
+            long process = problem.equals(PeerConnectionManager.CROSSED) ? connections.process() : 0;
+            say(new PeerHandshakeFrame.Refusal(problem, copied, unknown, process));
         }
         close(problem);
     }

@@ -3,6 +3,7 @@ package io.pinfold.server.transport;
 import io.pinfold.server.consensus.ClientAddresses;
 import io.pinfold.server.consensus.ConfiguredMembers;
 import io.pinfold.server.consensus.PeerHello;
+import io.pinfold.server.engine.KnownMembers;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
@@ -31,14 +32,27 @@ sealed interface PeerHandshakeFrame {
      * @param process a random number of its process; 0 in earlier versions
      * @param ageNanos for how long that process has run
      * @param reportsHealth whether it answers the question for its health, which earlier versions do not
+     * @param view what it knows about its ensemble
      */
     record Hello(
-            int from, int to, PeerHello state, boolean readsMembers, long process, long ageNanos, boolean reportsHealth)
+            int from,
+            int to,
+            PeerHello state,
+            boolean readsMembers,
+            long process,
+            long ageNanos,
+            boolean reportsHealth,
+            PeerView view)
             implements PeerHandshakeFrame {
 
         /** Creates the greeting of an earlier version. */
         Hello(int from, int to, PeerHello state, boolean readsMembers) {
-            this(from, to, state, readsMembers, 0, 0, false);
+            this(from, to, state, readsMembers, 0, 0, false, PeerView.UNKNOWN);
+        }
+
+        /** {@return the sender, for the rules of admission} */
+        KnownMembers.Peer sender() {
+            return new KnownMembers.Peer(from, state, view.lastZxid());
         }
 
         /** {@return whether another process than this one said the other greeting, as far as is known} */
@@ -76,6 +90,7 @@ sealed interface PeerHandshakeFrame {
                 out.writeString(state.clients().secure());
                 if (reportsHealth) {
                     out.writeBool(true);
+                    view.write(out);
                 }
             }
         }
@@ -87,15 +102,17 @@ sealed interface PeerHandshakeFrame {
      * @param reason one sentence for the operator of the other member
      * @param copied whether another process has the same data directory; never in earlier versions
      * @param unknown whether the one who refuses belongs to an ensemble that does not know the other; never in earlier versions
+     * @param process the process that refuses, if the reason is that the addresses of the two disagree; otherwise 0
      */
-    record Refusal(String reason, boolean copied, boolean unknown) implements PeerHandshakeFrame {
+    record Refusal(String reason, boolean copied, boolean unknown, long process) implements PeerHandshakeFrame {
         @Override
         public void write(JuteWriter out) {
             out.writeByte(2);
             out.writeString(reason);
-            if (copied || unknown) { // earlier versions read no further
+            if (copied || unknown || process != 0) { // earlier versions read no further
                 out.writeBool(copied);
                 out.writeBool(unknown);
+                out.writeLong(process);
             }
         }
     }
@@ -130,7 +147,8 @@ sealed interface PeerHandshakeFrame {
         if (kind == 2) {
             String reason = readText(in);
             boolean copied = in.remaining() > 0 && in.readBool();
-            return new Refusal(reason, copied, in.remaining() > 0 && in.readBool());
+            boolean unknown = in.remaining() > 0 && in.readBool();
+            return new Refusal(reason, copied, unknown, in.remaining() > 0 ? in.readLong() : 0);
         }
         if (kind == 3) {
             byte[] key = in.readBuffer();
@@ -164,7 +182,9 @@ sealed interface PeerHandshakeFrame {
         long ageNanos = in.readLong();
         PeerHello reachable =
                 in.remaining() == 0 ? whole : whole.withClients(new ClientAddresses(readText(in), readText(in)));
-        return new Hello(from, to, reachable, readsMembers, process, ageNanos, in.remaining() > 0 && in.readBool());
+        boolean reportsHealth = in.remaining() > 0 && in.readBool();
+        PeerView view = in.remaining() > 0 ? PeerView.read(in) : PeerView.UNKNOWN;
+        return new Hello(from, to, reachable, readsMembers, process, ageNanos, reportsHealth, view);
     }
 
     private static PeerHello readConfigured(PeerHello state, JuteReader in) throws MalformedFrameException {

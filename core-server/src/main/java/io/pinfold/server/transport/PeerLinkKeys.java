@@ -35,12 +35,17 @@ final class PeerLinkKeys {
     }
 
     private byte[] derive(int purpose) {
+        return hmac(secret, new byte[] {(byte) purpose}, dialledNonce, acceptedNonce);
+    }
+
+    static byte[] hmac(byte[] secret, byte[]... parts) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(secret, "HmacSHA256"));
-            mac.update((byte) purpose);
-            mac.update(dialledNonce);
-            return mac.doFinal(acceptedNonce);
+            for (byte[] part : parts) {
+                mac.update(part);
+            }
+            return mac.doFinal();
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("Every Java platform has HmacSHA256", e);
         }

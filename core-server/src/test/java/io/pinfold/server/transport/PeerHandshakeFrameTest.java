@@ -54,24 +54,33 @@ class PeerHandshakeFrameTest {
         assertEquals(
                 FORMER + "030102fe" + "0109" + "0100" + "01" + "0000000000000005" + "0000000000000006" + "0000000131"
                         + "00000000",
-                HexFormat.of().formatHex(bytes(new Hello(3, 1, reachable, true, 5, 6, false))));
+                HexFormat.of().formatHex(bytes(new Hello(3, 1, reachable, true, 5, 6, false, PeerView.UNKNOWN))));
     }
 
     @Test
     void helloOfAFormerVersionIsUnderstood() throws MalformedFrameException {
         assertEquals(HELLO, read(HexFormat.of().parseHex(FORMER)));
         assertEquals(HELLO, read(HexFormat.of().parseHex(FORMER + "0000" + "0001")));
+        String withHealth = FORMER + "0000" + "0001" + "01" + "0000000000000005" + "0000000000000006" + "00000000"
+                + "00000000" + "01";
+        assertEquals(
+                new Hello(3, 1, HELLO.state(), true, 5, 6, true, PeerView.UNKNOWN),
+                read(HexFormat.of().parseHex(withHealth)));
+        assertEquals(
+                new PeerHandshakeFrame.Refusal("a", false, true, 0),
+                read(HexFormat.of().parseHex("02" + "0000000161" + "0001")));
     }
 
     @Test
     void whatIsSaidIsUnderstood() throws MalformedFrameException {
         assertEquals(HELLO, read(bytes(HELLO)));
         PeerHello reachable = HELLO.state().withClients(new ClientAddresses("[::1]:2181", "2281"));
-        Hello whole = new Hello(3, 1, reachable, true, 5, 6, false);
+        Hello whole = new Hello(3, 1, reachable, true, 5, 6, false, PeerView.UNKNOWN);
         assertEquals(whole, read(bytes(whole)));
-        Hello withAlarms = new Hello(3, 1, reachable, true, 5, 6, true);
+        PeerView view = new PeerView(9, List.of(new PeerView.Address(254, -1)), "host", "0a");
+        Hello withAlarms = new Hello(3, 1, reachable, true, 5, 6, true, view);
         assertEquals(withAlarms, read(bytes(withAlarms)));
-        PeerHandshakeFrame.Refusal refusal = new PeerHandshakeFrame.Refusal("why", true, true);
+        PeerHandshakeFrame.Refusal refusal = new PeerHandshakeFrame.Refusal("why", true, true, 5);
         assertEquals(refusal, read(bytes(refusal)));
         PeerHandshakeFrame.Key key =
                 (PeerHandshakeFrame.Key) read(bytes(new PeerHandshakeFrame.Key(new byte[] {1, 2})));

@@ -7,11 +7,11 @@ import io.pinfold.server.engine.Effects;
 import io.pinfold.server.engine.Engine;
 import io.pinfold.server.engine.EngineOptions;
 import io.pinfold.server.engine.EngineStart;
+import io.pinfold.server.engine.KnownMembers;
 import io.pinfold.server.engine.Policy;
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.LogEntry;
 import io.pinfold.server.storage.Storage;
-import io.pinfold.server.transport.KnownMembers;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.testing.sim.oracle.Violation;
 import java.util.ArrayDeque;
@@ -133,7 +133,12 @@ public final class SimMember implements Effects {
         if (!isMember && engine.hello().joined()) {
             simCluster.after(0, () -> caller.turn(() -> caller.engine.onRefused(id)));
         }
-        return isMember && !isForeign;
+        return !isForeign
+                && known.admits(caller.asPeer(), asPeer(), engine.status().leader());
+    }
+
+    private KnownMembers.Peer asPeer() {
+        return new KnownMembers.Peer(id, engine.hello(), engine.lastZxid());
     }
 
     /** {@return whether another process belongs to a member, as far as this one or those that are linked know} */
