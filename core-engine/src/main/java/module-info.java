@@ -33,6 +33,7 @@ module io.pinfold.engine {
     exports io.pinfold.server.rehearsal to
             io.pinfold.server;
     exports io.pinfold.server.storage to
+            io.pinfold.embedded,
             io.pinfold.migration,
             io.pinfold.server,
             io.pinfold.testing;

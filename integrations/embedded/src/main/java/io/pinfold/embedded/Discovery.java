@@ -19,4 +19,10 @@ interface Discovery {
 
     /** Takes back what {@link #find} told the other instances of this one, because it does not run. */
     default void withdraw() {}
+
+    /** Keeps the result of {@link #find} available to other instances until {@link #close}. */
+    default void maintain(Places places) {}
+
+    /** Ends {@link #maintain}. */
+    default void close() {}
 }

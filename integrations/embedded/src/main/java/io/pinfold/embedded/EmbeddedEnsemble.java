@@ -37,6 +37,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedEnsemble.class);
     private static final Duration READINESS_INTERVAL = Duration.ofMillis(50);
 
+    private final Discovery discovery;
     private final Places places;
     private final @Nullable PinfoldServer server;
     private final UnaryOperator<ClientBuilder> clientOptions;
@@ -48,7 +49,11 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     private boolean closed;
 
     private EmbeddedEnsemble(
-            Places places, @Nullable PinfoldServer server, UnaryOperator<ClientBuilder> clientOptions) {
+            Discovery discovery,
+            Places places,
+            @Nullable PinfoldServer server,
+            UnaryOperator<ClientBuilder> clientOptions) {
+        this.discovery = discovery;
         this.places = places;
         this.server = server;
         this.clientOptions = clientOptions;
@@ -159,6 +164,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
                 open.close();
             }
         } finally {
+            discovery.close();
             if (server != null) {
                 server.close();
             }
@@ -209,6 +215,9 @@ public final class EmbeddedEnsemble implements AutoCloseable {
          * changes, the member does not start until you link its number to the new one. An instance that does not start
          * removes its link again, unless it has data already. If an instance crashes and never comes back with its
          * address, delete its link.
+         *
+         * <p>Every instance keeps a copy of the links in its data directory, and restores them if the directory is lost. An
+         * instance therefore waits two seconds before it registers.
          *
          * @param path the directory, on a file system with symbolic links
          * @return this
@@ -343,7 +352,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
                             + sharedDirectory + " names this instance, " + own() + ": if its address changed, link its"
                             + " member to the new one; if another instance replaced it, delete its data directory");
                 }
-                EmbeddedEnsemble started = start(places);
+                EmbeddedEnsemble started = start(discovery, places);
                 isStarted = true;
                 return started;
             } finally {
@@ -354,20 +363,24 @@ public final class EmbeddedEnsemble implements AutoCloseable {
             }
         }
 
-        private EmbeddedEnsemble start(Places places) throws IOException, InterruptedException {
+        private EmbeddedEnsemble start(Discovery discovery, Places places) throws IOException, InterruptedException {
             PinfoldServer server = places.own() == 0 ? null : PinfoldServer.start(member.config(places));
             LOG.info("embedded-ensemble members={} own={}", places.members(), places.own());
+            discovery.maintain(places);
             TlsConfig tls = member.tls;
             UnaryOperator<ClientBuilder> options = clientOptions;
             return new EmbeddedEnsemble(
-                    places, server, builder -> options.apply(tls == null ? builder : builder.tls(tls)));
+                    discovery, places, server, builder -> options.apply(tls == null ? builder : builder.tls(tls)));
         }
 
         private Discovery discovery() {
             List<Discovery> found = Stream.<@Nullable Discovery>of(
                             instances == null ? null : new ListedInstances(instances, self),
                             domain == null ? null : new NumberedHosts(domain, own()),
-                            sharedDirectory == null ? null : new SharedDirectory(sharedDirectory, reachable()))
+                            sharedDirectory == null
+                                    ? null
+                                    : new LinkKeeper(
+                                            sharedDirectory, reachable(), Objects.requireNonNull(member.dataDir)))
                     .filter(Objects::nonNull)
                     .toList();
             if (found.size() != 1) {

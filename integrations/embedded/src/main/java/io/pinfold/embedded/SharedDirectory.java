@@ -50,13 +50,27 @@ final class SharedDirectory implements Discovery {
                 members = members(size);
             }
             if (members.size() == size) {
-                List<InstanceAddress> all = List.copyOf(members.values());
-                return new Places(all, all.indexOf(self) + 1);
+                return places(members);
             }
             if (check % CHECKS_PER_MESSAGE == 0) {
                 LOG.info("waiting-for-instances directory={} members={} wanted={}", directory, members, size);
             }
             Pause.of(INTERVAL);
+        }
+    }
+
+    Places places(SortedMap<Integer, InstanceAddress> members) {
+        List<InstanceAddress> all = List.copyOf(members.values());
+        return new Places(all, all.indexOf(self) + 1);
+    }
+
+    /** Creates the directory and those of the links to these members that are missing. */
+    void restore(List<InstanceAddress> members) throws IOException {
+        Files.createDirectories(directory);
+        for (int number = 1; number <= members.size(); number++) {
+            if (createLink(number, members.get(number - 1))) {
+                LOG.warn("link-restored link={} address={}", link(number), members.get(number - 1));
+            }
         }
     }
 
@@ -88,17 +102,25 @@ final class SharedDirectory implements Discovery {
                 .filter(number -> !members.containsKey(number))
                 .findFirst()
                 .orElseThrow();
-        try {
-            Files.createSymbolicLink(link(free), Path.of(self.toString()));
+        if (createLink(free, self)) {
             registered = free;
+        }
+    }
+
+    /** {@return whether the number was free} */
+    private boolean createLink(int number, InstanceAddress address) throws IOException {
+        try {
+            Files.createSymbolicLink(link(number), Path.of(address.toString()));
+            return true;
         } catch (FileAlreadyExistsException e) {
-            LOG.debug("place-taken directory={} member={}", directory, free);
+            LOG.debug("place-taken directory={} member={}", directory, number);
+            return false;
         } catch (UnsupportedOperationException e) {
             throw new IOException(directory + " needs a file system with symbolic links", e);
         }
     }
 
-    private SortedMap<Integer, InstanceAddress> members(int size) throws IOException {
+    SortedMap<Integer, InstanceAddress> members(int size) throws IOException {
         SortedMap<Integer, InstanceAddress> members = new TreeMap<>();
         for (int number = 1; number <= size; number++) {
             try {
