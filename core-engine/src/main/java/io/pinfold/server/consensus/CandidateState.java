@@ -14,6 +14,9 @@ import java.util.TreeSet;
 final class CandidateState extends RoleState {
     private final boolean transfer;
     private final TreeSet<Integer> granted = new TreeSet<>();
+    /** Those that granted either round over their present link. Before the first membership, only founders do that. */
+    private final TreeSet<Integer> supporters = new TreeSet<>();
+
     private final long barrierZxid;
     private boolean pre;
     /** Whether members with higher numbers must wait. Ends when this member cannot win at once, since then another one may. */
@@ -88,7 +91,10 @@ final class CandidateState extends RoleState {
     void onVoteReply(int from, Message.VoteReply reply) {
         if (!reply.granted()) {
             goesFirst = false;
-        } else if (reply.pre() == pre && reply.epoch() == wantedEpoch()) {
+            return;
+        }
+        supporters.add(from);
+        if (reply.pre() == pre && reply.epoch() == wantedEpoch()) {
             granted.add(from);
             count();
         }
@@ -106,7 +112,7 @@ final class CandidateState extends RoleState {
         if (pre) {
             campaign();
         } else if (replica.votes.isSaved()) {
-            replica.become(new LeaderState(replica, barrierZxid));
+            replica.become(new LeaderState(replica, barrierZxid, supporters));
         }
     }
 
@@ -119,12 +125,16 @@ final class CandidateState extends RoleState {
     @Override
     void onPeerDown(int peer, boolean closed) {
         granted.remove(peer);
+        supporters.remove(peer);
     }
 
     @Override
     void advance() {
         if (giveUpAtNanos <= replica.now) {
-            replica.become(new CandidateState(replica, false, false));
+            replica.become(
+                    replica.eligibility.isVoting()
+                            ? new CandidateState(replica, false, false)
+                            : new FollowerState(replica));
         }
     }
 

@@ -13,7 +13,7 @@ package io.pinfold.server.consensus;
  */
 public record ClusterMember(
         int id, long incarnation, boolean observer, String host, int peerPort, int electionPort, String clients) {
-    /** Instead of a data directory: the member has lost the one that counted. */
+    /** Instead of a data directory: no directory of this voter counts. Earlier versions also wrote 0 for that. */
     static final long NO_DIRECTORY = -1;
 
     /** {@return this member with another data directory} */

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,10 +101,10 @@ public record ClusterMembership(
         return false;
     }
 
-    /** {@return whether a member is a voter, and has not lost the data directory whose vote counted} */
+    /** {@return whether a member is a voter with a recorded data directory} */
     boolean hasVote(int id) {
-        ClusterMember member = find(id);
-        return member != null && member.incarnation() != ClusterMember.NO_DIRECTORY && isVoter(id);
+        long incarnation = incarnationOf(id);
+        return incarnation != 0 && incarnation != ClusterMember.NO_DIRECTORY && isVoter(id);
     }
 
     /** {@return whether the members that match are a quorum} */
@@ -146,12 +145,10 @@ public record ClusterMembership(
         return ids.size() == 2 && (counts.test(ids.get(0)) || counts.test(ids.get(1)));
     }
 
-    /** {@return the other one of two voters with this member; during a change, for the old and for the new voters} */
-    List<Integer> partnersOf(int id) {
-        return Stream.of(voters, outgoing)
-                .filter(ids -> ids.size() == 2 && ids.contains(id))
-                .map(ids -> ids.get(1 - ids.indexOf(id)))
-                .toList();
+    /** {@return whether a member may have any directory, as one of two old or new voters} */
+    boolean isInPair(int id, IntPredicate counts) {
+        return contains(voters, id) && isPairThatCounts(voters, counts)
+                || contains(outgoing, id) && isPairThatCounts(outgoing, counts);
     }
 
     /**

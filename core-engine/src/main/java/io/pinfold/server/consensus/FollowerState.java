@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Appends the entries of the leader, and becomes a candidate when the leader is silent for too long. Learners and observers also
- * have this state, but never become candidates; except a learner that had a vote before an uncommitted change.
+ * have this state, but become candidates only when their log is longer than that of a candidate that needs their vote.
  *
  * <p>An acknowledgement means that the log is durable up to a zxid <i>and</i> equals this leader's log up to there.
  */
@@ -17,6 +17,9 @@ final class FollowerState extends RoleState {
     private long electionAtNanos;
     /** Whether the timeout has passed, and only messages that have already arrived are still processed. */
     private boolean graceGiven;
+
+    /** Whether this member has refused a pre-vote since its timeout began, because its own log is longer. */
+    boolean blocksCandidate;
 
     private long round;
     private boolean owesReply;
@@ -59,6 +62,7 @@ final class FollowerState extends RoleState {
                 + replica.electionTimeout.nanos(replica.options)
                 - replica.options.electionNanos();
         graceGiven = false;
+        blocksCandidate = false;
     }
 
     // ---- elections ----

@@ -5,6 +5,7 @@ import io.pinfold.server.storage.DiskResult;
 import io.pinfold.server.storage.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
 import java.util.function.ToLongFunction;
@@ -23,6 +24,7 @@ final class LeaderState extends RoleState {
     private final SlowDiskDetector slowDiskDetector;
     final LeadershipHandover handover;
     private final long barrierZxid;
+    private final Set<Integer> supporters;
     private List<LogEntry> batch = new ArrayList<>();
 
     private boolean rolling;
@@ -35,8 +37,10 @@ final class LeaderState extends RoleState {
     /** Since when there was no progress towards the next commit, although entries wait for it. */
     private long stuckSinceNanos = Long.MAX_VALUE;
 
-    LeaderState(Replica replica, long barrierZxid) {
+    /** @param supporters the members that have granted this one a vote or a pre-vote */
+    LeaderState(Replica replica, long barrierZxid, Set<Integer> supporters) {
         super(replica);
+        this.supporters = supporters;
         this.barrierZxid = barrierZxid;
         this.readIndexes =
                 new ReadIndexTracker(replica.effects, () -> reachedByQuorum(Long.MAX_VALUE, peer -> peer.round));
@@ -61,7 +65,7 @@ final class LeaderState extends RoleState {
             }
         }
         put(new LogEntry(barrierZxid, new byte[0]));
-        change.recordIncarnations();
+        change.recordFounders(supporters);
     }
 
     @Override
@@ -146,20 +150,6 @@ final class LeaderState extends RoleState {
         return replica.membership().reachedByQuorum(reached, replica.eligibility::hasRecordedDirectory);
     }
 
-    /**
-     * {@return the last entry that a peer may have now} The new disk of one of two voters must not get ahead of the other one: it
-     * cannot lead yet, and would not vote for a member with a shorter log.
-     */
-    private long lastSendable(int id) {
-        long last = replica.log.lastZxid();
-        for (int partner : replica.eligibility.partnersOfNewDirectory(id)) {
-            LogReplicator peer = peers.get(partner);
-            last = Math.min(
-                    last, partner == replica.self ? replica.durableZxid() : peer == null ? 0 : peer.durableZxid);
-        }
-        return last;
-    }
-
     /** {@return the last entry that every linked peer has from this leader} */
     long matchedByPeers() {
         long matched = Long.MAX_VALUE;
@@ -215,7 +205,7 @@ final class LeaderState extends RoleState {
     /** The disk has read something for a peer. */
     void onDisk(DiskResult result) {
         if (result instanceof DiskResult.LogRead read) {
-            peer(read.peer()).onLogRead(read.slice(), lastSendable(read.peer()));
+            peer(read.peer()).onLogRead(read.slice());
         } else if (result instanceof DiskResult.SnapshotRead read) {
             peer(read.peer()).onSnapshotRead(read);
         } else if (result instanceof DiskResult.SnapshotGone gone) {
@@ -286,7 +276,7 @@ final class LeaderState extends RoleState {
     void endOfTurn() {
         flushBatch();
         readIndexes.open();
-        peers.values().forEach(peer -> peer.feed(lastSendable(peer.id)));
+        peers.values().forEach(LogReplicator::feed);
         readIndexes.confirm();
         handover.endOfTurn();
         if (rolling) {

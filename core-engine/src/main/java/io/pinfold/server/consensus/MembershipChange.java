@@ -2,6 +2,7 @@ package io.pinfold.server.consensus;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -79,13 +80,14 @@ final class MembershipChange {
         if (current.isJoint()) {
             target = null;
             outcome = leader.propose(current.completed().toPayload());
-        } else if (target != null) {
-            peers.keySet().forEach(this::readmit); // they may have to agree on the change
-            goOn();
-        } else if (!current.isVoter(replica.self)) {
+        } else if (target == null && !current.isVoter(replica.self)) {
             leader.handover.stepAside();
         } else {
             readmit(replica.self);
+            if (target != null) {
+                peers.keySet().forEach(this::readmit); // they may have to agree on the change
+                goOn();
+            }
         }
     }
 
@@ -175,8 +177,9 @@ final class MembershipChange {
         }
         // An observer that becomes a voter may have another directory than the recorded one.
         IntPredicate gains = id -> wanted.isVoter(id) && !current.isVoter(id);
-        ClusterMembership joint = current.joinedWith(wanted.withIncarnations(id ->
-                gains.test(id) || current.incarnationOf(id) == 0 ? learnedIncarnation(id) : current.incarnationOf(id)));
+        IntPredicate isNoted = gains.or(id -> !current.isVoter(id) && current.incarnationOf(id) == 0);
+        ClusterMembership joint = current.joinedWith(
+                wanted.withIncarnations(id -> isNoted.test(id) ? learnedIncarnation(id) : current.incarnationOf(id)));
         // Without a quorum for it, this leadership would end, and no other one could begin.
         if (joint.isQuorum(gains.or(replica.eligibility::hasRecordedDirectory).and(this::isAlive))) {
             leader.propose(joint.toPayload());
@@ -202,13 +205,14 @@ final class MembershipChange {
                         && peer.durableZxid >= Math.min(earlierCommitZxid, replica.commitZxid());
     }
 
-    /** The first leader of all says whose acknowledgements count. */
-    void recordIncarnations() {
+    /** The first membership gives votes only to the directories that have proved to be founders by supporting this leader. */
+    void recordFounders(Set<Integer> supporters) {
         if (!replica.memberships.isLogged()) {
             ClusterMembership current = replica.membership();
-            ClusterMembership first = current.withIncarnations(id -> current.incarnationOf(id) == 0
-                    ? replica.eligibility.currentIncarnation(id)
-                    : current.incarnationOf(id));
+            ClusterMembership first =
+                    current.withIncarnations(id -> id == replica.self || supporters.contains(id) || !current.isVoter(id)
+                            ? replica.eligibility.currentIncarnation(id)
+                            : ClusterMember.NO_DIRECTORY);
             leader.propose(first.toPayload());
         }
     }
@@ -229,7 +233,7 @@ final class MembershipChange {
                 || !hasLearned(id)) {
             return;
         }
-        boolean replaced = recorded != 0 && current.hasVote(id);
+        boolean replaced = current.isVoter(id) && recorded != ClusterMember.NO_DIRECTORY;
         long noted = replaced ? ClusterMember.NO_DIRECTORY : incarnation;
         ClusterMembership next = current.withIncarnations(other -> other == id ? noted : current.incarnationOf(other));
         IntPredicate counts = other -> other == id && !replaced || replica.eligibility.hasRecordedDirectory(other);

@@ -53,39 +53,19 @@ final class MembershipHistory {
         return logged ? committed.incarnationOf(id) : 0;
     }
 
-    /** {@return the recorded incarnation of a member, which may not be committed yet; 0 if there is none} */
-    long recordedIncarnation(int id) {
-        long recorded = committed.hasVote(id) ? committedIncarnation(id) : 0;
-        return recorded != 0 ? recorded : current.incarnationOf(id);
+    /**
+     * {@return whether the current membership gives the vote of a member to this directory} Earlier versions moved a vote from one
+     * directory to another with a single entry; such an entry gives it to neither until it is committed.
+     */
+    boolean givesVote(int id, long incarnation) {
+        return current.hasVote(id)
+                && current.incarnationOf(id) == incarnation
+                && (!committed.hasVote(id) || committed.incarnationOf(id) == incarnation);
     }
 
-    /**
-     * {@return whether only the uncommitted membership gives a member a vote, and to this directory} Then the vote of no other
-     * directory of the member counts beside it.
-     */
+    /** {@return whether only the uncommitted membership gives a member a vote, and to this directory} */
     boolean newlyNames(int id, long incarnation) {
-        return logged && !committed.hasVote(id) && current.hasVote(id) && current.incarnationOf(id) == incarnation;
-    }
-
-    /**
-     * {@return whether the uncommitted membership names another data directory of a member} That record may be committed without this
-     * member knowing, and what the other directory acknowledged since is not in this one.
-     */
-    boolean replaces(int id, long incarnation) {
-        return logged && isChanging() && !allows(current, id, incarnation);
-    }
-
-    /**
-     * {@return whether the uncommitted membership takes the vote from a member with this directory} Such a member must still be able to
-     * lead: perhaps only such members have that entry, and they do not vote for a member with a shorter log.
-     */
-    boolean isLeaving(int id, long incarnation) {
-        return !current.hasVote(id) && committed.hasVote(id) && allows(committed, id, incarnation);
-    }
-
-    private static boolean allows(ClusterMembership membership, int id, long incarnation) {
-        long recorded = membership.incarnationOf(id);
-        return recorded == 0 || recorded == incarnation;
+        return logged && !committed.hasVote(id) && givesVote(id, incarnation);
     }
 
     /** Takes note of an entry. {@return whether it changes the membership} */

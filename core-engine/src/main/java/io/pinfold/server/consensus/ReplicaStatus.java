@@ -224,7 +224,7 @@ public final class ReplicaStatus {
         if (hello == null) {
             return false;
         }
-        long recorded = replica.memberships.recordedIncarnation(id);
+        long recorded = replica.membership().incarnationOf(id);
         // Without a record, an empty peer has lost its data only if this member is new, too. Otherwise the cluster has
         // just begun.
         return recorded == 0 ? !replica.eligibility.mayVote() && !hello.history() : recorded != hello.incarnation();

@@ -47,9 +47,12 @@ final class VoteHandler {
         if (request.pre()) {
             if (wouldVote(from, request)) {
                 promise(from, request);
-            } else {
-                refuse(from, request);
+                return;
             }
+            if (request.lastZxid() < replica.log.lastZxid() && replica.state() instanceof FollowerState follower) {
+                follower.blocksCandidate = true;
+            }
+            refuse(from, request);
             return;
         }
         if (request.epoch() > replica.epoch) {

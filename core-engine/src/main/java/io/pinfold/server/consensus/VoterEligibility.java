@@ -1,6 +1,5 @@
 package io.pinfold.server.consensus;
 
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -49,12 +48,7 @@ final class VoterEligibility {
 
     /** {@return whether votes and acknowledgements of this member count, as far as it knows} */
     boolean isVoting() {
-        return mayVote() && voteCounts(self);
-    }
-
-    /** {@return whether it may be elected: has a vote, or loses it by a change that is not committed yet} */
-    boolean isEligible() {
-        return mayVote() && (voteCounts(self) || memberships.isLeaving(self, ownIncarnation));
+        return mayVote() && memberships.current().isVoter(self) && voteCounts(self);
     }
 
     /**
@@ -81,57 +75,19 @@ final class VoterEligibility {
 
     // ---- all members ----
 
-    /**
-     * {@return whether a voter has the recorded data directory, so that its acknowledgements count} The record of a new one must be committed without it, or those who know
-     * the old one would not learn of that.
-     */
+    /** {@return whether a member is linked with the data directory whose votes and acknowledgements count} */
     boolean hasRecordedDirectory(int id) {
-        long current = currentIncarnation(id);
-        return memberships.current().isVoter(id)
-                && current != 0
-                && memberships.recordedIncarnation(id) == current
-                && !memberships.replaces(id, current);
+        return memberships.givesVote(id, currentIncarnation(id));
     }
 
-    /**
-     * {@return whether the vote of a member counts} If no incarnation of it is recorded, its having voted shows that it was there
-     * first; it has to be linked still, so that the elected leader can record it.
-     */
+    /** {@return whether the vote of a member counts} Before the first membership nothing is recorded, and only founders vote. */
     boolean voteCounts(int id) {
-        if (!memberships.current().isVoter(id)) {
-            return false;
-        }
-        long current = currentIncarnation(id);
-        long recorded = memberships.recordedIncarnation(id);
-        return current != 0 && (recorded == 0 || recorded == current) && !memberships.replaces(id, current);
+        return memberships.isLogged() ? hasRecordedDirectory(id) : currentIncarnation(id) != 0;
     }
 
     /** {@return whether a member is linked whose data directory does not count} With such members alone, nothing can be decided. */
     boolean isPowerless(int id) {
         return currentIncarnation(id) != 0 && !voteCounts(id);
-    }
-
-    /** {@return whether a member is one of two voters, and the other one has the recorded directory} Then it may have any. */
-    private boolean isOtherOfTwo(int id) {
-        return memberships.current().partnersOf(id).stream().anyMatch(this::hasRecordedDirectory);
-    }
-
-    /**
-     * {@return the voters that may need the vote of a member although its directory is new} The last entry of a change ends a pair,
-     * but until it is committed, a candidate may lack that entry. Likewise, a directory is new until its record is committed.
-     */
-    List<Integer> partnersOfNewDirectory(int id) {
-        ClusterMembership committed = memberships.committed();
-        boolean hasLostVote = committed.isVoter(id) && !committed.hasVote(id);
-        if (hasRecordedDirectory(id) && !hasLostVote) {
-            return List.of();
-        }
-        ClusterMembership current = memberships.current();
-        List<Integer> partners = current.isVoter(id) ? current.partnersOf(id) : List.of();
-        boolean mayHaveBeenInPair = partners.isEmpty()
-                && memberships.isChanging()
-                && memberships.committedIncarnation(id) != currentIncarnation(id);
-        return mayHaveBeenInPair ? committed.partnersOf(id) : partners;
     }
 
     /** {@return the incarnation of a member, as it says; 0 while it is not linked} */
@@ -149,7 +105,8 @@ final class VoterEligibility {
      */
     long admittedIncarnation(int id) {
         long current = currentIncarnation(id);
-        boolean votes = isOtherOfTwo(id) || memberships.newlyNames(id, current);
+        boolean votes =
+                memberships.current().isInPair(id, this::hasRecordedDirectory) || memberships.newlyNames(id, current);
         return current != 0 && votes ? current : memberships.committedIncarnation(id);
     }
 }

@@ -81,8 +81,28 @@
  * </ol>
  *
  * <p>A leader serves clients when its barrier is committed. A member stops if it has committed an entry that its leader
- * lacks, or hears two leaders in one epoch. That can be a false alarm: a member saves an epoch only with a vote or an entry of it, so
- * just after a restart it may follow a deposed leader that stood still meanwhile. Nothing is lost, and its next start succeeds.
+ * lacks, or hears two leaders in one epoch.
+ *
+ * <h2>Data directories</h2>
+ *
+ * <p>A member with a new data directory has forgotten its votes and acknowledgements. So quorums consist of
+ * directories, not of server IDs: a membership names the <em>incarnation</em> of at most one directory for each voter,
+ * and no other directory counts. The rules above hold because of this invariant:
+ *
+ * <p><b>Any two quorums of the same membership, or of two successive memberships, share a directory.</b>
+ *
+ * <p>A leader appends a membership only when the previous one and its own barrier are committed, and every kind of
+ * entry keeps the invariant. The first membership names only founders that supported its leader, so its quorums are
+ * quorums of the founders. An entry that takes the vote from a directory only removes quorums. An entry that gives the
+ * vote to a directory only adds quorums, and follows one in which that voter has none. A joint membership needs a
+ * quorum of the membership before it and one of the membership after it.
+ *
+ * <p>Every decision of two voters needs both, so the recorded directory of either one has everything. While one of them
+ * has its recorded directory, the other may therefore have any, and all quorums share the remaining one.
+ *
+ * <p>Safety depends on who votes, not on who is elected. So a member that refuses a pre-vote because its log is longer
+ * becomes a candidate itself, even if it has no vote. Otherwise the longest log could be with a learner, a removed
+ * member or a new directory, and block every election. A leader that is not a voter hands over as soon as it serves.
  *
  * <h2>Elections</h2>
  *
@@ -129,16 +149,13 @@
  *
  * <h2>Membership</h2>
  *
- * <p>The membership is an entry of the log. The newest one counts, committed or not. It has the <em>incarnation</em> of
- * each member, which identifies its data directory; votes and acknowledgements of other directories do not count. A
- * leader appends a membership only when the one before is committed. So after a restart, the log itself shows that of
- * all but the last.
+ * <p>The membership is an entry of the log. The newest one counts, committed or not. After a restart, the log itself
+ * shows that all but the last are committed.
  *
  * <p>A change has three entries: the new members learn, then old and new majority decide together, then the new
  * membership counts alone ({@code MembershipChange}). There is one change at a time. It waits until majorities whose
  * acknowledgements count have answered a message sent after the request, so it also waits for a voter that learns again. The leader gives it up if those that
- * learn make no progress for nine seconds. Until it is committed, a member that leaves can still be elected, because
- * the entry may exist in its log only.
+ * learn make no progress for nine seconds.
  *
  * <ul>
  *   <li><em>Configuration files:</em> when all voters that are up list the same new members, the leader adds them in
@@ -153,32 +170,19 @@
  *   <li><em>Joining:</em> a member with an empty data directory joins the cluster of its peers. It waits up to 1.2
  *       seconds for those that are not linked. If they belong to different clusters, an address in its configuration is
  *       wrong, and it joins none of them.
- *   <li><em>New data directory:</em> the member learns as a learner. When it has everything, the leader takes the vote
- *       from the old directory with one entry, and gives it to the new one with the next. Otherwise the member could
- *       vote twice in an epoch. A member that was down then does not know yet that it may vote. Vote requests carry the
- *       incarnation, so it votes for candidates that know it, and for no others.
- *   <li><em>Two voters:</em> every decision needed both, so each of them has everything. If one loses its directory,
- *       votes and acknowledgements of its new one count all the same. It votes only for a candidate whose log is not
- *       shorter than its own, like every member, so the leader sends it nothing that the other one lacks. During a
- *       change, this holds for the old and for the new voters separately: among more than two, the new directory does not count.
- *       It stays behind the other old voter until the last entry of the change is committed, because a candidate may lack that.
- *       The same holds for the entry that gives it the vote.
- *   <li><em>Former data directory:</em> if a volume was not mounted at one start and is at the next, the old
- *       incarnation is back. It does not count for a member whose log names the newer one, committed or not, because
- *       entries that the newer directory acknowledged may be missing.
+ *   <li><em>Unrecorded data directory:</em> the member catches up as a learner, and then the leader gives it the vote.
+ *       A member that was down by then does not know yet that it may vote. Vote requests carry the incarnation, so it
+ *       votes for candidates that know it, and for no others.
  *   <li><em>Copied data directory:</em> if a second server runs with a copy, for example on a cloned machine, both have
  *       the same incarnation. Members keep the link with the process that has run for longer, and tell the other one.
  *       That one closes all its links, so that no member that restarts takes it for the original
  *       ({@code PeerConnectionManager}).
  *   <li><em>Damaged or older data directory:</em> the member remembers, or the leader reminds it of, the last zxid that
  *       it acknowledged. Until its log is complete it is no candidate, and votes only for members that have the missing
- *       part ({@code ReplicatedLog.lostZxid}). The package {@code storage} describes the damage. An older copy
- *       looks intact, so until the reminder reaches its process it can elect a member that lags as far behind, even a removed one.
+ *       part ({@code ReplicatedLog.lostZxid}). The package {@code storage} describes the damage.
  * </ul>
  *
- * <p>If the leader's disk is lost just after it committed a new incarnation and before any other member learned of
- * this, the others wait for that leader. The acknowledgements of a member that was down at the first election count only when a
- * majority without it has recorded its directory; if another disk is lost before that, the others may commit nothing.
+ * <p>The section Ensembles of {@code docs/guarantees.md} lists the faults that these rules do not cover.
  */
 @NullMarked
 package io.pinfold.server.consensus;

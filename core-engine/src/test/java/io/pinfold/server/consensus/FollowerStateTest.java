@@ -40,7 +40,7 @@ class FollowerStateTest {
     void followerStopsWhenTwoMembersLeadOneEpoch() {
         cluster.member(2)
                 .turn(() -> cluster.member(2)
-                        .replica
+                        .replica()
                         .onMessage(3, new Message.Append(1, commitZxid(), 0, List.of(), 0, 0)));
 
         assertStopped("members 1 and 3 both lead epoch 1");
@@ -55,7 +55,7 @@ class FollowerStateTest {
 
     @Test
     void followerAppendsARepeatedEntryOnce() {
-        List<LogEntry> entries = cluster.member(2).replica.log.inMemory();
+        List<LogEntry> entries = cluster.member(2).replica().log.inMemory();
         LogEntry last = entries.get(entries.size() - 1);
         receive(append(commitZxid() - 1, last));
 
@@ -71,7 +71,7 @@ class FollowerStateTest {
         long committed = commitZxid();
         cluster.propose(1, List.of("c"));
         cluster.deliver(List.of("1>2"));
-        Replica replica = cluster.member(2).replica;
+        Replica replica = cluster.member(2).replica();
         assertEquals(committed + 1, replica.lastZxid());
 
         cluster.member(2).turn(() -> replica.onMessage(3, new Message.Committed(2, committed + 1)));
@@ -84,7 +84,7 @@ class FollowerStateTest {
     void membersElectALeaderSoonAfterTheMajorityIsBack() {
         SmallCluster five = SmallCluster.ledByFirst(5);
         List.of(3, 4, 5).forEach(five::crash);
-        while (five.member(1).replica.role() == Role.LEADER) {
+        while (five.member(1).replica().role() == Role.LEADER) {
             five.run(10);
         }
 
@@ -92,8 +92,9 @@ class FollowerStateTest {
         five.linkAll();
         five.run(150);
 
-        assertTrue(five.member(1).replica.serving());
-        long timeout = five.member(2).replica.electionTimeout.nanos(five.member(2).replica.options);
+        assertTrue(five.member(1).replica().serving());
+        long timeout =
+                five.member(2).replica().electionTimeout.nanos(five.member(2).replica().options);
         assertEquals(300_000_000, timeout, "member 2 suspected a leader that had stepped down");
     }
 
@@ -104,26 +105,26 @@ class FollowerStateTest {
         five.crash(1);
         five.pass(1, 2);
         five.settle(); // member 2 has all votes except its own, which its disk still writes
-        assertEquals(Role.CANDIDATE, five.member(2).replica.role());
+        assertEquals(Role.CANDIDATE, five.member(2).replica().role());
 
         five.unlink(4, 5, false);
         five.link(4, 5);
         five.pass(200, 4);
 
-        assertEquals(Role.FOLLOWER, five.member(4).replica.role());
+        assertEquals(Role.FOLLOWER, five.member(4).replica().role());
     }
 
     private long commitZxid() {
-        return cluster.member(2).replica.commitZxid();
+        return cluster.member(2).replica().commitZxid();
     }
 
     private Message.Append append(long prevZxid, LogEntry entry) {
-        ReplicatedLog log = cluster.member(2).replica.log;
+        ReplicatedLog log = cluster.member(2).replica().log;
         return new Message.Append(2, prevZxid, log.chainAt(prevZxid), List.of(entry), 0, 0);
     }
 
     private void receive(Message message) {
-        cluster.member(2).turn(() -> cluster.member(2).replica.onMessage(1, message));
+        cluster.member(2).turn(() -> cluster.member(2).replica().onMessage(1, message));
     }
 
     private void assertStopped(String reason) {

@@ -47,8 +47,8 @@ class LogReplicatorTest {
             write();
         }
 
-        long lacking =
-                cluster.member(1).replica.lastZxid() - cluster.member(3).replica.lastZxid();
+        long lacking = cluster.member(1).replica().lastZxid()
+                - cluster.member(3).replica().lastZxid();
         assertTrue(lacking < 20, () -> lacking + " entries behind");
     }
 
@@ -57,7 +57,7 @@ class LogReplicatorTest {
         cluster.unlink(1, 3, false);
         connect(); // the disk still reads for the first connection
 
-        Replica leader = cluster.member(1).replica;
+        Replica leader = cluster.member(1).replica();
         for (int i = 0; i < 200; i++) {
             long question = i;
             cluster.member(1).turn(() -> leader.readIndex(question));
@@ -65,7 +65,7 @@ class LogReplicatorTest {
             cluster.pass(HEARTBEAT / 5, 1);
         }
 
-        assertEquals(leader.lastZxid(), cluster.member(3).replica.lastZxid());
+        assertEquals(leader.lastZxid(), cluster.member(3).replica().lastZxid());
     }
 
     /** The timeout only ends a turn that would never end. */
@@ -75,7 +75,7 @@ class LogReplicatorTest {
         cluster.running().forEach(cluster::crash);
         cluster.start(1);
         cluster.start(3);
-        Replica leader = cluster.member(1).replica;
+        Replica leader = cluster.member(1).replica();
         leader.log.release(0); // as after a start with more log than memory
         cluster.link(1, 3);
         cluster.pass(300, 1);
@@ -92,7 +92,7 @@ class LogReplicatorTest {
         deliverWhileDisksRest(); // the disk still reads for the first connection
         cluster.run(2 * HEARTBEAT);
 
-        assertEquals(leader.lastZxid(), cluster.member(3).replica.commitZxid());
+        assertEquals(leader.lastZxid(), cluster.member(3).replica().commitZxid());
     }
 
     private void deliverWhileDisksRest() {
@@ -103,7 +103,7 @@ class LogReplicatorTest {
 
     @Test
     void peerIsSyncedWhenItHasTheOldEntries() {
-        Replica leader = cluster.member(1).replica;
+        Replica leader = cluster.member(1).replica();
         cluster.member(1).work();
         cluster.deliver(List.of("1>3"));
         cluster.member(3).work();

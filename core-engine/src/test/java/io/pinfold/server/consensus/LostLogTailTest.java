@@ -30,7 +30,7 @@ class LostLogTailTest {
             cluster.deliver(List.of(wire));
         }
 
-        ReplicatedLog log = cluster.member(2).replica.log;
+        ReplicatedLog log = cluster.member(2).replica().log;
         assertEquals(cluster.lastCommitted(), log.lostZxid());
         cluster.run(1000);
         assertFalse(log.hasLostTail());

@@ -8,7 +8,7 @@ class ReadIndexTrackerTest {
     @Test
     void peerIsAskedOnceInEachRound() {
         SmallCluster cluster = SmallCluster.ledByFirst(3);
-        Replica leader = cluster.member(1).replica;
+        Replica leader = cluster.member(1).replica();
         leader.readIndex(7);
         for (int turn = 0; turn < 100; turn++) {
             leader.endOfTurn();

@@ -39,7 +39,8 @@ class RecentEntriesTest {
 
         assertTrue(kept(1) >= 2 * ENTRIES, () -> kept(1) + " entries");
         assertEquals(
-                cluster.member(1).replica.lastZxid(), cluster.member(2).replica.commitZxid());
+                cluster.member(1).replica().lastZxid(),
+                cluster.member(2).replica().commitZxid());
     }
 
     private void write() {
@@ -50,7 +51,7 @@ class RecentEntriesTest {
     }
 
     private long kept(int member) {
-        ReplicatedLog log = cluster.member(member).replica.log;
+        ReplicatedLog log = cluster.member(member).replica().log;
         return log.inMemory().size();
     }
 }

@@ -1,9 +1,10 @@
 package io.pinfold.server.consensus;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.StringTokenizer;
 
 /**
  * A scenario as text. A line that begins with {@code >} is a command; the indented lines behind it are what came of it; all
@@ -12,7 +13,15 @@ import java.util.Locale;
 final class Script {
     private static final String OUTPUT = "  ";
 
-    final SmallCluster cluster = new SmallCluster();
+    final SmallCluster cluster;
+
+    Script() {
+        this(new SmallCluster());
+    }
+
+    Script(SmallCluster cluster) {
+        this.cluster = cluster;
+    }
 
     /** {@return the same script with what comes of the commands now} */
     String run(String text) {
@@ -33,37 +42,47 @@ final class Script {
 
     /** Does what a line says, without its {@code >}. */
     void command(String line) {
-        String[] words = line.split(" +");
-        List<String> rest = Arrays.asList(words).subList(1, words.length);
-        switch (words[0]) {
+        List<String> words = words(line);
+        List<String> rest = words.subList(1, words.size());
+        switch (words.get(0)) {
             case "members" -> cluster.configure(ids(named(rest, "voters")), ids(named(rest, "observers")));
+            case "transport" -> cluster.useTransportRules();
+            case "released" -> cluster.released.addAll(ids(rest));
+            case "upgrade" -> ids(rest).forEach(cluster.released::remove);
             case "list" -> cluster.list(ids(rest));
-            case "memory" -> cluster.keepInMemory(Long.parseLong(words[1]));
-            case "chance" -> cluster.useChance(Long.parseLong(words[1]));
-            case "counter" -> cluster.countUpTo(Long.parseLong(words[1]));
+            case "memory" -> cluster.keepInMemory(Long.parseLong(words.get(1)));
+            case "chance" ->
+                cluster.useChance(
+                        words.get(1).equals("off") ? null : new SplittableRandom(Long.parseLong(words.get(1))));
+            case "counter" -> cluster.countUpTo(Long.parseLong(words.get(1)));
             case "led-by-first" -> cluster.settleLedByFirst();
             case "start" -> ids(rest).forEach(cluster::start);
             case "crash" -> ids(rest).forEach(cluster::crash);
+            case "vanish" -> ids(rest).forEach(cluster::vanish);
             case "wipe" -> ids(rest).forEach(cluster::wipe);
+            case "replace" -> ids(rest).forEach(cluster::replace);
             case "compact" -> ids(rest).forEach(id -> cluster.member(id).compact());
             case "keep" -> ids(rest).forEach(cluster::keep);
             case "put-back" -> ids(rest).forEach(cluster::putBack);
-            case "damage" -> cluster.damage(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+            case "damage" -> cluster.damage(Integer.parseInt(words.get(1)), Integer.parseInt(words.get(2)));
             case "rot" -> ids(rest).forEach(id -> cluster.member(id).rot());
-            case "link", "unlink", "hang-up", "block", "unblock", "deliver" -> network(words[0], rest);
-            case "message" -> cluster.deliver(words[1], 1);
+            case "link", "unlink", "hang-up", "block", "unblock", "deliver" -> network(words.get(0), rest);
+            case "message" -> cluster.deliver(words.get(1), 1);
             case "disk" -> everybodyOr(rest).forEach(id -> cluster.member(id).work());
             case "slow" -> cluster.slow.addAll(ids(rest));
             case "fast" -> ids(rest).forEach(cluster.slow::remove);
             case "piece" -> ids(rest).forEach(cluster::workOnce);
             case "time" ->
-                everybodyOr(rest.subList(1, rest.size())).forEach(id -> cluster.pass(Long.parseLong(words[1]), id));
+                everybodyOr(rest.subList(1, rest.size())).forEach(id -> cluster.pass(Long.parseLong(words.get(1)), id));
+            case "timeout" -> ids(rest).forEach(id -> cluster.member(id).timeOut());
+            case "recover" -> new LivenessProbe(cluster).recover(rest.isEmpty() ? cluster.installed() : ids(rest));
+            case "isolate" -> new LivenessProbe(cluster).isolate(Integer.parseInt(words.get(1)));
             case "settle" -> cluster.settle();
-            case "run" -> cluster.run(Long.parseLong(words[1]));
-            case "state" ->
-                everybodyOr(rest).forEach(id -> cluster.tell(id + " " + Told.state(cluster.member(id).replica)));
-            default -> ask(words[0], Integer.parseInt(words[1]), rest.subList(1, rest.size()));
+            case "run" -> cluster.run(Long.parseLong(words.get(1)));
+            case "state" -> everybodyOr(rest).forEach(id -> cluster.tell(id + " " + Told.state(cluster.member(id))));
+            default -> ask(words.get(0), Integer.parseInt(words.get(1)), rest.subList(1, rest.size()));
         }
+        cluster.finishTurns();
     }
 
     private void network(String verb, List<String> wires) {
@@ -88,8 +107,8 @@ final class Script {
         if (link.equals("all")) {
             return;
         }
-        int a = Integer.parseInt(link.split("-")[0]);
-        int b = Integer.parseInt(link.split("-")[1]);
+        int a = ends(link).get(0);
+        int b = ends(link).get(1);
         if (verb.equals("link")) {
             cluster.link(a, b);
         } else {
@@ -100,12 +119,30 @@ final class Script {
     private void ask(String verb, int id, List<String> rest) {
         SmallMember member = cluster.member(id);
         switch (verb) {
-            case "propose" -> cluster.propose(id, rest);
-            case "read" -> cluster.read(id, Long.parseLong(rest.get(0)));
-            case "transfer" -> member.turn(member.replica::transferLeadership);
-            case "change" -> cluster.change(id, ids(named(rest, "voters")), ids(named(rest, "observers")));
+            case "propose" -> member.propose(rest);
+            case "read" -> member.read(Long.parseLong(rest.get(0)));
+            case "transfer" -> member.transfer();
+            case "change" -> member.change(members(rest));
             default -> throw new AssertionError("Nobody knows this command: " + verb);
         }
+    }
+
+    /** {@return the membership that words such as {@code voters 1 2 observers 3} describe} */
+    static ClusterMembership members(List<String> words) {
+        return SmallCluster.membership(ids(named(words, "voters")), ids(named(words, "observers")));
+    }
+
+    static List<String> words(String line) {
+        List<String> words = new ArrayList<>();
+        for (StringTokenizer tokens = new StringTokenizer(line); tokens.hasMoreTokens(); ) {
+            words.add(tokens.nextToken());
+        }
+        return words;
+    }
+
+    /** {@return the two members of a link such as {@code 1-2}} */
+    static List<Integer> ends(String link) {
+        return ids(words(link.replace('-', ' ')));
     }
 
     private List<Integer> everybodyOr(List<String> words) {

@@ -37,9 +37,9 @@ class SlowMemberTest {
 
         writeWithLateReplies(20_000);
 
-        Replica leader = cluster.member(1).replica;
+        Replica leader = cluster.member(1).replica();
         SmallMember third = cluster.member(3);
-        assertTrue(leader.lastZxid() - third.replica.lastZxid() <= 2, "it has everything");
+        assertTrue(leader.lastZxid() - third.replica().lastZxid() <= 2, "it has everything");
         assertEquals(third.disk.incarnation, leader.membership().find(3).incarnation());
     }
 

@@ -1,44 +1,48 @@
 package io.pinfold.server.consensus;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
+import io.pinfold.server.consensus.Violation.Property;
 import io.pinfold.server.rehearsal.FaultyEnsemble;
-import io.pinfold.server.storage.LogEntry;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicas to which happens exactly what a test or a {@link Script} says. What they then ask for is
- * told as lines of text.
+ * Replicas to which happens exactly what a test or a {@link Script} says. What they then ask for is told as lines of text. A {@link
+ * SafetyOracle} checks every step.
  */
-final class SmallCluster extends FaultyEnsemble<SmallMember> {
+final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMember.Host {
     private static final long MILLI = 1_000_000;
 
+    final SafetyOracle oracle = new SafetyOracle();
+    /** The members that run the released version from their next start on. */
+    final TreeSet<Integer> released = new TreeSet<>();
+    /** The members whose directory is an older copy, with the last entry that was committed when it was put back. */
+    final TreeMap<Integer, Long> outdated = new TreeMap<>();
+
+    private final ReplicaVersion version;
+    private final Supplier<ReplicaVersion> releasedVersion;
+    private final boolean isListening;
     private final TreeMap<Integer, SmallDisk> disks = new TreeMap<>();
-
-    /** Every entry that was ever committed, with the hash of the log up to it. */
-    private final TreeMap<Long, String> committed = new TreeMap<>();
-
-    private final TreeMap<Long, Integer> leaders = new TreeMap<>();
-    /** What was committed when a leader was asked whether it leads, by question. */
-    private final TreeMap<Long, Long> reads = new TreeMap<>();
+    private final TreeSet<Integer> installed = new TreeSet<>();
     /** Copies of directories. */
     private final TreeMap<Integer, SmallDisk> kept = new TreeMap<>();
+    /** The configuration files that differ from {@link #configured}. */
+    private final TreeMap<Integer, ClusterMembership> files = new TreeMap<>();
+    /** Links that a member wants to open again, and members that stop, when the present turn is over. */
+    private final List<Runnable> afterTurn = new ArrayList<>();
 
     private List<String> told = new ArrayList<>();
     private boolean isSilent;
     /** Whether only milestones are told: leaders, and what is committed. */
     private boolean isBrief;
 
+    private boolean hasTransportRules;
     private ClusterMembership configured = ClusterMembership.of(List.of());
     /** The members in the configuration files of those that start. */
     private ClusterMembership listed = ClusterMembership.of(List.of());
@@ -46,19 +50,68 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> {
     private long recentBytes = 1 << 20;
     private long maxCounter = 1L << 30;
     private long directories = 1000;
-    private LongSupplier random = () -> 0;
+    private @Nullable SplittableRandom random;
+
+    SmallCluster() {
+        this(ReplicaVersion.current(), ReplicaBuilds::released, true);
+    }
+
+    /** @param isListening whether anything is told; searches save that time */
+    SmallCluster(ReplicaVersion version, Supplier<ReplicaVersion> releasedVersion, boolean isListening) {
+        this.version = version;
+        this.releasedVersion = releasedVersion;
+        this.isListening = isListening;
+    }
+
+    /** {@return so many voters, of which the first leads} */
+    static SmallCluster ledByFirst(int size) {
+        SmallCluster cluster = new SmallCluster();
+        cluster.configure(IntStream.rangeClosed(1, size).boxed().toList(), List.of());
+        cluster.settleLedByFirst();
+        return cluster;
+    }
+
+    // ---- settings ----
+
+    void configure(List<Integer> voters, List<Integer> observers) {
+        configured = membership(voters, observers);
+    }
 
     ClusterMembership configured() {
         return configured;
     }
 
-    ClusterMembership listed() {
-        return listed;
+    void list(List<Integer> voters) {
+        listed = membership(voters, List.of());
     }
 
-    /** Without {@link #useChance}, every timeout has its shortest length. */
-    ReplicaOptions options(int id, long incarnation) {
-        return new ReplicaOptions(
+    static ClusterMembership membership(List<Integer> voters, List<Integer> observers) {
+        List<ClusterMember> all = new ArrayList<>();
+        voters.forEach(id -> all.add(new ClusterMember(id, 0, false, "m" + id, 1, 2, "")));
+        observers.forEach(id -> all.add(new ClusterMember(id, 0, true, "m" + id, 1, 2, "")));
+        return ClusterMembership.of(all);
+    }
+
+    void keepInMemory(long bytes) {
+        recentBytes = bytes;
+    }
+
+    /** Without this, every timeout has its shortest length. */
+    void useChance(@Nullable SplittableRandom source) {
+        random = source;
+    }
+
+    void countUpTo(long counter) {
+        maxCounter = counter;
+    }
+
+    /** From now on, links follow the rules of the real transport, and a member that stops is a {@link Violation}. */
+    void useTransportRules() {
+        hasTransportRules = true;
+    }
+
+    SmallMember.Setup setup(int id, long incarnation, ClusterMembership file) {
+        ReplicaOptions options = new ReplicaOptions(
                 id,
                 incarnation,
                 50 * MILLI,
@@ -69,30 +122,31 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> {
                 1000,
                 recentBytes,
                 maxCounter,
-                random);
+                () -> random == null ? 0 : random.nextLong());
+        return new SmallMember.Setup(
+                released.contains(id) ? releasedVersion.get() : version, released.contains(id), options, file, listed);
     }
 
-    // ---- what is told ----
+    // ---- the output of members ----
+
+    @Override
+    public boolean isListening() {
+        return isListening;
+    }
 
     void tell(String line) {
-        if (!isSilent) {
-            told.add(line);
+        tell(() -> line, false);
+    }
+
+    @Override
+    public void tell(Supplier<String> line, boolean isDetail) {
+        if (isListening && !isSilent && !(isDetail && isBrief)) {
+            told.add(line.get());
         }
     }
 
-    /** Tells something that is left out when much happens at once. */
-    void tellDetail(Supplier<String> line) {
-        if (!isBrief) {
-            tell(line.get());
-        }
-    }
-
-    /** Leaves out all details from now on. */
-    void beBrief() {
-        isBrief = true;
-    }
-
-    private void briefly(Runnable events) {
+    /** Tells the milestones only. */
+    void briefly(Runnable events) {
         boolean wasBrief = isBrief;
         isBrief = true;
         events.run();
@@ -105,98 +159,69 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> {
         return taken;
     }
 
-    /** Whatever else a script is about: members never commit different entries at one place, or after different ones. */
-    void onCommitted(int id, LogEntry entry, long chain) {
-        String now = Told.entry(entry) + " #" + chain;
-        String before = committed.putIfAbsent(entry.zxid(), now);
-        assertEquals(before == null ? now : before, now, "committed by member " + id);
-    }
-
-    /** And no epoch has two leaders. */
-    void onTurn(SmallMember member) {
-        if (member.replica.role() == Role.LEADER) {
-            Integer before = leaders.putIfAbsent(member.replica.epoch(), member.id);
-            assertEquals(before == null ? member.id : before, member.id, "leaders of epoch " + member.replica.epoch());
+    @Override
+    public void send(SmallMember from, int to, Message message) {
+        SmallMember.Link link = from.links.get(to);
+        if (link != null) {
+            link.wire().add(new SmallMember.Arrival(from.id, link.peer(), message));
         }
     }
 
-    /** And a leader that confirms a read has what was committed before the question. */
-    void onReadConfirmed(SmallMember member, long question) {
-        assertTrue(
-                member.appliedZxid >= reads.getOrDefault(question, 0L),
-                () -> "member " + member.id + " confirms a read, but lacks what was committed before");
+    @Override
+    public void relink(int id, int peer) {
+        if (hasTransportRules) {
+            afterTurn.add(() -> unlink(id, peer, false));
+        }
     }
 
-    /** {@return how many entries were ever committed} */
-    int committedCount() {
-        return committed.size();
+    @Override
+    public void observe(SafetyOracle.Event event) {
+        oracle.observe(event, id -> {
+            // A leader may count the acknowledgement of a process whose disk has been replaced since.
+            SmallMember.Link link = event instanceof SafetyOracle.Committed commit
+                    ? member(commit.id()).links.get(id)
+                    : null;
+            return link == null ? disks.get(id) : link.peer().disk;
+        });
     }
 
-    /** {@return the last entry that was ever committed} */
+    @Override
+    public void stopped(SmallMember member, String reason) {
+        if (hasTransportRules) {
+            throw new Violation(Property.NO_STOP, "member " + member.id + " stops: " + reason);
+        }
+    }
+
+    @Override
+    public void turnEnded(SmallMember member) {
+        for (SmallMember leader : members.values()) {
+            if (leader.ledEpoch != 0) {
+                oracle.requireComplete(leader.id, leader.ledEpoch, leader.log::holds);
+            }
+        }
+    }
+
+    /** Does what the transport would do after the last turns. */
+    void finishTurns() {
+        while (!afterTurn.isEmpty()) {
+            afterTurn.remove(0).run();
+        }
+    }
+
     long lastCommitted() {
-        return committed.isEmpty() ? 0 : committed.lastKey();
+        return oracle.lastCommitted();
     }
 
     /** {@return the member that takes proposals, or null; the one of the latest epoch if others do not know yet} */
     @Nullable
     SmallMember leader() {
         return members.values().stream()
-                .filter(member -> member.replica.accepting())
-                .max(Comparator.comparingLong(member -> member.replica.epoch()))
+                .filter(member -> member.ledEpoch != 0 && member.api.accepting())
+                .max(Comparator.comparingLong(member -> member.ledEpoch))
                 .orElse(null);
     }
 
-    /** {@return what is left after a power failure of all members, some of which do not come back} */
-    SmallCluster afterPowerFailure(List<Integer> back) {
-        SmallCluster left = new SmallCluster();
-        left.configured = configured;
-        left.listed = listed;
-        left.recentBytes = recentBytes;
-        left.committed.putAll(committed);
-        left.leaders.putAll(leaders);
-        back.forEach(id -> left.disks.put(id, disks.get(id).copy()));
-        back.forEach(left::start);
-        left.linkAll();
-        return left;
-    }
-
-    // ---- members ----
-
-    void configure(List<Integer> voters, List<Integer> observers) {
-        List<ClusterMember> all = new ArrayList<>();
-        voters.forEach(id -> all.add(listedAs(id, false)));
-        observers.forEach(id -> all.add(listedAs(id, true)));
-        configured = ClusterMembership.of(all);
-    }
-
-    void list(List<Integer> voters) {
-        listed = ClusterMembership.of(
-                voters.stream().map(id -> listedAs(id, false)).toList());
-    }
-
-    private static ClusterMember listedAs(int id, boolean observer) {
-        return new ClusterMember(id, 0, observer, "m" + id, 1, 2, "");
-    }
-
-    void keepInMemory(long bytes) {
-        recentBytes = bytes;
-    }
-
-    void useChance(long seed) {
-        random = new SplittableRandom(seed)::nextLong;
-    }
-
-    void countUpTo(long counter) {
-        maxCounter = counter;
-    }
-
-    /** {@return so many voters, of which the first leads} */
-    static SmallCluster ledByFirst(int size) {
-        SmallCluster cluster = new SmallCluster();
-        cluster.configure(IntStream.rangeClosed(1, size).boxed().toList(), List.of());
-        cluster.settleLedByFirst();
-        return cluster;
-    }
+    // ---- processes ----
 
     /** Members with new directories, all linked, of whom the first was elected and has nothing left to do. */
     void settleLedByFirst() {
@@ -212,31 +237,164 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> {
         isSilent = false;
     }
 
+    boolean isRunning(int id) {
+        return members.containsKey(id);
+    }
+
+    /** Under the transport's rules, a member without data gets an up-to-date configuration file. Other files become outdated. */
+    void start(int id) {
+        ClusterMembership agreed = oracle.agreed();
+        if (hasTransportRules && agreed != null && (!disks.containsKey(id) || !disks.get(id).joined)) {
+            files.put(id, fileFor(id, agreed));
+        }
+        launch(id);
+    }
+
+    static ClusterMembership fileFor(int id, ClusterMembership agreed) {
+        TreeSet<Integer> voters = new TreeSet<>(List.of(id));
+        List<Integer> observers = new ArrayList<>();
+        for (ClusterMember member : agreed.members()) {
+            if (agreed.isVoter(member.id())) {
+                voters.add(member.id());
+            } else if (member.observer()) {
+                observers.add(member.id());
+                voters.remove(member.id());
+            }
+        }
+        return membership(List.copyOf(voters), observers);
+    }
+
+    /** Starts a member with a new disk and its old file. If it cannot join with that, an operator corrects the file. */
+    void replace(int id) {
+        wipe(id);
+        launch(id);
+        for (int i = 0; i < 14 && !disks.get(id).joined; i++) {
+            linkAll();
+            run(250);
+        }
+        if (!disks.get(id).joined) {
+            crash(id);
+            start(id);
+        }
+    }
+
+    private void launch(int id) {
+        SmallDisk disk = disks.computeIfAbsent(id, fresh -> new SmallDisk(++directories));
+        SmallMember member =
+                new SmallMember(setup(id, disk.incarnation, files.getOrDefault(id, configured)), disk, this);
+        members.put(id, member);
+        installed.add(id);
+        member.pass(0);
+    }
+
+    @Override
+    public void crash(int id) {
+        vanish(id);
+        isolate(id, true);
+    }
+
+    /** Ends a process so that its peers do not notice: their links stay half open. */
+    void vanish(int id) {
+        member(id).hasEnded = true;
+        members.remove(id);
+    }
+
+    void propose(int id, List<String> payloads) {
+        member(id).propose(payloads);
+    }
+
+    // ---- links ----
+
+    /** {@return whether the running processes of two members are linked} */
+    boolean isLinked(int a, int b) {
+        SmallMember.Link link = member(a).links.get(b);
+        return link != null && !link.peer().hasEnded;
+    }
+
+    @Override
+    public void link(int a, int b) {
+        if (!hasTransportRules || connects(member(a), member(b)) || connects(member(b), member(a))) {
+            super.link(a, b);
+        }
+    }
+
+    /** Makes all links that are missing. The transport also closes those to members that it does not know any more. */
+    @Override
+    public void linkAll() {
+        List<Integer> running = running();
+        for (int a : running) {
+            for (int b : running) {
+                if (hasTransportRules && a != b && isLinked(a, b) && !keeps(member(a), member(b))) {
+                    unlink(a, b, false);
+                }
+            }
+        }
+        for (int a : running) {
+            for (int b : running) {
+                if (a < b && !isLinked(a, b)) {
+                    link(a, b);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void unlink(int a, int b, boolean closed) {
+        if (isRunning(b)) {
+            super.unlink(a, b, closed);
+        } else if (isRunning(a)) {
+            super.unlink(b, a, closed);
+        }
+    }
+
+    private boolean keeps(SmallMember member, SmallMember peer) {
+        return member.membership.find(peer.id) != null || admission(member).keeps(peer.id);
+    }
+
+    private boolean connects(SmallMember caller, SmallMember callee) {
+        Admission calling = admission(caller);
+        if (!calling.dials(callee.id)) {
+            return false;
+        }
+        Admission called = admission(callee);
+        MemberView view = caller.view();
+        if (called.admits(view)) {
+            return true;
+        }
+        if (view.hello().joined()) {
+            callee.onUnknownCaller(caller.id, view.hello());
+        } else if (callee.hello().joined()) {
+            caller.onRefused(callee.id);
+        }
+        return false;
+    }
+
+    private Admission admission(SmallMember member) {
+        return new Admission(
+                member.view(),
+                member.links.values().stream().map(link -> link.peer().view()).toList());
+    }
+
+    // ---- directories ----
+
+    /** {@return the members that were ever started} */
+    List<Integer> installed() {
+        return List.copyOf(installed);
+    }
+
+    @Nullable
     SmallDisk disk(int id) {
         return disks.get(id);
     }
 
-    void start(int id) {
-        SmallDisk disk = disks.computeIfAbsent(id, fresh -> new SmallDisk(++directories));
-        SmallMember member = new SmallMember(id, disk, this);
-        members.put(id, member);
-        member.turn(() -> {});
+    /** {@return the number of the last directory that was made} */
+    long lastDirectory() {
+        return directories;
     }
 
     void wipe(int id) {
-        disks.remove(id);
-    }
-
-    /** {@return whether all members that the configuration file lists have data, so that they begin nothing new} */
-    boolean isFounded() {
-        return configured.members().stream()
-                .allMatch(member -> disks.containsKey(member.id()) && disks.get(member.id()).joined);
-    }
-
-    /** {@return whether the configuration file lists another voter that has data} Otherwise new disks mean a new ensemble. */
-    boolean isKnownBeside(int id) {
-        return configured.voters().stream()
-                .anyMatch(voter -> voter != id && disks.containsKey(voter) && disks.get(voter).joined);
+        disks.put(id, new SmallDisk(++directories));
+        outdated.remove(id);
     }
 
     /** Copies a directory, as after a power failure at this moment. */
@@ -244,9 +402,14 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> {
         kept.put(id, disks.get(id).copy());
     }
 
+    boolean isKept(int id) {
+        return kept.containsKey(id);
+    }
+
     /** Puts the copy back in place. */
     void putBack(int id) {
         disks.put(id, kept.get(id).copy());
+        outdated.put(id, lastCommitted());
     }
 
     void damage(int id, int readable) {
@@ -259,13 +422,20 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> {
     /** Lets a disk do the next thing that it was asked for. */
     void workOnce(int id) {
         SmallMember member = member(id);
-        SmallMember.DiskJob job = member.diskWork.poll();
+        SmallMember.DiskJob job = member.diskWork.peek();
         if (job == null) {
             tell(id + "'s disk has nothing to do");
         } else {
-            tell(id + "'s disk is done with: " + job.what().get());
-            member.turn(job.done());
+            tell(() -> id + "'s disk is done with: " + job.describe(), false);
+            member.workOnce();
         }
+    }
+
+    @Override
+    public boolean step() {
+        boolean any = super.step();
+        finishTurns();
+        return any;
     }
 
     /** Tells the milestones only. */
@@ -278,36 +448,5 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> {
     @Override
     public void run(long millis) {
         briefly(() -> super.run(millis));
-    }
-
-    // ---- what a script asks of a member ----
-
-    void propose(int id, List<String> payloads) {
-        SmallMember member = member(id);
-        member.turn(() -> {
-            for (String payload : payloads) {
-                if (member.replica.accepting()) {
-                    member.replica.propose(payload.getBytes(StandardCharsets.US_ASCII));
-                } else {
-                    tell(id + " takes no proposal");
-                }
-            }
-        });
-    }
-
-    void read(int id, long question) {
-        reads.put(question, lastCommitted());
-        member(id).turn(() -> member(id).replica.readIndex(question));
-    }
-
-    void change(int id, List<Integer> voters, List<Integer> observers) {
-        List<ClusterMember> wanted = new ArrayList<>();
-        voters.forEach(voter -> wanted.add(listedAs(voter, false)));
-        observers.forEach(observer -> wanted.add(listedAs(observer, true)));
-        member(id).turn(() -> {
-            if (!member(id).replica.changeMembership(ClusterMembership.of(wanted))) {
-                tell(id + " does not change the membership");
-            }
-        });
     }
 }

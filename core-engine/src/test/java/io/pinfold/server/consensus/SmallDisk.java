@@ -5,6 +5,7 @@ import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.DiskResult;
 import io.pinfold.server.storage.LogEntry;
 import io.pinfold.server.storage.LogSlice;
+import io.pinfold.wire.MalformedFrameException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -129,10 +130,21 @@ final class SmallDisk {
         }
     }
 
-    /** {@return whether this member may vote, and can read everything that was durable} */
-    boolean isWhole() {
-        long last = log.isEmpty() ? snapshotZxid : log.get(log.size() - 1).zxid();
-        return (admitted || snapshotMembership != null) && durableOnce <= last;
+    long lastZxid() {
+        return log.isEmpty() ? snapshotZxid : log.get(log.size() - 1).zxid();
+    }
+
+    /** {@return whether entries that were durable are missing} */
+    boolean isDamaged() {
+        return durableOnce > lastZxid();
+    }
+
+    static ClusterMembership membership(byte[] payload) {
+        try {
+            return ClusterMembership.fromPayload(payload);
+        } catch (MalformedFrameException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** {@return whether an entry is durable, or was before it was damaged} */

@@ -2,7 +2,6 @@ package io.pinfold.server.consensus;
 
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.LogEntry;
-import io.pinfold.wire.MalformedFrameException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -23,13 +22,9 @@ final class Told {
         if (payload.length == 0) {
             return "barrier";
         }
-        try {
-            return ClusterMembership.isMembership(payload)
-                    ? membership(ClusterMembership.fromPayload(payload))
-                    : new String(payload, StandardCharsets.US_ASCII);
-        } catch (MalformedFrameException e) {
-            throw new AssertionError(e);
-        }
+        return ClusterMembership.isMembership(payload)
+                ? membership(SmallDisk.membership(payload))
+                : new String(payload, StandardCharsets.US_ASCII).stripTrailing();
     }
 
     static String membership(ClusterMembership membership) {
@@ -108,7 +103,7 @@ final class Told {
         return "lead now" + epoch;
     }
 
-    static String role(Replica replica) {
+    static String role(ReplicaApi replica) {
         String serving = replica.accepting() ? ", serves" : replica.serving() ? ", serves but takes nothing new" : "";
         String whom = replica.leader() == 0 ? "nobody" : "member " + replica.leader();
         return switch (replica.role()) {
@@ -120,12 +115,13 @@ final class Told {
         };
     }
 
-    static String state(Replica replica) {
+    static String state(SmallMember member) {
+        ReplicaApi replica = member.api;
         StringBuilder text = new StringBuilder(role(replica)).append("; log ");
-        if (replica.log.baseZxid() != 0) {
-            text.append("behind ").append(zxid(replica.log.baseZxid())).append(": ");
+        if (member.log.baseZxid() != 0) {
+            text.append("behind ").append(zxid(member.log.baseZxid())).append(": ");
         }
-        text.append(entries(replica.log.slice(0, replica.lastZxid(), Integer.MAX_VALUE)));
+        text.append(entries(member.log.inMemory()));
         return text.append("; durable ")
                 .append(zxid(replica.durableZxid()))
                 .append(", committed ")

@@ -1,0 +1,311 @@
+package io.pinfold.server.consensus;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Continues a {@link Trial} at random. Each instance uses a random subset of the faults (swarm testing), because a history that has
+ * all kinds of faults seldom gets far enough to need the rare ones.
+ */
+final class RandomSteps {
+    private static final int MAX_MEMBERS = 5;
+
+    private final Trial trial;
+    private final SmallCluster cluster;
+    private final SplittableRandom random;
+    private final Runnable afterStep;
+    private final List<IntConsumer> faults = new ArrayList<>();
+
+    RandomSteps(Trial trial, SplittableRandom random, Runnable afterStep) {
+        this.trial = trial;
+        this.cluster = trial.cluster;
+        this.random = random;
+        this.afterStep = afterStep;
+        List<IntConsumer> all = List.of(
+                this::restart,
+                this::crash,
+                this::suspect,
+                this::suspect,
+                this::delay,
+                this::disconnect,
+                this::repair,
+                this::use,
+                this::use,
+                this::change,
+                this::wipe,
+                this::harmDisk,
+                this::maintain);
+        for (int i = 2 + random.nextInt(5); i > 0; i--) {
+            faults.add(any(all));
+        }
+    }
+
+    /** Creates an ensemble. In a mixed one, at least one member runs the released version. */
+    void begin(boolean isMixed) {
+        int voters = any(List.of(1, 2, 2, 2, 3, 3, 3, 3, 3, 4, 5));
+        int size = Math.min(MAX_MEMBERS, voters + (random.nextInt(4) == 0 ? 1 : 0));
+        List<Integer> ids = IntStream.rangeClosed(1, size).boxed().toList();
+        say("members " + roles(ids.subList(0, voters), ids.subList(voters, size)));
+        say("chance " + random.nextInt(1000));
+        say("memory " + any(List.of(0, 400, 100_000)));
+        if (random.nextInt(8) == 0) {
+            say("counter 4");
+        }
+        if (isMixed) {
+            int current = 1 + random.nextInt(2 * MAX_MEMBERS);
+            say("released "
+                    + join(IntStream.rangeClosed(1, MAX_MEMBERS)
+                            .filter(id -> id != current)
+                            .boxed()
+                            .toList()));
+        }
+        say("transport");
+        if (random.nextInt(3) == 0) {
+            say("start " + join(ids));
+            say("link all");
+        } else {
+            say("chance off");
+            say("led-by-first");
+            say("chance " + random.nextInt(1000));
+        }
+    }
+
+    /** Alternates between faults and some progress. */
+    void proceed() {
+        for (int rounds = 1 + random.nextInt(6); rounds > 0; rounds--) {
+            any(faults).accept(someMember());
+            progress(any(List.of(0, 0, 2, 5, 12, 30)));
+        }
+    }
+
+    /** Ends the history: all members, or just enough of them, must recover. */
+    void probe() {
+        if (random.nextInt(8) == 0) {
+            say("isolate " + someMember());
+        }
+        if (random.nextInt(3) == 0 && !cluster.running().isEmpty()) {
+            trial.attempt("crash " + join(cluster.running()));
+        }
+        List<Integer> ids = new ArrayList<>(cluster.installed());
+        for (int attempts = any(List.of(0, 2, 6)); attempts > 0; attempts--) {
+            Integer absent = any(ids);
+            if (FaultModel.of(cluster).isSufficient(id -> id != absent && ids.contains(id))) {
+                ids.remove(absent);
+            }
+        }
+        if (!trial.attempt("recover " + join(ids))) {
+            IntStream.rangeClosed(1, MAX_MEMBERS).forEach(this::upgrade);
+            trial.attempt("recover " + join(ids));
+        }
+    }
+
+    // ---- progress ----
+
+    /** Delivers single messages and completes single disk commands. When none is left, time passes. */
+    private void progress(int steps) {
+        int pauses = 0;
+        for (int i = 0; i < steps && pauses < 3; i++) {
+            List<String> ready = new ArrayList<>();
+            cluster.busyWires().forEach(wire -> ready.add("message " + wire));
+            for (int id : cluster.running()) {
+                if (!cluster.slow.contains(id) && !cluster.member(id).diskWork.isEmpty()) {
+                    ready.add("piece " + id);
+                }
+            }
+            if (ready.isEmpty()) {
+                pauses++;
+                pause();
+            } else {
+                say(any(ready));
+            }
+        }
+    }
+
+    private void pause() {
+        SmallMember leader = cluster.leader();
+        switch (random.nextInt(4)) {
+            case 0 -> say("link all");
+            case 1 -> say("time 50");
+            default -> say(leader == null ? "time 650 " + someMember() : "time 50 " + leader.id);
+        }
+    }
+
+    // ---- faults and requests ----
+
+    private void restart(int id) {
+        say("crash " + id);
+        start(id);
+    }
+
+    private void start(int id) {
+        if (say("start " + id)) {
+            say(random.nextInt(3) > 0 ? "link all" : "link " + id + "-" + other(id));
+        }
+    }
+
+    private void crash(int id) {
+        if (!say((random.nextInt(3) == 0 ? "vanish " : "crash ") + id)) {
+            start(id);
+        }
+    }
+
+    /** The member was paused, so that it suspects its leader. */
+    private void suspect(int id) {
+        say("time 700 " + id);
+        say("time 10 " + id);
+    }
+
+    private void delay(int id) {
+        switch (random.nextInt(4)) {
+            case 0 -> say((cluster.slow.contains(id) ? "fast " : "slow ") + id);
+            case 1 -> say("block " + id + ">" + other(id));
+            case 2 -> say("block " + other(id) + ">" + id);
+            default -> cluster.running().forEach(peer -> say("block " + id + ">" + peer));
+        }
+    }
+
+    private void disconnect(int id) {
+        if (random.nextInt(3) == 0) {
+            cluster.running().stream().filter(peer -> peer != id).forEach(peer -> say("unlink " + id + "-" + peer));
+        } else {
+            say((random.nextBoolean() ? "unlink " : "hang-up ") + id + "-" + other(id));
+        }
+    }
+
+    private void repair(int id) {
+        if (!cluster.blocked.isEmpty()) {
+            say("unblock " + (random.nextBoolean() ? any(List.copyOf(cluster.blocked)) : join(cluster.blocked)));
+        }
+        if (!cluster.slow.isEmpty() && random.nextBoolean()) {
+            say("fast " + join(cluster.slow));
+        }
+        start(id);
+        if (random.nextBoolean()) {
+            say("link all");
+            say(random.nextInt(4) == 0 ? "run 700" : "settle");
+        }
+    }
+
+    private void use(int id) {
+        int leader = leaderOr(id);
+        int number = trial.path().length();
+        switch (random.nextInt(8)) {
+            case 0, 1, 2 -> say("read " + leader + " " + number);
+            case 3 -> say("propose " + leader + " large" + number + "*300");
+            case 4 -> say("propose " + leader + (" burst" + number + "*300").repeat(4));
+            default -> say("propose " + leader + " p" + number);
+        }
+    }
+
+    private void maintain(int id) {
+        switch (random.nextInt(8)) {
+            case 0, 1 -> say("transfer " + leaderOr(id));
+            case 2 -> say("rot " + id);
+            case 3, 4 -> upgrade(id);
+            default -> cluster.running().forEach(member -> say("compact " + member));
+        }
+    }
+
+    private void upgrade(int id) {
+        if (cluster.released.contains(id)) {
+            say("upgrade " + id);
+            if (cluster.isRunning(id)) {
+                restart(id);
+            }
+        }
+    }
+
+    /** Adds, removes, promotes or demotes one or two members. */
+    private void change(int id) {
+        SmallMember leader = cluster.leader();
+        if (leader == null) {
+            return;
+        }
+        TreeSet<Integer> voters = new TreeSet<>(leader.membership.voters());
+        for (int i = 1 + random.nextInt(2); i > 0; i--) {
+            int changed = random.nextBoolean() ? id : 1 + random.nextInt(MAX_MEMBERS);
+            if (!voters.remove(changed)) {
+                voters.add(changed);
+                start(changed);
+            }
+        }
+        List<Integer> observers = leader.membership.members().stream()
+                .map(ClusterMember::id)
+                .filter(member -> !voters.contains(member) && random.nextInt(3) == 0)
+                .toList();
+        if (!voters.isEmpty() && say("change " + leader.id + " " + roles(List.copyOf(voters), observers))) {
+            say("link all");
+        }
+    }
+
+    private void wipe(int id) {
+        if (FaultModel.of(cluster).mayWipe(id)) {
+            say((random.nextInt(4) == 0 ? "vanish " : "crash ") + id);
+            if (random.nextInt(6) == 0 && say("replace " + id)) {
+                return;
+            }
+            say("wipe " + id);
+            if (random.nextInt(4) > 0 && say("start " + id)) {
+                say("link all");
+                say("time 1200 " + id);
+            }
+        }
+    }
+
+    private void harmDisk(int id) {
+        say("crash " + id);
+        if (random.nextBoolean()) {
+            say("damage " + id + " " + random.nextInt(6));
+        } else if (!say("put-back " + id)) {
+            say("keep " + id);
+        }
+        start(id);
+    }
+
+    // ---- choices ----
+
+    private boolean say(String command) {
+        boolean ran = trial.attempt(command);
+        if (ran) {
+            afterStep.run();
+        }
+        return ran;
+    }
+
+    /** {@return a member that believes that it leads, if there is one} */
+    private int leaderOr(int id) {
+        List<Integer> leaders = cluster.running().stream()
+                .filter(member -> cluster.member(member).ledEpoch != 0)
+                .toList();
+        return leaders.isEmpty() ? id : any(leaders);
+    }
+
+    private int someMember() {
+        int id = any(cluster.installed());
+        return random.nextInt(5) == 0 ? leaderOr(id) : id;
+    }
+
+    private int other(int id) {
+        List<Integer> others =
+                cluster.installed().stream().filter(member -> member != id).toList();
+        return others.isEmpty() ? id % MAX_MEMBERS + 1 : any(others);
+    }
+
+    private <T> T any(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private static String roles(List<Integer> voters, List<Integer> observers) {
+        return "voters " + join(voters) + (observers.isEmpty() ? "" : " observers " + join(observers));
+    }
+
+    static String join(Collection<?> words) {
+        return words.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    }
+}

@@ -1,0 +1,62 @@
+package io.pinfold.server.consensus;
+
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the {@link NoveltySearch}. {@code -Dsearch.minutes=60} goes on for longer, and {@code -Dsearch.seed=N} picks other histories. */
+class SearchTest {
+    private static final long SEED = Long.getLong("search.seed", 0);
+    private static final Duration DURATION = Duration.ofMinutes(Long.getLong("search.minutes", 0));
+    private static final Duration REPORT_INTERVAL = Duration.ofMinutes(5);
+    private static final int BATCH = 100;
+
+    @Test
+    void shortSearchFindsNoViolation() {
+        ReplicaVersion current = ReplicaVersion.current();
+        search(() -> new SmallCluster(current, () -> current, false), false, BATCH, Duration.ZERO);
+    }
+
+    @Test
+    @Tag("slow")
+    void eachMajorityServesWithEverythingThatWasCommitted() {
+        ReplicaVersion current = ReplicaVersion.current();
+        search(() -> new SmallCluster(current, () -> current, false), false, 8_000, DURATION);
+    }
+
+    @Test
+    @Tag("long")
+    void releasedAndCurrentMembersWorkTogether() {
+        ReplicaVersion current = ReplicaVersion.current();
+        ReplicaVersion released = ReplicaBuilds.released();
+        search(() -> new SmallCluster(current, () -> released, false), true, 4_000, DURATION);
+    }
+
+    private static void search(Supplier<SmallCluster> clusters, boolean isMixed, int histories, Duration duration) {
+        NoveltySearch search = new NoveltySearch(clusters, isMixed, SEED);
+        long start = System.nanoTime();
+        long cpuStart = cpuNanos();
+        long reported = start;
+        boolean isOver = false;
+        while (!isOver) {
+            Counterexample found = search.run(BATCH);
+            if (found != null) {
+                throw found.shrink(clusters).asFailure();
+            }
+            long now = System.nanoTime();
+            isOver = search.histories() >= histories && now - start >= duration.toNanos();
+            if (!duration.isZero() && (isOver || now - reported >= REPORT_INTERVAL.toNanos())) {
+                reported = now;
+                System.out.println(search.histories() + " histories without a violation in "
+                        + Duration.ofNanos(now - start).toSeconds() + " s, with "
+                        + Duration.ofNanos(cpuNanos() - cpuStart).toSeconds() + " s of CPU time");
+            }
+        }
+    }
+
+    private static long cpuNanos() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    }
+}

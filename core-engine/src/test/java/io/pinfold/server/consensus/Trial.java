@@ -1,0 +1,157 @@
+package io.pinfold.server.consensus;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One history: script commands that run on a cluster as they are chosen. It refuses faults that no ensemble has to survive. */
+final class Trial {
+    /** A history as a linked list, so that histories share their beginnings. */
+    record Path(@Nullable Path before, String command, int length) {
+        List<String> commands() {
+            List<String> commands = new ArrayList<>(length);
+            for (Path path = this; path != null; path = path.before) {
+                commands.add(path.command);
+            }
+            Collections.reverse(commands);
+            return commands;
+        }
+    }
+
+    final SmallCluster cluster;
+    private final Script script;
+    private @Nullable Path path;
+
+    Trial(SmallCluster cluster) {
+        this.cluster = cluster;
+        this.script = new Script(cluster);
+    }
+
+    Path path() {
+        return path;
+    }
+
+    /** Repeats a history that is known to pass. */
+    void replay(Path history) {
+        history.commands().forEach(script::command);
+        path = history;
+    }
+
+    /**
+     * Runs a command, if it is possible and permitted now.
+     *
+     * @return whether it ran
+     * @throws Violation if an oracle fails or a member throws
+     */
+    boolean attempt(String command) {
+        List<String> words = Script.words(command);
+        if (!isPermitted(words.get(0), words.subList(1, words.size()))) {
+            return false;
+        }
+        path = new Path(path, command, path == null ? 1 : path.length + 1);
+        try {
+            script.command(command);
+        } catch (RuntimeException e) {
+            throw new Violation(Violation.Property.NO_STOP, e);
+        }
+        return true;
+    }
+
+    private boolean isPermitted(String verb, List<String> arguments) {
+        String first = arguments.isEmpty() ? "" : arguments.get(0);
+        return switch (verb) {
+            case "message" -> cluster.underWay(first) > 0;
+            case "link" -> first.equals("all") || isLinkable(Script.ends(first));
+            case "start" -> arguments.stream().noneMatch(this::isRunning);
+            case "time" -> arguments.stream().skip(1).allMatch(this::isRunning);
+            case "crash", "vanish", "timeout", "compact", "rot", "piece", "disk" ->
+                arguments.stream().allMatch(this::isRunning);
+            case "propose", "read", "transfer", "isolate" -> isRunning(first);
+            case "change" -> isRunning(first) && cluster.installed().stream().noneMatch(faults()::isDamaged);
+            case "wipe", "damage", "keep", "put-back", "replace" -> mayTouchDisk(verb, Integer.parseInt(first));
+            case "recover" -> mayRecover();
+            default -> true;
+        };
+    }
+
+    private boolean isRunning(String id) {
+        return cluster.isRunning(Integer.parseInt(id));
+    }
+
+    private boolean isLinkable(List<Integer> ends) {
+        return ends.stream().allMatch(cluster::isRunning) && !cluster.isLinked(ends.get(0), ends.get(1));
+    }
+
+    private FaultModel faults() {
+        return FaultModel.of(cluster);
+    }
+
+    private boolean mayTouchDisk(String verb, int id) {
+        if (cluster.disk(id) == null || cluster.isRunning(id) || mayBeCountedOn(id)) {
+            return false;
+        }
+        return switch (verb) {
+            case "wipe" -> faults().mayWipe(id) && !hasReleasedDefect();
+            case "replace" ->
+                faults().mayWipe(id)
+                        && isCalmWithout(id)
+                        && cluster.oracle.agreed().isMember(id);
+            case "damage" -> faults().mayDamage(id) && !isChangeRequested();
+            case "put-back" -> cluster.isKept(id) && faults().mayWipe(id) && isCalmWithout(id);
+            default ->
+                cluster.oracle.agreed() != null
+                        && cluster.oracle.agreed().voters().size() > 1;
+        };
+    }
+
+    private boolean isChangeRequested() {
+        return cluster.running().stream().anyMatch(id -> cluster.member(id).isChangeRequested);
+    }
+
+    /** A leader cannot know that a member has died since it answered, and may make the next majority depend on it. */
+    private boolean mayBeCountedOn(int id) {
+        return cluster.running().stream()
+                .map(cluster::member)
+                .anyMatch(member -> member.isChangeRequested && member.links.containsKey(id));
+    }
+
+    /** {@return whether all other members run, follow one leader and have everything, as the manual requires for older copies} */
+    private boolean isCalmWithout(int id) {
+        ClusterMembership agreed = cluster.oracle.agreed();
+        if (cluster.oracle.inForce().size() != 1 || isChangeRequested() || agreed.isJoint()) {
+            return false;
+        }
+        return cluster.blocked.isEmpty()
+                && cluster.slow.isEmpty()
+                && cluster.installed().stream()
+                        .filter(other -> other != id)
+                        .allMatch(other -> cluster.isRunning(other)
+                                && !cluster.member(other).links.containsKey(id)
+                                && cluster.member(other).api.role() != Role.CANDIDATE
+                                && !cluster.oracle.isDeposed(
+                                        cluster.member(other).api.epoch())
+                                && !cluster.oracle.hasLeaderAfter(cluster.lastCommitted() >>> 32)
+                                && cluster.disk(other).lastZxid() == cluster.lastCommitted()
+                                && cluster.member(other).api.lastZxid() == cluster.lastCommitted());
+    }
+
+    /** Released members can lose a write when the disk of a voter is replaced whose directory was never recorded. */
+    private boolean hasReleasedDefect() {
+        return hasReleasedMembers()
+                && cluster.oracle.inForce().stream()
+                        .anyMatch(one -> one.members().stream()
+                                .anyMatch(member -> one.isVoter(member.id()) && member.incarnation() == 0));
+    }
+
+    /** A released member does not stand when it is needed, so it can block an election while the membership is in flux. */
+    private boolean mayRecover() {
+        return !hasReleasedMembers() || (!isChangeRequested() && faults().isSettled());
+    }
+
+    private boolean hasReleasedMembers() {
+        return !cluster.released.isEmpty()
+                || cluster.running().stream()
+                        .anyMatch(id -> cluster.member(id).setup.isReleased());
+    }
+}
