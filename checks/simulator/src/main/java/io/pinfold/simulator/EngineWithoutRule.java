@@ -103,7 +103,8 @@ final class EngineWithoutRule extends ClassLoader {
                         },
                         0);
         if (!missing.isEmpty()) {
-            throw new IllegalStateException(name + " has no methods " + missing + " any more");
+            // An exception would count as a failed run, and so as proof that the checks work.
+            throw new NoSuchMethodError(name + " has no methods " + missing + " any more");
         }
         return changed.toByteArray();
     }

@@ -154,7 +154,12 @@ public final class Simulation {
         return leader.isPresent() && cluster.view().isServing(leader.getAsInt());
     }
 
+    /** Members are compared with the leader, so there must be one. */
     private void requireEqual() {
+        if (cluster.view().leader().isEmpty()) {
+            requireLeader(cluster.nowNanos());
+            letCatchUp();
+        }
         String difference = cluster.view().difference();
         if (difference != null) {
             throw new Violation("Equality", difference);

@@ -1,5 +1,6 @@
 package io.pinfold.simulator;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.testing.sim.PlantedBug;
@@ -8,7 +9,7 @@ import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -52,26 +53,32 @@ class PlantedBugsTest {
     @ParameterizedTest
     @MethodSource("broken")
     void everyInjectedBugIsDetected(String name) {
-        Predicate<String> seeds = ReplicationRule.named(name)
-                .<Predicate<String>>map(rule -> rule.missingFor(Seeds.class))
+        ToLongFunction<String> seeds = ReplicationRule.named(name)
+                .<ToLongFunction<String>>map(rule -> rule.missingFor(Seeds.class))
                 .orElseGet(Seeds::new);
 
-        assertTrue(seeds.test(name), name + " was injected, and " + MOST_SEEDS + " seeds did not detect it");
+        long seed = seeds.applyAsLong(name);
+
+        assertTrue(seed > 0, name + " was injected, and " + MOST_SEEDS + " seeds did not detect it");
+        assertDoesNotThrow(
+                () -> Simulation.run(Seeds.plan(name, seed), PlantedBug.NONE, MixedClients::new),
+                "seed " + seed + " also fails without " + name);
     }
 
-    /** Runs seeds with a bug until one fails. */
-    static final class Seeds implements Predicate<String> {
+    /** Finds the first seed that fails with a bug; 0 if there is none. */
+    static final class Seeds implements ToLongFunction<String> {
         @Override
-        public boolean test(String name) {
+        public long applyAsLong(String name) {
             PlantedBug bug = ReplicationRule.named(name).isPresent() ? PlantedBug.NONE : PlantedBug.valueOf(name);
             for (long seed = 1; seed <= MOST_SEEDS; seed++) {
                 try {
                     Simulation.run(plan(name, seed), bug, MixedClients::new);
                 } catch (RuntimeException | AssertionError found) { // the seed determines which invariant fails first
-                    return true;
+                    System.out.println(name + " fails seed " + seed + ": " + found);
+                    return seed;
                 }
             }
-            return false;
+            return 0;
         }
 
         private static FaultPlan plan(String name, long seed) {

@@ -1,11 +1,14 @@
 package io.pinfold.testing.sim.oracle;
 
 import io.pinfold.server.consensus.ClusterMembership;
+import io.pinfold.server.storage.LogEntry;
 import io.pinfold.wire.MalformedFrameException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * No member counts an entry as committed before a quorum has stored it durably. Whether a member still has it after a
@@ -14,8 +17,10 @@ import java.util.Map;
 final class CommittedByQuorum implements Invariant {
     private final Map<Integer, Long> kept = new HashMap<>();
     private final Map<Integer, Long> restartedNanos = new HashMap<>();
-    /** The last valid membership, and all that were appended since. */
+    /** The last committed membership. A takeover from ZooKeeper adds a second one until its first entry is committed. */
     private final List<ClusterMembership> memberships = new ArrayList<>();
+    /** The memberships in any log, by zxid. */
+    private final TreeMap<Long, ClusterMembership> appendedMemberships = new TreeMap<>();
 
     @Override
     public void onEvent(SimEvent event, History history) {
@@ -31,38 +36,38 @@ final class CommittedByQuorum implements Invariant {
             boolean atStart = restartedNanos.getOrDefault(installed.member(), -1L) == installed.atNanos();
             kept.merge(installed.member(), installed.zxid(), atStart ? Math::max : (before, now) -> now);
         } else if (event instanceof SimEvent.Appended appended) {
-            note(appended.entry().payload());
+            note(appended.entry());
         } else if (event instanceof SimEvent.Committed committed && history.newStep() != null) {
             requireQuorum(committed);
         }
     }
 
-    private void note(byte[] payload) {
-        if (!ClusterMembership.isMembership(payload)) {
+    private void note(LogEntry entry) {
+        if (!ClusterMembership.isMembership(entry.payload())) {
             return;
         }
         try {
-            ClusterMembership membership = ClusterMembership.fromPayload(payload);
-            if (!memberships.contains(membership)) {
-                memberships.add(membership);
-            }
+            appendedMemberships.put(entry.zxid(), ClusterMembership.fromPayload(entry.payload()));
         } catch (MalformedFrameException e) {
             throw violation("a membership cannot be read: " + e.getMessage());
         }
     }
 
     /**
-     * The leader determines which membership is valid; another invariant checks that successive memberships fit
-     * together.
+     * A leader counts by the last membership in its log, which is the committed one or follows the entry. Another invariant checks that
+     * successive memberships fit together.
      */
     private void requireQuorum(SimEvent.Committed committed) {
         long zxid = committed.entry().zxid();
-        for (ClusterMembership membership : memberships) {
-            if (membership.isQuorum(member -> kept.getOrDefault(member, 0L) >= zxid)) {
-                return;
-            }
+        note(committed.entry());
+        ClusterMembership next = appendedMemberships.get(zxid);
+        if (next != null && !memberships.isEmpty()) {
+            memberships.clear();
+            memberships.add(next);
         }
-        if (!memberships.isEmpty()) {
+        boolean isDurable = Stream.concat(memberships.stream(), appendedMemberships.tailMap(zxid).values().stream())
+                .anyMatch(membership -> Quorums.isQuorum(membership, member -> kept.getOrDefault(member, 0L) >= zxid));
+        if (!isDurable && !memberships.isEmpty()) {
             throw violation("member " + committed.member() + " counts 0x" + Long.toHexString(zxid)
                     + " as committed while it is durable only on " + kept);
         }

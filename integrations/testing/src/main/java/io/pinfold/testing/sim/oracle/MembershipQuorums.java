@@ -39,8 +39,8 @@ final class MembershipQuorums implements Invariant {
         List<Integer> all = new ArrayList<>(ids);
         for (int set = 0; set < 1 << all.size(); set++) {
             int chosen = set;
-            boolean inside = one.isQuorum(id -> (chosen >> all.indexOf(id) & 1) == 1);
-            boolean outside = other.isQuorum(id -> (chosen >> all.indexOf(id) & 1) == 0);
+            boolean inside = Quorums.isQuorum(one, id -> (chosen >> all.indexOf(id) & 1) == 1);
+            boolean outside = Quorums.isQuorum(other, id -> (chosen >> all.indexOf(id) & 1) == 0);
             if (inside && outside) {
                 return false;
             }

@@ -129,6 +129,16 @@ class ConsensusOraclesTest {
     }
 
     @Test
+    void commitByTheQuorumOfAFormerMembershipIsDetected() {
+        harness.onEvent(new SimEvent.ClusterCreated(0, InvariantHarness.members(1)));
+        harness.onEvent(new SimEvent.EntriesDurable(0, 1, 2));
+        harness.onEvent(new SimEvent.EntriesDurable(0, 2, 1));
+        harness.onEvent(new SimEvent.Committed(0, 1, membership(1, InvariantHarness.members(1, 2))));
+        InvariantHarness.assertViolates(
+                CommittedByQuorum.class, () -> harness.onEvent(new SimEvent.Committed(0, 1, entry(2, 2))));
+    }
+
+    @Test
     void membershipWithDisjointQuorumsIsDetected() {
         harness.onEvent(new SimEvent.ClusterCreated(0, InvariantHarness.members(1, 2, 3)));
         for (int member = 1; member <= 5; member++) {
