@@ -129,6 +129,16 @@
     </dependency>
 
     <dependency>
+      <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-recipes-queue</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-recipes-groups</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>jakarta.annotation</groupId>
       <artifactId>jakarta.annotation-api</artifactId>
       <scope>test</scope>

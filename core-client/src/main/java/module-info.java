@@ -44,6 +44,16 @@ module io.pinfold.client {
             io.pinfold.groups,
             io.pinfold.locks,
             io.pinfold.queue;
+    exports io.pinfold.internal.lease to
+            io.pinfold.election,
+            io.pinfold.groups,
+            io.pinfold.locks,
+            io.pinfold.queue;
+    exports io.pinfold.internal.shutdown to
+            io.pinfold.election,
+            io.pinfold.groups,
+            io.pinfold.locks,
+            io.pinfold.queue;
     exports io.pinfold.kerberos to
             io.pinfold.migration,
             io.pinfold.server;

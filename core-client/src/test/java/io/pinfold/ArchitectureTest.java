@@ -47,6 +47,8 @@ class ArchitectureTest {
     private static final String KERBEROS = "io.pinfold.kerberos";
     private static final String FRAMEWORK = "io.pinfold.framework";
     private static final String INTERNAL = "io.pinfold.internal";
+    private static final String RUNNER = "io.pinfold.internal.lease";
+    private static final String SHUTDOWN = "io.pinfold.internal.shutdown";
     private static final String EVIDENCE = "io.pinfold.evidence";
     private static final String MISTAKES = "io.pinfold.mistakes";
     private static final String ANNOTATIONS = "org.jspecify.annotations";
@@ -163,6 +165,10 @@ class ArchitectureTest {
         layeredArchitecture()
                 .consideringOnlyDependenciesInLayers()
                 .withOptionalLayers(true)
+                .layer("runner")
+                .definedBy(RUNNER)
+                .layer("shutdown")
+                .definedBy(SHUTDOWN)
                 .layer("framework")
                 .definedBy(FRAMEWORK)
                 .layer("internal")
@@ -189,16 +195,20 @@ class ArchitectureTest {
                 .definedBy(MISTAKES)
                 .layer("values")
                 .definedBy(VALUES)
-                .whereLayer("framework")
+                .whereLayer("runner")
                 .mayNotBeAccessedByAnyLayer()
+                .whereLayer("framework")
+                .mayOnlyBeAccessedByLayers("runner")
+                .whereLayer("shutdown")
+                .mayOnlyBeAccessedByLayers("runner", "framework", "client")
                 .whereLayer("internal")
                 .mayOnlyBeAccessedByLayers("framework")
                 .whereLayer("meters")
                 .mayNotBeAccessedByAnyLayer()
                 .whereLayer("client")
-                .mayOnlyBeAccessedByLayers("framework", "internal", "meters")
+                .mayOnlyBeAccessedByLayers("runner", "framework", "internal", "meters")
                 .whereLayer("mistakes")
-                .mayOnlyBeAccessedByLayers("client", "framework", "internal")
+                .mayOnlyBeAccessedByLayers("client", "framework", "internal", "shutdown")
                 .whereLayer("kerberos")
                 .mayOnlyBeAccessedByLayers("client")
                 .whereLayer("net")
@@ -222,7 +232,7 @@ class ArchitectureTest {
                 .should()
                 .resideInAnyPackage(
                         VALUES, WIRE, SESSION, NET, NETTY, TLS, LIVE_TLS, CLIENT, KERBEROS, METERS, JMX, FRAMEWORK,
-                        INTERNAL, EVIDENCE, MISTAKES)
+                        INTERNAL, RUNNER, SHUTDOWN, EVIDENCE, MISTAKES)
                 .because("a new package needs a layer in this test")
                 .check(classes);
     }

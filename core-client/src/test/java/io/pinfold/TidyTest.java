@@ -48,6 +48,10 @@ class TidyTest {
             "TxnPreparer.java", // undoes the changes of a failed request
             "NodeLoop.java", // stops the member when an invariant is broken
             "PeerKerberosHandler.java", // Netty's decoder declares any exception; the peer is refused
+            "LeasedWork.java", // reports an interrupt as the loss of the lease, and rethrows everything else
+            "Handler.java", // rethrows the checked exceptions of users' code
+            "LeaderBody.java", // the same
+            "Partitioner.java", // the same
             "PartitionClaim.java", // runs users' code, and tries again
             "LeaderBeans.java", // starts and stops users' beans
             "Work.java", // throws what users' code threw
@@ -67,7 +71,9 @@ class TidyTest {
             "SimulatedEnsemble.java",
             "SimulatedRun.java",
             "TwoClients.java",
-            "Consumption.java",
+            "Handler.java",
+            "LeaderBody.java",
+            "Partitioner.java",
             "Life.java",
             "LifeProcess.java",
             "spring-boot-starter");

@@ -285,7 +285,8 @@ public final class ClientBuilder {
     /**
      * Closes the client when the JVM shuts down. The application's threads and shutdown hooks keep running meanwhile,
      * so the client first waits until they have released its leases. After the grace period it closes anyway: leases
-     * that are still held are lost, and their holders are notified first.
+     * that are still held are lost, and their holders are notified first. Code that a recipe runs then has 15 seconds to
+     * stop, as in {@link PinfoldClient#close()}.
      *
      * <p>Uses a shutdown hook until the client is closed. The application may close the client at any time, also in its
      * own shutdown hook. Has no effect in simulations.

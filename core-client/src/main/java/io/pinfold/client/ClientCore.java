@@ -9,6 +9,9 @@ import io.pinfold.client.session.SaslExchange;
 import io.pinfold.client.session.ServerAddress;
 import io.pinfold.client.session.SessionEffects;
 import io.pinfold.client.session.SessionOptions;
+import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.internal.shutdown.BoundedWait;
+import io.pinfold.internal.shutdown.ShutdownHook;
 import io.pinfold.mistakes.MistakeLog;
 import io.pinfold.wire.Request;
 import java.time.Duration;
@@ -30,6 +33,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientCore {
     private static final MistakeLog LOG = new MistakeLog(PinfoldClient.class);
+    /** How long running code may finish with valid leases when the client is closed. */
+    private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(10);
+    /** How long closing waits for running code in total. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+
     private static final Duration LONGEST_CLOSE = Duration.ofSeconds(2);
     private static final Duration CLOSE_GRACE = Duration.ofMillis(500);
     /** After this many tasks the loop handles its connections, so that busy callers cannot starve them. */
@@ -101,7 +109,7 @@ final class ClientCore {
         ClientCore core = new ClientCore(settings, new NettyEnvironment(callbacks, settings.tls()));
         Duration grace = settings.shutdownGrace();
         if (grace != null) {
-            ShutdownHook.add(() -> core.closeAfterLeases(grace), core.ended);
+            ShutdownHook.add("pinfold-client-shutdown", () -> core.closeAfterLeases(grace), core.ended);
         }
         return core.start();
     }
@@ -197,12 +205,37 @@ final class ClientCore {
     }
 
     void close() {
+        close(FINISH_TIMEOUT);
+    }
+
+    /**
+     * First lets running code finish. Then the client is closed as far as this process can tell, so that the remaining
+     * code learns that its leases are lost. The session ends, and other processes get the leases, when it has stopped.
+     */
+    private void close(Duration finishTimeout) {
+        ActiveWork active = runtime.activeWork();
+        active.clientCloses();
+        BoundedWait wait = new BoundedWait(environment::nanoTime, Blocking::get);
+        wait.until(active.ended(ActiveWork.Work::isFinishing), finishTimeout.toNanos());
+
         Duration timeout = sessionNotifier.current().timeout();
         Duration limit = timeout.compareTo(LONGEST_CLOSE) < 0 ? timeout : LONGEST_CLOSE;
+        Runnable endSession = () -> session.close(environment.nanoTime(), environment.nanoTime() + limit.toNanos());
         submit(() -> {
-            sessionNotifier.closing(); // before the server learns of it: leases end in this process first
-            session.close(environment.nanoTime(), environment.nanoTime() + limit.toNanos());
+            sessionNotifier.closing(); // no code starts after this, because it checks its lease first
+            CompletableFuture<Void> stopped = active.ended(work -> true);
+            if (stopped.isDone()) {
+                endSession.run();
+            } else {
+                session.refuseCalls();
+                stopped.thenRun(() -> submit(endSession));
+                environment.schedule(STOP_TIMEOUT.toNanos(), () -> submit(endSession));
+            }
         });
+        if (!wait.until(active.ended(work -> true), STOP_TIMEOUT.toNanos())) {
+            active.giveUp(work -> true, "the session ends, so another process may get the lease");
+            submit(endSession);
+        }
         try {
             Blocking.get(ended, limit.plus(CLOSE_GRACE).toNanos());
         } catch (InterruptedException e) {
@@ -220,7 +253,7 @@ final class ClientCore {
             Blocking.get(CompletableFuture.anyOf(observers.withoutLeases(), ended), Blocking.toNanos(grace));
         } catch (TimeoutException e) {
             LOG.warn(
-                    "leases-held-at-shutdown client={} grace={} reason=the client closes, and others get its leases."
+                    "leases-held-at-shutdown client={} grace={} reason=its leases are lost, and the client closes."
                             + " Close them in a shutdown hook, or give closeAtShutdown more time",
                     settings.name(),
                     grace);
@@ -229,7 +262,7 @@ final class ClientCore {
         } catch (ExecutionException e) {
             throw new IllegalStateException("The end of the leases was reported as a failure", e);
         }
-        close();
+        close(Duration.ZERO);
     }
 
     // ---- the loop ------------------------------------------------------------------------------------------------

@@ -1,6 +1,7 @@
 package io.pinfold.client;
 
 import io.pinfold.client.net.ClientEnvironment;
+import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.mistakes.LeaseTracker;
 import java.time.Duration;
 import java.util.Map;
@@ -38,12 +39,17 @@ record DefaultClientRuntime(
                 environment,
                 operationTimeout,
                 observer,
-                new ConcurrentHashMap<>(Map.of(LeaseTracker.class, leaseTracker())));
+                new ConcurrentHashMap<>(Map.of(LeaseTracker.class, leaseTracker(), ActiveWork.class, activeWork())));
     }
 
     /** {@return the tracker of the client and all its namespaces} */
     LeaseTracker leaseTracker() {
         return shared(LeaseTracker.class, LeaseTracker::new);
+    }
+
+    /** {@return the work under the leases of the client and all its namespaces} */
+    ActiveWork activeWork() {
+        return shared(ActiveWork.class, ActiveWork::new);
     }
 
     @Override

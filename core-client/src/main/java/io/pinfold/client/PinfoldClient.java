@@ -607,7 +607,14 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
     }
 
     /**
-     * Ends the session, so that the server deletes its ephemeral znodes at once. Waits for the server's answer, at most
+     * Ends the session, so that the server deletes its ephemeral znodes at once.
+     *
+     * <p>First waits for the code that recipes run under leases, such as jobs, queue handlers and leaders. Code that ends
+     * by itself gets up to 10 seconds with a working client. Then all leases count as lost and calls fail, but other
+     * processes get the leases only when the remaining code has returned, or 15 seconds after this call. An interrupt
+     * does not end this wait. Code that closes its own client does not wait for itself.
+     *
+     * <p>Then waits for the server's answer, at most
      * two seconds or the session timeout if that is shorter. Calls that were not sent yet fail with
      * {@link io.pinfold.ClientClosedException}; calls under way complete if their answers arrive in that time. Closing
      * twice does nothing more.

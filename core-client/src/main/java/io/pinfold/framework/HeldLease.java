@@ -7,6 +7,7 @@ import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.LeaseLost.Reason;
+import io.pinfold.internal.shutdown.ActiveWork;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -147,6 +148,9 @@ final class HeldLease implements Lease {
         boolean inDoubt = state == LeaseState.LOST && end.get() == null;
         if (inDoubt && !toldLostInDoubt) {
             runtime.schedule(session.timeout().dividedBy(2), this::endUnlessAskedAgain);
+        }
+        if (inDoubt) {
+            runtime.shared(ActiveWork.class, ActiveWork::new).lossReported(path);
         }
         toldLostInDoubt = inDoubt;
         return state;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.client.ClientObserver.Hold;
 import io.pinfold.client.ClientObserver.HoldEnd;
 import io.pinfold.client.net.NettyEnvironment;
+import io.pinfold.internal.shutdown.ShutdownHook;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -94,8 +95,8 @@ class ShutdownHookTest {
     @Test
     void hookIsRemovedWithItsClient() {
         CompletableFuture<Void> end = new CompletableFuture<>();
-        Thread kept = ShutdownHook.add(() -> {}, end);
-        Thread removed = ShutdownHook.add(() -> {}, CompletableFuture.completedFuture(null));
+        Thread kept = ShutdownHook.add("hook", () -> {}, end);
+        Thread removed = ShutdownHook.add("hook", () -> {}, CompletableFuture.completedFuture(null));
 
         assertFalse(Runtime.getRuntime().removeShutdownHook(removed));
         assertTrue(Runtime.getRuntime().removeShutdownHook(kept));

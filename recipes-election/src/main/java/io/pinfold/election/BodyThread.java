@@ -3,27 +3,22 @@ package io.pinfold.election;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.UserCode;
 import io.pinfold.election.TermEnd.Reason;
-import io.pinfold.framework.LeasedCode;
 import io.pinfold.framework.SharedFuture;
+import io.pinfold.internal.lease.LeasedWork;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The thread that called {@link LeaderElection#run}, which runs the body of each term. It is interrupted only while a
- * body runs, and only for the end of that body's term. The lock guards these decisions.
- *
- * <p>Thread-safe.
+ * The thread that called {@link LeaderElection#run}, which runs the body of each term. Thread-safe.
  */
 final class BodyThread {
     /** A term whose body is to run. */
-    private record Term(ElectedLeadership leadership, CompletableFuture<Void> stopped) {}
+    private record Term(ElectedLeadership leadership, LeasedWork work, CompletableFuture<Void> stopped) {}
 
-    private final Thread thread = Thread.currentThread();
     private final LeaderBody body;
     private final InterruptOrigin interrupts = new InterruptOrigin();
     /** The next terms; empty after the last one. */
@@ -32,33 +27,23 @@ final class BodyThread {
     /** Completes when there may be another term; replaced by the thread itself. */
     private volatile CompletableFuture<Void> more = new CompletableFuture<>();
 
-    private final ReentrantLock lock = new ReentrantLock();
-    // Guarded by the lock.
-    private boolean gone;
-    private @Nullable Term running;
-    private boolean interrupted;
+    private volatile boolean gone;
 
     BodyThread(LeaderBody body) {
         this.body = body;
     }
 
-    boolean isCurrent() {
-        return Thread.currentThread() == thread;
-    }
-
     /** {@return a future that completes when the body of this term has returned; any thread} */
-    CompletableFuture<Void> lead(Leadership leadership) {
-        Term term = new Term((ElectedLeadership) leadership, new CompletableFuture<>());
-        lock.lock();
-        try {
-            if (gone) {
-                term.stopped().complete(null);
-            } else {
-                add(Optional.of(term));
-                SharedFuture.beforeCallers(leadership.ended(), end -> interrupt(term));
+    CompletableFuture<Void> lead(ElectedLeadership leadership, LeasedWork work) {
+        Term term = new Term(leadership, work, new CompletableFuture<>());
+        SharedFuture.beforeCallers(leadership.ended(), end -> {
+            if (leadership.wasTaken()) { // a leader that resigned knows already
+                work.interrupt();
             }
-        } finally {
-            lock.unlock();
+        });
+        add(Optional.of(term));
+        if (gone) {
+            skipWaitingTerms();
         }
         return term.stopped();
     }
@@ -102,41 +87,33 @@ final class BodyThread {
             run.stop(Reason.INTERRUPTED);
             throw e;
         } finally {
-            leave();
+            gone = true;
+            skipWaitingTerms();
         }
     }
 
-    private void leave() {
-        lock.lock();
-        try {
-            gone = true;
-        } finally {
-            lock.unlock();
-        }
+    private void skipWaitingTerms() {
         terms.forEach(waiting -> waiting.ifPresent(term -> term.stopped().complete(null)));
     }
 
     private void perform(ElectionRun run, Term term) throws InterruptedException {
+        AtomicBoolean interruptedByOthers = new AtomicBoolean();
         interrupts.start();
-        begin(term);
-        CompletableFuture<Boolean> done = UserCode.call(() -> {
+        CompletableFuture<Boolean> done = UserCode.call(() -> term.work().tryRun(() -> {
             try {
-                LeasedCode.<Boolean, Exception>call(term.leadership(), () -> {
-                    body.lead(term.leadership());
-                    return true;
-                });
-                return false;
+                body.lead(term.leadership());
             } catch (InterruptedException e) {
-                boolean isInterruptedAgain = Thread.interrupted();
+                interruptedByOthers.set(Thread.interrupted()); // a second interrupt
                 Thread.currentThread().interrupt();
-                return isInterruptedAgain;
+            } finally {
+                if (Thread.interrupted() && !term.work().wasInterrupted()) {
+                    interruptedByOthers.set(true);
+                }
             }
-        });
-        boolean isInterruptedAgain = !done.isCompletedExceptionally() && done.join();
-        boolean interruptedByUs = end();
-        boolean isInterrupted = Thread.interrupted();
-        boolean interruptedByOthers = interrupts.stop() || isInterrupted && (isInterruptedAgain || !interruptedByUs);
-        if (interruptedByOthers) {
+        }));
+        boolean isPending = Thread.interrupted();
+        boolean endsRun = interrupts.stop() || isPending || interruptedByOthers.get();
+        if (endsRun) {
             run.stop(Reason.INTERRUPTED);
         }
         done.whenComplete((result, thrown) -> {
@@ -146,45 +123,8 @@ final class BodyThread {
                 term.stopped().completeExceptionally(thrown);
             }
         });
-        if (interruptedByOthers) {
+        if (endsRun) {
             throw new InterruptedException();
-        }
-    }
-
-    private void begin(Term term) {
-        lock.lock();
-        try {
-            running = term;
-            interrupted = false;
-        } finally {
-            lock.unlock();
-        }
-        if (term.leadership().wasTaken()) {
-            interrupt(term);
-        }
-    }
-
-    /** {@return whether the thread was interrupted; from now on it no longer is} */
-    private boolean end() {
-        lock.lock();
-        try {
-            running = null;
-            return interrupted;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Not for a leader that resigned, because it knows. */
-    private void interrupt(Term term) {
-        lock.lock();
-        try {
-            if (running == term && !interrupted && term.leadership().wasTaken()) {
-                interrupted = true;
-                interrupts.interrupt(thread);
-            }
-        } finally {
-            lock.unlock();
         }
     }
 }

@@ -11,8 +11,10 @@ import io.pinfold.election.TermEnd.Reason;
 import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
-import io.pinfold.framework.LeasedCode;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.Backoff;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.lease.LeasedWork;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,14 +30,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to {@code executor}; any thread may read the state.
  */
 final class ElectionRun {
-    private static final Duration PAUSE_FIRST = Duration.ofMillis(100);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
-    private static final int PAUSE_DOUBLINGS_MAX = 6;
+    /** Starts the work of one term, and returns a stage that completes when it has stopped. */
+    @FunctionalInterface
+    interface Task {
+        CompletionStage<?> lead(ElectedLeadership leader, LeasedWork work);
+    }
 
     private final RecipeClient client;
     private final ElectionSettings settings;
     private final TermStatsRecorder recorder;
-    private final LeaderTask task;
+    private final LeaseRunner runner;
+    private final Task task;
     private final Consumer<Throwable> onFailure;
     private final SerialExecutor executor;
     private final SerialExecutor tasks;
@@ -58,18 +63,20 @@ final class ElectionRun {
     /** Completes when the znode of the last term is deleted. */
     private CompletableFuture<Void> lastTermGone = CompletableFuture.completedFuture(null);
 
-    private int failures;
+    private final Backoff backoff = Backoff.of(Duration.ofMillis(100), Duration.ofSeconds(5));
     private @Nullable Subscription sessions;
 
     ElectionRun(
             RecipeClient client,
             ElectionSettings settings,
             TermStatsRecorder recorder,
-            LeaderTask task,
+            LeaseRunner runner,
+            Task task,
             Consumer<Throwable> onFailure) {
         this.client = client;
         this.settings = settings;
         this.recorder = recorder;
+        this.runner = runner;
         this.task = task;
         this.onFailure = onFailure;
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
@@ -240,30 +247,31 @@ final class ElectionRun {
     private void lead(ElectedLeadership leader) {
         leading = leader;
         state = ElectionState.LEADING;
-        // Not on {@code executor}, because a task may do all its work within the call and must still learn of the end
-        // of
-        // its term.
-        UserCode.callOn(tasks, () -> LeasedCode.<CompletionStage<?>, Exception>call(leader, () -> task.lead(leader)))
-                .thenCompose(work -> work.orElse(CompletableFuture.completedFuture(null)))
-                .whenComplete((result, thrown) -> executor.execute(() -> onStopped(leader, thrown)));
+        LeasedWork work = runner.begin(leader);
+        // Not on the executor: a task may do all its work within the call, and must still learn of the end of its term.
+        UserCode.<CompletionStage<?>>callOn(tasks, () -> task.lead(leader, work))
+                .thenCompose(stage -> stage)
+                .whenComplete((result, thrown) -> executor.execute(() -> onStopped(leader, work, thrown)));
     }
 
-    private void onStopped(ElectedLeadership leader, @Nullable Throwable thrown) {
+    private void onStopped(ElectedLeadership leader, LeasedWork work, @Nullable Throwable thrown) {
         leading = null;
         boolean wasTaken = leader.wasTaken();
         Throwable cause = thrown == null ? null : Failures.innermost(thrown);
-        boolean well = cause == null || wasTaken && cause instanceof LeaseLostException;
+        boolean well = cause == null || (wasTaken || work.isLost()) && cause instanceof LeaseLostException;
         if (!well) {
             leader.end(Reason.BODY_FAILED);
         }
         lastTermGone = leader.closeAsync();
-        if (!well) {
+        work.close();
+        if (well) {
+            backoff.reset();
+        } else {
             report(cause);
         }
-        failures = well ? 0 : failures + 1;
         if (stopping != null) {
             finish(lastTermGone);
-        } else if (failures == 0) {
+        } else if (well) {
             campaign();
         } else {
             pause();
@@ -272,10 +280,9 @@ final class ElectionRun {
 
     private void pause() {
         state = ElectionState.PAUSED;
-        Duration wanted = PAUSE_FIRST.multipliedBy(1L << Math.min(failures - 1, PAUSE_DOUBLINGS_MAX));
         pause = client.runtime()
                 .schedule(
-                        wanted.compareTo(PAUSE_MAX) < 0 ? wanted : PAUSE_MAX,
+                        backoff.next(),
                         () -> executor.execute(() -> {
                             pause = null;
                             if (stopping == null) {

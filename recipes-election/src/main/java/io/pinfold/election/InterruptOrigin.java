@@ -1,14 +1,14 @@
 package io.pinfold.election;
 
+import io.pinfold.internal.lease.LeasedWork;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.spi.AbstractSelectableChannel;
 import java.nio.channels.spi.AbstractSelector;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Notices the interrupts that a thread gets from other threads, except those from here. The interrupt flag cannot tell them
+ * Notices the interrupts that a thread gets from other threads, except those for the end of a lease. The interrupt flag cannot tell them
  * from the thread's own {@code Thread.currentThread().interrupt()}, and forgets them when code catches an {@link
  * InterruptedException}.
  *
@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class InterruptOrigin extends AbstractSelector {
     private volatile boolean noticed;
-    /** The thread that is sending an interrupt from here. */
-    private volatile @Nullable Thread sender;
 
     InterruptOrigin() {
         super(null);
@@ -39,20 +37,10 @@ final class InterruptOrigin extends AbstractSelector {
         return noticed;
     }
 
-    /** Interrupts a thread without noticing it. One call at a time. */
-    void interrupt(Thread thread) {
-        sender = Thread.currentThread();
-        try {
-            thread.interrupt();
-        } finally {
-            sender = null;
-        }
-    }
-
     /** Called in the thread that interrupts, before its call returns. */
     @Override
     public Selector wakeup() {
-        if (Thread.currentThread() != sender) {
+        if (!LeasedWork.isInterrupting()) {
             noticed = true;
         }
         return this;

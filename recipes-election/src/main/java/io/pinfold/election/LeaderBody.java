@@ -1,5 +1,7 @@
 package io.pinfold.election;
 
+import io.pinfold.framework.Failures;
+
 /** The work of a leader. */
 @FunctionalInterface
 public interface LeaderBody {
@@ -12,4 +14,27 @@ public interface LeaderBody {
      *     election is closed. The body must then return soon, because the candidate waits for it
      */
     void lead(Leadership leadership) throws InterruptedException;
+
+    /**
+     * A body that may throw checked exceptions.
+     */
+    @FunctionalInterface
+    interface Throwing extends LeaderBody {
+        /**
+         * Like {@link #lead}.
+         *
+         * @param leadership the leadership of this term
+         * @throws Exception if the code fails, with the same effect as an unchecked exception
+         */
+        void leadOrThrow(Leadership leadership) throws Exception;
+
+        @Override
+        default void lead(Leadership leadership) {
+            try {
+                leadOrThrow(leadership);
+            } catch (Exception e) {
+                throw Failures.rethrown(e);
+            }
+        }
+    }
 }

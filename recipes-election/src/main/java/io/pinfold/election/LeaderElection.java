@@ -12,6 +12,8 @@ import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeasedCode;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.SharedFuture;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.ShutdownHook;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,10 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -61,10 +60,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: compare-and-set allows one run at a time.
  */
 public final class LeaderElection implements AutoCloseable {
-    private static final long CLOSE_WAIT_SECONDS = 10;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** A run with the thread of its bodies, if it has one. */
-    private record Running(ElectionRun run, @Nullable BodyThread thread) {}
+    /** A run, and whether it occupies the thread that started it. */
+    private record Running(ElectionRun run, LeaseRunner runner, boolean blocks) {}
 
     private final RecipeClient client;
     private final ElectionSettings settings;
@@ -72,7 +71,7 @@ public final class LeaderElection implements AutoCloseable {
     private final Set<ElectionAttempt> campaigns = ConcurrentHashMap.newKeySet();
     private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
     private final AtomicReference<@Nullable Leadership> latestCampaigned = new AtomicReference<>();
-    private final CloseAtShutdown closeAtShutdown = new CloseAtShutdown(this::closeBeforeExit);
+    private final AtomicBoolean hasShutdownHook = new AtomicBoolean();
     private volatile @Nullable Throwable failure;
     private volatile boolean closed;
     /** Completes when the znodes of the latest run are deleted, which may be after its end. */
@@ -207,7 +206,7 @@ public final class LeaderElection implements AutoCloseable {
         requireNonNull(body, "body");
         Blocking.failIfInterrupted();
         BodyThread thread = new BodyThread(body);
-        Running begun = begin(thread::lead, thread);
+        Running begun = begin(thread::lead, true);
         begun.run().over().whenComplete((nothing, failed) -> thread.noMore());
         begun.run().start();
         try {
@@ -218,6 +217,17 @@ public final class LeaderElection implements AutoCloseable {
         if (begun.run().over().isCompletedExceptionally()) {
             throw Failures.rethrown(Objects.requireNonNull(failure));
         }
+    }
+
+    /**
+     * Like {@link #run(LeaderBody)}, for a body that may throw checked exceptions. The compiler chooses this method for
+     * lambdas.
+     *
+     * @param body the work of the leader
+     * @throws InterruptedException if another thread interrupts this one; the candidate has resigned
+     */
+    public void run(LeaderBody.Throwing body) throws InterruptedException {
+        run((LeaderBody) body);
     }
 
     /**
@@ -234,7 +244,12 @@ public final class LeaderElection implements AutoCloseable {
      */
     public CompletableFuture<Void> runAsync(LeaderTask task) {
         requireNonNull(task, "task");
-        Running begun = begin(task, null);
+        return runInBackground(
+                (leader, work) -> work.callAsync(() -> task.lead(leader).thenApply(result -> true)));
+    }
+
+    private CompletableFuture<Void> runInBackground(ElectionRun.Task task) {
+        Running begun = begin(task, false);
         CompletableFuture<Void> answer = new CompletableFuture<>();
         begun.run().over().whenComplete((nothing, failed) -> {
             running.compareAndSet(begun, null);
@@ -248,6 +263,7 @@ public final class LeaderElection implements AutoCloseable {
         });
         answer.whenComplete((nothing, failed) -> {
             if (failed instanceof CancellationException) {
+                begun.runner().closing();
                 begun.run().stop(Reason.INTERRUPTED);
             }
         });
@@ -276,13 +292,15 @@ public final class LeaderElection implements AutoCloseable {
      */
     public CompletableFuture<Void> start(LeadershipListener listener) {
         requireNonNull(listener, "listener");
-        return runAsync(leadership -> {
-            listener.elected(leadership);
+        return runInBackground((leadership, work) -> {
+            if (!work.tryRun(() -> listener.elected(leadership))) {
+                return CompletableFuture.completedFuture(null);
+            }
             // A stage of ended() would wait for the application's stages, and could run in a thread that waits for
             // ended().
             CompletableFuture<TermEnd> ended = new CompletableFuture<>();
             SharedFuture.beforeCallers(leadership.ended(), ended::complete);
-            return ended.thenAcceptAsync(listener::revoked, answers());
+            return ended.thenAcceptAsync(why -> work.runCleanup(() -> listener.revoked(why)), answers());
         });
     }
 
@@ -374,31 +392,22 @@ public final class LeaderElection implements AutoCloseable {
     /**
      * Closes the election. Withdraws all campaigns, which fail with an {@link IllegalStateException}. Interrupts the
      * body of {@link #run} and resigns when it has returned. Waits for that for at most ten seconds; it does not wait
-     * if the body calls it, or for {@link #runAsync} and {@link #start()}: wait for {@link #closeAsync()} before closing the client.
+     * if the body calls it, or for {@link #runAsync} and {@link #start()}; closing the client waits for them.
      * A body that takes longer keeps the leadership until it returns or
      * the session ends. A leadership from {@link #campaign} is not affected. Closing it twice has no effect.
      */
     @Override
     public void close() {
         Running now = endAll();
-        if (now != null && now.thread() != null && !now.thread().isCurrent()) {
-            awaitClosing(now.run().over());
+        if (now != null && now.blocks()) {
+            now.runner().await(now.run().over(), CLOSE_TIMEOUT);
         }
     }
 
     /** The JVM halts when its hooks have returned, also while the leader stops or its znode is being deleted. */
     private void closeBeforeExit() {
-        awaitClosing(closeAsync());
-    }
-
-    private static void awaitClosing(CompletableFuture<Void> closing) {
-        try {
-            Blocking.get(closing, TimeUnit.SECONDS.toNanos(CLOSE_WAIT_SECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (TimeoutException | ExecutionException e) {
-            return; // it continues to close, or ended with an exception that run() throws
-        }
+        Running now = running.get();
+        (now == null ? new LeaseRunner(client.runtime()) : now.runner()).await(closeAsync(), CLOSE_TIMEOUT);
     }
 
     /**
@@ -431,18 +440,19 @@ public final class LeaderElection implements AutoCloseable {
     private @Nullable Running endAll() {
         closed = true;
         end.settle(null);
-        closeAtShutdown.remove();
         campaigns.forEach(attempt -> attempt.pending().fail(isClosed()));
         Running now = running.get();
         if (now != null) {
+            now.runner().closing();
             now.run().stop(Reason.ELECTION_CLOSED);
         }
         return now;
     }
 
-    private Running begin(LeaderTask task, @Nullable BodyThread thread) {
-        ElectionRun run = new ElectionRun(client, settings, recorder, task, thrown -> failure = thrown);
-        Running begun = new Running(run, thread);
+    private Running begin(ElectionRun.Task task, boolean blocks) {
+        LeaseRunner runner = new LeaseRunner(client.runtime()).inOtherThreads().untilClosed();
+        ElectionRun run = new ElectionRun(client, settings, recorder, runner, task, thrown -> failure = thrown);
+        Running begun = new Running(run, runner, blocks);
         if (!running.compareAndSet(null, begun)) {
             throw new IllegalStateException(
                     "The election " + path() + " is already running. Call run, runAsync or start once");
@@ -451,8 +461,8 @@ public final class LeaderElection implements AutoCloseable {
             running.set(null);
             throw isClosed();
         }
-        if (settings.closeAtShutdown()) {
-            closeAtShutdown.add();
+        if (settings.closeAtShutdown() && hasShutdownHook.compareAndSet(false, true)) {
+            ShutdownHook.add("pinfold-election-shutdown", this::closeBeforeExit, end);
         }
         latestRunGone = run.gone();
         return begun;

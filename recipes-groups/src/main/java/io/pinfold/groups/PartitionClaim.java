@@ -1,5 +1,6 @@
 package io.pinfold.groups;
 
+import io.pinfold.LeaseLostException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.UserCode;
@@ -7,11 +8,12 @@ import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Contention;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
-import io.pinfold.framework.LeasedCode;
 import io.pinfold.framework.PlaceNames;
 import io.pinfold.framework.PlaceTerms;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.SharedFuture;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.lease.LeasedWork;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -35,6 +37,7 @@ final class PartitionClaim {
      * @param member the id of this member
      * @param executor runs the steps of the partitioner
      * @param callbacks runs the user's listeners
+     * @param runner checks the leases for the listeners
      * @param owned the resources that are assigned and not yet revoked; thread-safe
      * @param onAssigned the user's listener for new resources
      * @param onRevoking the user's listener for resources to stop using
@@ -45,16 +48,20 @@ final class PartitionClaim {
             String member,
             SerialExecutor executor,
             SerialExecutor callbacks,
+            LeaseRunner runner,
             Set<String> owned,
             Consumer<Partition> onAssigned,
             Consumer<Partition> onRevoking) {}
+
+    /** One period of ownership. */
+    private record Owned(Partition partition, LeasedWork work) {}
 
     private final Context context;
     private final Predicate<String> isMine;
     private final String resource;
     private final BackgroundWork work;
     private @Nullable Contention attempt;
-    private @Nullable Lease lease;
+    private @Nullable Owned lease;
     private boolean revoking;
     /** Whether the user has the resource; confined to the executor of the listeners. */
     private boolean assigned;
@@ -125,12 +132,14 @@ final class PartitionClaim {
                 }));
     }
 
-    private void granted(Lease place) {
+    private void granted(Lease granted) {
         work.succeeded();
+        Owned place =
+                new Owned(new Partition(resource, granted), context.runner().begin(granted));
         lease = place;
         assign(place);
         SharedFuture.beforeCallers(
-                place.lost(),
+                granted.lost(),
                 why -> context.executor().execute(() -> {
                     if (place == lease) { // a busy process may learn of the loss when it has another place
                         revoke();
@@ -143,9 +152,9 @@ final class PartitionClaim {
      * Lets the user begin. If that fails, or the lease counts as lost for a moment, nobody works on the resource, so it is
      * repeated while the lease lasts.
      */
-    private void assign(Lease place) {
+    private void assign(Owned place) {
         context.callbacks()
-                .execute(() -> UserCode.call(() -> begin(LeasedCode.checked(place)))
+                .execute(() -> UserCode.call(() -> begin(place))
                         .whenComplete((begun, failure) -> context.executor().execute(() -> {
                             if (place != lease || revoking) {
                                 return;
@@ -158,18 +167,24 @@ final class PartitionClaim {
                         })));
     }
 
-    private void assignAgain(Lease place) {
+    private void assignAgain(Owned place) {
         if (place == lease && !revoking) {
             assign(place);
         }
     }
 
     /** Runs the user's listener, like {@link #end}. */
-    private boolean begin(Lease place) {
-        assigned = true;
-        context.owned().add(resource);
+    private boolean begin(Owned place) {
         try {
-            context.onAssigned().accept(new Partition(resource, place));
+            boolean started = place.work().tryRun(() -> {
+                assigned = true;
+                context.owned().add(resource);
+                context.onAssigned().accept(place.partition());
+            });
+            if (!started) {
+                throw new LeaseLostException(
+                        directory(), "The lease of " + resource + " was lost before its assignment");
+            }
             return true;
         } catch (Throwable failure) {
             context.owned().remove(resource);
@@ -179,7 +194,7 @@ final class PartitionClaim {
 
     /** Lets the owner stop, and then releases the resource. */
     private void revoke() {
-        Lease place = lease;
+        Owned place = lease;
         if (place == null || revoking) {
             return;
         }
@@ -194,22 +209,23 @@ final class PartitionClaim {
         });
     }
 
-    private void end(Lease place) {
+    private void end(Owned place) {
         if (assigned) {
             assigned = false;
             try {
-                context.onRevoking().accept(new Partition(resource, place));
+                place.work().runCleanup(() -> context.onRevoking().accept(place.partition()));
             } finally {
                 context.owned().remove(resource);
             }
         }
     }
 
-    private void giveBack(Lease place) {
+    private void giveBack(Owned place) {
         lease = null;
         revoking = false;
         CompletableFuture<Void> now = idle;
-        place.closeAsync().whenComplete((done, failure) -> now.complete(null));
+        place.partition().lease().closeAsync().whenComplete((done, failure) -> now.complete(null));
+        place.work().close();
         acquireOrRelease();
     }
 }

@@ -7,9 +7,11 @@ import io.pinfold.client.Blocking;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Subscription;
 import io.pinfold.framework.Codec;
+import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.lease.LeaseRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -59,6 +61,7 @@ public final class Partitioner implements AutoCloseable {
     private final String id;
     private final SerialExecutor executor;
     private final SerialExecutor callbacks;
+    private final LeaseRunner runner;
     private final Group<String> group;
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private final Set<String> owned = new ConcurrentSkipListSet<>();
@@ -76,9 +79,14 @@ public final class Partitioner implements AutoCloseable {
         this.id = id;
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
         this.callbacks = new SerialExecutor(client.runtime().callbackExecutor());
+        this.runner = new LeaseRunner(client.runtime())
+                .inOtherThreads()
+                .untilClosed()
+                .serial()
+                .interruptOnLoss(builder.interruptOnLoss);
         this.group = Group.at(client, ZnodePath.child(path, "members"), Codec.TEXT);
         PartitionClaim.Context context = new PartitionClaim.Context(
-                client, path, id, executor, callbacks, owned, builder.onAssigned, builder.onRevoking);
+                client, path, id, executor, callbacks, runner, owned, builder.onAssigned, builder.onRevoking);
         builder.resources.forEach(
                 resource -> claims.put(resource, new PartitionClaim(context, resource, this::isMine)));
     }
@@ -109,9 +117,13 @@ public final class Partitioner implements AutoCloseable {
         return group.members().ids();
     }
 
-    /** Leaves in the background: revokes all resources, and then releases them. Does not block. */
+    /**
+     * Leaves in the background: revokes all resources, and then releases them. Does not block; closing the client waits
+     * for the listeners.
+     */
     @Override
     public void close() {
+        runner.closing();
         executor.execute(() -> {
             if (leaving) {
                 return;
@@ -174,6 +186,27 @@ public final class Partitioner implements AutoCloseable {
                 && Rendezvous.ownerOf(resource, members).filter(id::equals).isPresent();
     }
 
+    /** A listener that may throw checked exceptions. The compiler chooses it for lambdas. */
+    @FunctionalInterface
+    public interface Listener extends Consumer<Partition> {
+        /**
+         * Handles a change of ownership.
+         *
+         * @param partition the resource with its lease
+         * @throws Exception if the listener fails, with the same effect as an unchecked exception
+         */
+        void acceptOrThrow(Partition partition) throws Exception;
+
+        @Override
+        default void accept(Partition partition) {
+            try {
+                acceptOrThrow(partition);
+            } catch (Exception e) {
+                throw Failures.rethrown(e);
+            }
+        }
+    }
+
     /** Options of a partitioner. Not thread-safe. */
     public static final class Builder {
         private final RecipeClient client;
@@ -182,6 +215,7 @@ public final class Partitioner implements AutoCloseable {
         private Duration settle = Duration.ofSeconds(1);
         private Consumer<Partition> onAssigned = partition -> {};
         private Consumer<Partition> onRevoking = partition -> {};
+        private boolean interruptOnLoss;
 
         private Builder(RecipeClient client, String path) {
             this.client = requireNonNull(client, () -> "The client for " + path + " is null");
@@ -231,6 +265,34 @@ public final class Partitioner implements AutoCloseable {
          */
         public Builder onRevoking(Consumer<Partition> listener) {
             this.onRevoking = requireNonNull(listener, "listener");
+            return this;
+        }
+
+        /**
+         * {@return this builder}
+         *
+         * @param listener like for {@link #onAssigned(Consumer)}, but it may throw checked exceptions
+         */
+        public Builder onAssigned(Listener listener) {
+            return onAssigned((Consumer<Partition>) listener);
+        }
+
+        /**
+         * {@return this builder}
+         *
+         * @param listener like for {@link #onRevoking(Consumer)}, but it may throw checked exceptions
+         */
+        public Builder onRevoking(Listener listener) {
+            return onRevoking((Consumer<Partition>) listener);
+        }
+
+        /**
+         * {@return this builder}
+         *
+         * <p>A running {@code onAssigned} is interrupted when the lease of its resource is lost. By default it is not.
+         */
+        public Builder interruptOnLoss() {
+            this.interruptOnLoss = true;
             return this;
         }
 

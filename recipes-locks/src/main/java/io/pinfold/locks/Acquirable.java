@@ -1,8 +1,11 @@
 package io.pinfold.locks;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A shared resource that callers acquire: a lock, one side of a read-write lock, or permits. Each successful call
@@ -12,9 +15,115 @@ import java.util.concurrent.CompletableFuture;
  * again at the end. However an attempt ends (success, timeout, cancellation, interrupt or failure), it leaves no znode
  * behind.
  *
+ * <p>Prefer {@link #withLock} and its variants to {@link #acquire()}: they check the lease before and after the work,
+ * interrupt the work when the lease is lost, and always release it. Closing the client waits for their work. For other
+ * implementations of this interface they need a {@link io.pinfold.framework.Lease} or a {@link LeaseSet}, and closing
+ * the client does not wait.
+ *
  * @param <L> the kind of lease
  */
 public interface Acquirable<L> {
+    /**
+     * Work without a result.
+     *
+     * @param <L> the kind of lease
+     * @param <E> the type of its exceptions
+     */
+    @FunctionalInterface
+    interface Work<L, E extends Exception> {
+        /**
+         * Does the work.
+         *
+         * @param lease has the fencing token; needs no closing
+         * @throws E if the work fails
+         */
+        void run(L lease) throws E;
+    }
+
+    /**
+     * Work with a result.
+     *
+     * @param <L> the kind of lease
+     * @param <T> the type of the result
+     * @param <E> the type of its exceptions
+     */
+    @FunctionalInterface
+    interface Computation<L, T, E extends Exception> {
+        /**
+         * Does the work.
+         *
+         * @param lease has the fencing token; needs no closing
+         * @return the result
+         * @throws E if the work fails
+         */
+        T call(L lease) throws E;
+    }
+
+    /**
+     * Acquires the resource like {@link #acquire()}, does the work in the calling thread, and releases the resource. If
+     * the lease is lost, the thread is interrupted; that interrupt is cleared before this method ends.
+     *
+     * @param work the work
+     * @param <E> the type of its exceptions
+     * @throws E if the work fails
+     * @throws io.pinfold.LeaseLostException if the lease was lost before the work returned, so that the work may be
+     *     incomplete, or may have overlapped with that of the next holder
+     * @throws InterruptedException if the thread is interrupted while it waits for the resource
+     */
+    default <E extends Exception> void withLock(Work<? super L, E> work) throws E, InterruptedException {
+        requireNonNull(work, "work");
+        LockedWork.run(this, acquire(), work);
+    }
+
+    /**
+     * Like {@link #withLock}, for work with a result.
+     *
+     * @param work the work
+     * @param <T> the type of its result
+     * @param <E> the type of its exceptions
+     * @return its result
+     * @throws E if the work fails
+     * @throws InterruptedException if the thread is interrupted while it waits for the resource
+     */
+    default <T, E extends Exception> T callWithLock(Computation<? super L, T, E> work) throws E, InterruptedException {
+        requireNonNull(work, "work");
+        return LockedWork.call(this, acquire(), work);
+    }
+
+    /**
+     * Like {@link #withLock}, if the resource becomes available within a time.
+     *
+     * @param timeout like for {@link #tryAcquire(Duration)}; it does not limit the work
+     * @param work the work
+     * @param <E> the type of its exceptions
+     * @return whether the work was done; false if the resource was not available in time
+     * @throws E if the work fails
+     * @throws InterruptedException if the thread is interrupted while it waits for the resource
+     */
+    default <E extends Exception> boolean tryWithLock(Duration timeout, Work<? super L, E> work)
+            throws E, InterruptedException {
+        requireNonNull(work, "work");
+        Optional<L> lease = tryAcquire(timeout);
+        if (lease.isPresent()) {
+            LockedWork.run(this, lease.get(), work);
+        }
+        return lease.isPresent();
+    }
+
+    /**
+     * Like {@link #withLock}, without blocking. The resource is released when the stage of the work completes.
+     *
+     * @param work starts the work on the client's callback executor, and returns a stage that completes when the work
+     *     has stopped. After it has returned, it learns of a loss from the lease's {@code lost()}
+     * @param <T> the type of its result
+     * @return a future of the result, which fails like {@link #withLock}. Cancelling or completing it withdraws the
+     *     attempt, but work that has started keeps the resource until it has stopped
+     */
+    default <T> CompletableFuture<T> withLockAsync(Computation<? super L, ? extends CompletionStage<T>, ?> work) {
+        requireNonNull(work, "work");
+        return LockedWork.callAsync(this, work);
+    }
+
     /**
      * Acquires the resource. Waits without a limit, also through outages and expired sessions.
      *

@@ -3,6 +3,7 @@ package io.pinfold.locks;
 import static java.util.Objects.requireNonNull;
 
 import io.pinfold.client.Blocking;
+import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Contention;
 import io.pinfold.framework.Lease;
@@ -80,6 +81,10 @@ final class ContentionLock<L extends Lease> implements Acquirable<L> {
         return Contention.enterInline(client, options)
                 .within(timeout)
                 .toFuture(place -> place.map(kind::granted).map(LeasedCode::checked));
+    }
+
+    ClientRuntime runtime() {
+        return client.runtime();
     }
 
     @Override

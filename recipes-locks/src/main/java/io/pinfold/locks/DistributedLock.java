@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.pinfold.Acl;
 import io.pinfold.ZnodePath;
+import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.BlockingRead;
 import io.pinfold.framework.Lease;
@@ -171,6 +172,10 @@ public final class DistributedLock implements Acquirable<Lease> {
      */
     public CompletableFuture<Boolean> forceRelease(LockPlace place) {
         return revocation.forceRelease(place);
+    }
+
+    ClientRuntime runtime() {
+        return client.runtime();
     }
 
     @Override

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.pinfold.Acl;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
+import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.BlockingRead;
 import io.pinfold.framework.Failures;
@@ -219,6 +220,10 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
         String directory = ZnodePath.parent(place.path());
         return new LockRevocation(client, directory.equals(options.locks()) ? directory : options.leases())
                 .forceRelease(place);
+    }
+
+    ClientRuntime runtime() {
+        return client.runtime();
     }
 
     @Override

@@ -12,6 +12,8 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.LeasedCode;
 import io.pinfold.framework.PlaceNames;
 import io.pinfold.framework.PlaceTerms;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.lease.LeasedWork;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -55,6 +57,7 @@ public final class JobGuard {
     private final JobOptions options;
     private final PlaceTerms place;
     private final DistributedLock lock;
+    private final LeaseRunner runner;
 
     /**
      * A job, which may throw any exception.
@@ -88,6 +91,7 @@ public final class JobGuard {
                 .withAcl(builder.acl)
                 .withData(options.owner().getBytes(StandardCharsets.UTF_8));
         this.lock = DistributedLock.at(client, running);
+        this.runner = new LeaseRunner(client.runtime()).interruptOnLoss(builder.interruptOnLoss);
     }
 
     /**
@@ -115,7 +119,8 @@ public final class JobGuard {
      * @return whether the job ran
      * @throws E if the job fails; the slot remains due
      * @throws InterruptedException if the thread is interrupted before the job starts
-     * @throws io.pinfold.LeaseLostException if the lease was lost before the job started, or before the slot was recorded
+     * @throws io.pinfold.LeaseLostException if the lease was lost before or during the job, or before the slot was
+     *     recorded. The slot remains due, unless the job runs at most once
      * @throws io.pinfold.OutcomeUnknownException if it is unknown whether the slot was recorded
      * @throws io.pinfold.PinfoldException if the read fails
      */
@@ -125,14 +130,14 @@ public final class JobGuard {
         if (due.isEmpty()) {
             return false;
         }
-        try (JobRun run = due.get()) {
-            LeasedCode.<JobRun, E>call(run.lease(), () -> {
-                        job.run(run);
-                        return run;
-                    })
-                    .orElseThrow(() -> new LeaseLostException(
-                            run.lease().path(), "The run " + run + " was lost before the job began"))
-                    .completeDespiteInterrupt(); // the job may have left the flag set, and must not run again for that
+        JobRun run = due.get();
+        try (LeasedWork work = runner.begin(run.lease());
+                run) {
+            work.call(() -> {
+                job.run(run);
+                return run;
+            });
+            run.completeDespiteInterrupt(); // the job may have left the flag set, and must not run again for that
         }
         return true;
     }
@@ -193,6 +198,7 @@ public final class JobGuard {
         private Duration offset = Duration.ZERO;
         private int catchUp;
         private boolean atMostOnce;
+        private boolean interruptOnLoss;
         private Duration holdAtLeast = Duration.ZERO;
         private InstantSource clock = InstantSource.system();
         private List<Acl> acl = Acl.OPEN;
@@ -262,6 +268,16 @@ public final class JobGuard {
          */
         public Builder atMostOnce() {
             this.atMostOnce = true;
+            return this;
+        }
+
+        /**
+         * {@return this builder}
+         *
+         * <p>The job of {@link JobGuard#runIfDue} is interrupted when its lease is lost. By default it is not.
+         */
+        public Builder interruptOnLoss() {
+            this.interruptOnLoss = true;
             return this;
         }
 

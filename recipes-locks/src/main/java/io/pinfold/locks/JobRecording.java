@@ -15,6 +15,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.SyncedRead;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -68,7 +69,13 @@ final class JobRecording {
      * ends the attempts: quotas and permissions change.
      */
     CompletableFuture<Void> writeFinished(Lease lease, long slot) {
-        return write(lease, record(lease, slot), refusal -> true);
+        return lease.isOver() // its znode may still exist, but the job was told to stop
+                ? CompletableFuture.failedFuture(lost(lease))
+                : write(lease, record(lease, slot), refusal -> true);
+    }
+
+    private static LeaseLostException lost(Lease lease) {
+        return new LeaseLostException(lease.path(), "The run " + lease.path() + " ended before it was recorded");
     }
 
     private byte[] record(Lease lease, long slot) {
@@ -117,12 +124,11 @@ final class JobRecording {
 
     /** {@return a future that completes if an attempt with a lost reply wrote the record before the lease was lost} */
     private CompletableFuture<Void> wasWritten(Lease lease, byte[] data, @Nullable OutcomeUnknownException unknown) {
-        LeaseLostException lost =
-                new LeaseLostException(lease.path(), "The run " + lease.path() + " ended before it was recorded");
+        LeaseLostException lost = lost(lease);
         if (unknown == null) {
             return CompletableFuture.failedFuture(lost);
         }
-        return async.get(options.path(), null)
+        return SyncedRead.get(async, options.path())
                 .exceptionallyCompose(failure ->
                         CompletableFuture.failedFuture(IdempotentWrite.outcome(unknown, Failures.causeOf(failure))))
                 .thenCompose(node -> Arrays.equals(node.data(), data)

@@ -3,6 +3,7 @@ package io.pinfold.locks;
 import static java.util.Objects.requireNonNull;
 
 import io.pinfold.client.Blocking;
+import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeasedCode;
@@ -109,6 +110,10 @@ public final class LockSet implements Acquirable<LeaseSet> {
 
     private PendingAcquire<LeaseSet> begin(Duration timeout) {
         return LockSetAttempt.begin(client, locks, timeout);
+    }
+
+    ClientRuntime runtime() {
+        return client.runtime();
     }
 
     @Override

@@ -93,6 +93,10 @@ final class TrackedAcquirable<L extends AutoCloseable> implements Acquirable<L> 
         return map(untracked.tryAcquireAsync(timeout), lease -> lease.map(tracking), lease -> lease.ifPresent(release));
     }
 
+    ClientRuntime runtime() {
+        return runtime;
+    }
+
     @Override
     public String toString() {
         return untracked.toString();

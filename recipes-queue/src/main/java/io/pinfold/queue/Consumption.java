@@ -1,11 +1,12 @@
 package io.pinfold.queue;
 
+import io.pinfold.ClientClosedException;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Failures;
-import io.pinfold.framework.LeaseState;
-import io.pinfold.framework.LeasedCode;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.mistakes.MistakeLog;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,6 +34,7 @@ public final class Consumption implements AutoCloseable {
     private final AtomicInteger workers;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final ClientRuntime runtime;
+    private final LeaseRunner runner;
     private final Duration firstPause;
     private final Executor handlers;
     private final Supplier<Optional<PinfoldException>> refusal;
@@ -40,29 +42,21 @@ public final class Consumption implements AutoCloseable {
     private volatile @Nullable PinfoldException failure;
 
     private Consumption(
-            int workers,
-            ClientRuntime runtime,
-            Duration firstPause,
-            Executor handlers,
-            Supplier<Optional<PinfoldException>> refusal) {
+            int workers, QueueOptions<?> options, Executor handlers, Supplier<Optional<PinfoldException>> refusal) {
         this.workers = new AtomicInteger(workers);
-        this.runtime = runtime;
-        this.firstPause = firstPause;
+        this.runtime = options.client().runtime();
+        this.runner = new LeaseRunner(runtime).inOtherThreads().interruptOnLoss(options.interruptOnLoss());
+        this.firstPause = options.redeliveryPause();
         this.handlers = handlers;
         this.refusal = refusal;
     }
 
     static <T> Consumption start(
-            WorkQueue<T> queue,
-            int workers,
-            ClientRuntime runtime,
-            Duration firstPause,
-            Executor handlers,
-            Handler<T> handler) {
+            WorkQueue<T> queue, int workers, QueueOptions<T> options, Executor handlers, Handler<T> handler) {
         if (workers < 1) {
             throw new IllegalArgumentException("A consumption needs at least 1 worker, not " + workers);
         }
-        Consumption consumption = new Consumption(workers, runtime, firstPause, handlers, queue::refusal);
+        Consumption consumption = new Consumption(workers, options, handlers, queue::refusal);
         for (int i = 0; i < workers; i++) {
             consumption.new Worker<>(queue, handler).next();
         }
@@ -80,7 +74,7 @@ public final class Consumption implements AutoCloseable {
 
     /**
      * Stops taking items, and releases those that wait for a thread of the executor. Does not block. Handlers that are
-     * running continue. To be called also after the executor was shut down, which may have dropped their tasks.
+     * running continue, and closing the client waits for them. To be called also after the executor was shut down, which may have dropped their tasks.
      */
     @Override
     public void close() {
@@ -110,11 +104,7 @@ public final class Consumption implements AutoCloseable {
 
     /** {@return the first pause, doubled for each earlier failure} */
     private Duration pause(int failures) {
-        Duration pause = firstPause;
-        for (int i = 1; i < failures && pause.compareTo(LONGEST_PAUSE) < 0; i++) {
-            pause = pause.multipliedBy(2);
-        }
-        return pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE;
+        return io.pinfold.internal.Backoff.delay(firstPause, LONGEST_PAUSE, failures - 1);
     }
 
     /** Handles items one after the other. Confined to one step at a time. */
@@ -129,6 +119,11 @@ public final class Consumption implements AutoCloseable {
         }
 
         void next() {
+            if (runner.isClientClosing()) {
+                end(new ClientClosedException(
+                        queue.path(), "Cannot take from " + queue.path() + ": its client was closed"));
+                return;
+            }
             untilClosed(queue.claimAsync()).whenComplete((delivery, trouble) -> {
                 if (delivery != null) {
                     begin(delivery);
@@ -157,35 +152,30 @@ public final class Consumption implements AutoCloseable {
 
         private boolean run(ClaimDelivery<T> delivery) {
             refusals = 0;
-            UserCode.call(() -> handle(delivery))
-                    .thenCompose(Worker::finish)
-                    .whenComplete((nothing, trouble) -> handled(delivery, trouble));
+            LeasedWork work = runner.begin(delivery);
+            UserCode.call(() -> !runner.isClientClosing() && work.tryRun(() -> handle(delivery)))
+                    .thenCompose(started -> finish(delivery, work))
+                    .whenComplete((nothing, trouble) -> handled(delivery, work, trouble));
             return true;
         }
 
-        private ClaimDelivery<T> handle(ClaimDelivery<T> delivery) throws Exception {
-            LeasedCode.<Boolean, Exception>call(delivery, () -> {
-                boolean isReceived = delivery.receive();
-                if (isReceived) {
-                    handler.handle(delivery);
-                }
-                return isReceived;
-            });
-            return delivery;
+        private void handle(ClaimDelivery<T> delivery) {
+            if (delivery.receive()) {
+                handler.handle(delivery);
+            }
         }
 
         /** Does not block, because the reply may need this thread. */
-        private static CompletableFuture<Void> finish(ClaimDelivery<?> delivery) {
+        private static CompletableFuture<Void> finish(ClaimDelivery<?> delivery, LeasedWork work) {
             delivery.returnIfUnseen(); // it may have been lost while it waited for a thread
-            LeaseState state = delivery.state();
-            if (state == LeaseState.HELD || state == LeaseState.UNCERTAIN) {
+            if (!work.isLost() && !delivery.isOver()) {
                 return delivery.ackAsync();
             }
             delivery.close(); // the loss may not be final, and the item would stay claimed
             return CompletableFuture.completedFuture(null);
         }
 
-        private void handled(Delivery<T> delivery, @Nullable Throwable trouble) {
+        private void handled(Delivery<T> delivery, LeasedWork work, @Nullable Throwable trouble) {
             if (trouble != null) {
                 delivery.nack(pause(delivery.count()));
                 LOG.warn(
@@ -195,6 +185,7 @@ public final class Consumption implements AutoCloseable {
                         delivery.count(),
                         Failures.innermost(trouble));
             }
+            work.close();
             next();
         }
 

@@ -1,5 +1,7 @@
 package io.pinfold.queue;
 
+import io.pinfold.framework.Failures;
+
 /**
  * Handles items for {@link WorkQueue#consume}.
  *
@@ -15,4 +17,29 @@ public interface Handler<T> {
      * @param delivery the item with its claim
      */
     void handle(Delivery<T> delivery);
+
+    /**
+     * A handler that may throw checked exceptions.
+     *
+     * @param <T> the type of the items
+     */
+    @FunctionalInterface
+    interface Throwing<T> extends Handler<T> {
+        /**
+         * Like {@link #handle}.
+         *
+         * @param delivery the item with its claim
+         * @throws Exception if the code fails, with the same effect as an unchecked exception
+         */
+        void handleOrThrow(Delivery<T> delivery) throws Exception;
+
+        @Override
+        default void handle(Delivery<T> delivery) {
+            try {
+                handleOrThrow(delivery);
+            } catch (Exception e) {
+                throw Failures.rethrown(e);
+            }
+        }
+    }
 }

@@ -20,6 +20,7 @@ record QueueOptions<T>(
         int bucketSize,
         Duration redeliveryPause,
         @Nullable Duration handlingTimeout,
+        boolean interruptOnLoss,
         String consumer,
         boolean isDeadLetters) {
 
@@ -40,6 +41,7 @@ record QueueOptions<T>(
                 bucketSize,
                 redeliveryPause,
                 null,
+                interruptOnLoss,
                 consumer,
                 true);
     }

@@ -338,7 +338,31 @@ public final class WorkQueue<T> implements AutoCloseable {
     public Consumption consume(int workers, Executor threads, Handler<T> handler) {
         requireNonNull(threads, "threads");
         requireNonNull(handler, "handler");
-        return Consumption.start(this, workers, context.runtime(), queueOptions.redeliveryPause(), threads, handler);
+        return Consumption.start(this, workers, queueOptions, threads, handler);
+    }
+
+    /**
+     * Like {@link #consume(int, Handler)}, for a handler that may throw checked exceptions. The compiler chooses this
+     * method for lambdas.
+     *
+     * @param workers the number of items that are handled at the same time
+     * @param handler handles an item
+     * @return the consumption, which must be closed
+     */
+    public Consumption consume(int workers, Handler.Throwing<T> handler) {
+        return consume(workers, (Handler<T>) handler);
+    }
+
+    /**
+     * Like {@link #consume(int, Executor, Handler)}, for a handler that may throw checked exceptions.
+     *
+     * @param workers the number of items that are handled at the same time
+     * @param threads runs the handlers
+     * @param handler handles an item
+     * @return the consumption, which must be closed
+     */
+    public Consumption consume(int workers, Executor threads, Handler.Throwing<T> handler) {
+        return consume(workers, threads, (Handler<T>) handler);
     }
 
     // ---- dead letters, other queues --------------------------------------------------------------------------------

@@ -30,6 +30,7 @@ public final class WorkQueueBuilder<T> {
     private int bucketSize = DEFAULT_BUCKET_SIZE;
     private Duration redeliveryPause = Duration.ofSeconds(1);
     private @Nullable Duration handlingTimeout;
+    private boolean interruptOnLoss;
     private @Nullable String consumer;
 
     WorkQueueBuilder(RecipeClient client, String path, Codec<T> codec) {
@@ -162,6 +163,16 @@ public final class WorkQueueBuilder<T> {
         return this;
     }
 
+    /**
+     * {@return this builder}
+     *
+     * <p>A handler of {@link WorkQueue#consume} is interrupted when its claim is lost. By default it is not.
+     */
+    public WorkQueueBuilder<T> interruptOnLoss() {
+        this.interruptOnLoss = true;
+        return this;
+    }
+
     /** {@return the queue} */
     public WorkQueue<T> build() {
         String name = consumer;
@@ -176,6 +187,7 @@ public final class WorkQueueBuilder<T> {
                 bucketSize,
                 redeliveryPause,
                 handlingTimeout,
+                interruptOnLoss,
                 name == null ? client.runtime().processName() : name,
                 false));
     }

@@ -83,6 +83,9 @@ public final class ClientSession {
     /** Whether the application has closed the client, and until when the session tries to tell a server. */
     private boolean closing;
 
+    /** Whether the session is only kept alive, so that its ephemeral znodes remain until it is closed. */
+    private boolean refusesCalls;
+
     private long closeByNanos;
     private Loss endedBy = Loss.CLOSED;
 
@@ -200,7 +203,7 @@ public final class ClientSession {
 
     /** {@return whether calls are still sent; if not, fails this one} */
     private boolean accepts(Call call) {
-        boolean isOver = phase == Phase.ENDED || closing;
+        boolean isOver = phase == Phase.ENDED || refusesCalls;
         if (isOver) {
             call.lost(endedBy, Progress.NOT_SENT);
         }
@@ -222,15 +225,28 @@ public final class ClientSession {
         return watches.removeLeftOver();
     }
 
+    /** Fails all calls from now on, as {@link #close} does, but keeps the session alive. No other session follows it. */
+    public void refuseCalls() {
+        stopSending();
+        if (!identity.exists()) {
+            end(Loss.CLOSED, "the client was closed");
+        }
+    }
+
+    private void stopSending() {
+        flush(); // earlier requests, above all deletions, must still be executed
+        refusesCalls = true;
+        pending.loseUnsent(Loss.CLOSED);
+    }
+
     /** Ends the session on the server if that is possible before the deadline. Calls that were not sent yet fail. */
     public void close(long nowNanos, long deadlineNanos) {
         if (phase == Phase.ENDED || closing) {
             return;
         }
-        flush(); // earlier requests, above all deletions, must still be executed
+        stopSending();
         closing = true;
         closeByNanos = deadlineNanos;
-        pending.loseUnsent(Loss.CLOSED);
         if (phase == Phase.ATTACHED) {
             sendClose();
         } else if (!identity.exists()) {
@@ -621,7 +637,7 @@ public final class ClientSession {
         pending.loseUnsent(Loss.SESSION);
         renewals.clear();
         watches.endOneShots();
-        if (closing) {
+        if (refusesCalls) {
             end(Loss.CLOSED, "the client was closed");
         } else {
             servers.beginRound();

@@ -1,8 +1,10 @@
 package io.pinfold.spring;
 
-import io.pinfold.ClientClosedException;
 import io.pinfold.client.PinfoldClient;
-import java.util.concurrent.atomic.AtomicInteger;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.ActiveWork;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 
@@ -11,10 +13,13 @@ import org.springframework.beans.factory.DisposableBean;
  * instances would do it at the same time. If the process ends first, they wait for the session timeout. Thread-safe.
  */
 final class ClientCloser implements DisposableBean {
-    /** The application itself, and each work that goes on. */
-    private final AtomicInteger users = new AtomicInteger(1);
-
+    private final Duration timeout;
     private volatile @Nullable PinfoldClient client;
+
+    /** @param timeout how long the application waits for the work */
+    ClientCloser(Duration timeout) {
+        this.timeout = timeout;
+    }
 
     /** {@return the client, which this object closes from now on} */
     PinfoldClient closing(PinfoldClient created) {
@@ -22,26 +27,18 @@ final class ClientCloser implements DisposableBean {
         return created;
     }
 
-    /**
-     * Keeps the client open until the work ends.
-     *
-     * @throws ClientClosedException if it is too late: the session has ended, or is about to
-     */
-    void workBegins() {
-        if (users.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
-            throw new ClientClosedException(null, "The application is closed");
-        }
-    }
-
-    void workEnds() {
-        PinfoldClient last = client;
-        if (users.decrementAndGet() == 0 && last != null) {
-            last.close();
-        }
-    }
-
     @Override
     public void destroy() {
-        workEnds();
+        PinfoldClient owned = client;
+        if (owned != null) {
+            new LeaseRunner(owned.runtime()).awaitFinishingWork(timeout); // destroyed beans may have closed recipes
+            CompletableFuture<Void> finished =
+                    LeaseRunner.activeWork(owned.runtime()).ended(ActiveWork.Work::isFinishing);
+            if (finished.isDone()) {
+                owned.close();
+            } else {
+                var unused = finished.thenRun(() -> new Thread(owned::close, "pinfold-client-close").start());
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.pinfold.spring;
 import io.pinfold.client.UserCode;
 import io.pinfold.election.Leadership;
 import io.pinfold.evidence.Checklist;
+import io.pinfold.internal.lease.LeasedWork;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -101,7 +102,7 @@ final class LeaderBeans {
      *
      * @return completes when all have stopped; fails if one could not be started
      */
-    CompletableFuture<Void> run(Leadership leadership, LeaseCalls calls, String thread) {
+    CompletableFuture<Void> run(Leadership leadership, LeasedWork calls, String thread) {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         if (beans.isEmpty()) {
             return leadership.ended().thenApply(end -> null);
@@ -110,14 +111,14 @@ final class LeaderBeans {
         return stopped;
     }
 
-    private void run(Leadership leadership, LeaseCalls calls, CompletableFuture<Void> stopped) {
+    private void run(Leadership leadership, LeasedWork calls, CompletableFuture<Void> stopped) {
         Deque<Bean> started = new ArrayDeque<>();
         Throwable thrown = start(calls, started);
         if (thrown == null) {
             leadership.ended().join();
         }
         working = List.of();
-        started.forEach(this::stop);
+        calls.runCleanup(() -> started.forEach(this::stop));
         busy = "";
         if (thrown == null) {
             stopped.complete(null);
@@ -127,10 +128,10 @@ final class LeaderBeans {
     }
 
     /** {@return what a bean threw; null if all were started, or the leadership is over} */
-    private @Nullable Throwable start(LeaseCalls calls, Deque<Bean> started) {
+    private @Nullable Throwable start(LeasedWork calls, Deque<Bean> started) {
         for (Bean bean : beans) {
             busy = "the bean " + bean.name() + " is being started";
-            CompletableFuture<Boolean> start = UserCode.call(() -> calls.run(() -> {
+            CompletableFuture<Boolean> start = UserCode.call(() -> calls.tryRun(() -> {
                 started.push(bean);
                 bean.lifecycle().start();
             }));

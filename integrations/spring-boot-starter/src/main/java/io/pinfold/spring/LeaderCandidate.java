@@ -5,6 +5,9 @@ import io.pinfold.election.LeaderElection;
 import io.pinfold.election.Leadership;
 import io.pinfold.evidence.Checklist;
 import io.pinfold.framework.StalledWork;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.lease.LeasedWork;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,25 +23,25 @@ final class LeaderCandidate {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderCandidate.class);
 
     /** One leadership with the calls that run during it. */
-    private record Term(Leadership leadership, LeaseCalls calls) {}
+    private record Term(Leadership leadership, LeasedWork calls) {}
 
     private final RecipeClient client;
     private final String path;
     private final LeaderBeans beans;
-    private final ClientCloser closer;
+    private final LeaseRunner runner;
     private final Lock lock = new ReentrantLock();
     private @Nullable LeaderElection election;
     /** Completes when the election is closed and the leader's work has ended. */
-    private CompletableFuture<Void> run = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<Void> run = CompletableFuture.completedFuture(null);
 
     private volatile @Nullable Term term;
     private volatile boolean hasWork;
 
-    LeaderCandidate(RecipeClient client, String path, InstantSource clock, ClientCloser closer) {
+    LeaderCandidate(RecipeClient client, String path, InstantSource clock) {
         this.client = client;
         this.path = path;
         this.beans = new LeaderBeans(clock);
-        this.closer = closer;
+        this.runner = new LeaseRunner(client.runtime()).untilClosed();
     }
 
     /** Something in this instance has {@link LeaderOnly} with the name of the election. */
@@ -59,7 +62,7 @@ final class LeaderCandidate {
     void call(Work work) throws Exception {
         Term now = term;
         if (now != null && now.leadership().isHeld()) {
-            now.calls().run(work::run);
+            now.calls().tryRun(work::run);
         }
     }
 
@@ -94,8 +97,8 @@ final class LeaderCandidate {
         }
     }
 
-    /** {@return completes when the leader's work has ended} Does not wait for the servers, which may not answer. */
-    CompletableFuture<Void> stop() {
+    /** Leaves the election. Does not block. */
+    void stop() {
         lock.lock();
         try {
             LeaderElection running = election;
@@ -103,17 +106,20 @@ final class LeaderCandidate {
             if (running != null) {
                 var unused = running.closeAsync();
             }
-            return run.handle((end, thrown) -> null);
         } finally {
             lock.unlock();
         }
     }
 
+    /** {@return whether the work has ended in time, or the calling thread does it; call {@link #stop} first} Does not wait for the servers. */
+    boolean awaitStop(Duration timeout) {
+        return runner.await(run, timeout);
+    }
+
     /** Ends with the leadership, or fails when a bean could not be started; then another candidate has its turn. */
     private CompletionStage<?> lead(Leadership leadership) {
         LOG.info("leadership-began election={} token={}", path, leadership.fencingToken());
-        Term begun = new Term(leadership, new LeaseCalls(leadership));
-        closer.workBegins();
+        Term begun = new Term(leadership, runner.begin(leadership));
         term = begun;
         CompletableFuture<Void> working = beans.run(leadership, begun.calls(), "leader" + path);
         return CompletableFuture.anyOf(leadership.ended(), working)
@@ -121,8 +127,10 @@ final class LeaderCandidate {
                 .thenCompose(reason -> {
                     LOG.info("leadership-ended election={} reason={}", path, reason);
                     term = null;
-                    return CompletableFuture.allOf(begun.calls().end(), working);
-                })
-                .whenComplete((stopped, thrown) -> closer.workEnds());
+                    begun.calls().interrupt();
+                    var unused = working.whenComplete(
+                            (stopped, thrown) -> begun.calls().close());
+                    return CompletableFuture.allOf(begun.calls().ended(), working);
+                });
     }
 }

@@ -4,9 +4,9 @@ import java.lang.reflect.Method;
 import java.util.Set;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -40,7 +40,7 @@ final class LeaderOnlyMethods extends AnnotatedMethods<LeaderOnly> {
      *
      * @param known the names of those that the election starts
      */
-    record Beans(ListableBeanFactory beans, Set<String> known)
+    record Beans(ConfigurableListableBeanFactory beans, Set<String> known)
             implements BeanPostProcessor, SmartInitializingSingleton {
         /**
          * Finds beans that the leader would not start: lazy ones, which nobody else creates, and those that no processor has seen,
@@ -74,6 +74,7 @@ final class LeaderOnlyMethods extends AnnotatedMethods<LeaderOnly> {
                                     + " has @LeaderOnly, and would be started on every instance; return false from isAutoStartup()");
                 }
                 known.add(beanName);
+                beans.registerDependentBean(beanName, LeadersCloser.BEAN);
                 beans.getBean(Leaders.class)
                         .candidate(annotation.value())
                         .beans()

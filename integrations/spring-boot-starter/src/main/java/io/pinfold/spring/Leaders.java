@@ -3,11 +3,13 @@ package io.pinfold.spring;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.election.Leadership;
 import io.pinfold.evidence.Checklist;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
@@ -15,19 +17,21 @@ import org.springframework.context.SmartLifecycle;
  * from the start of the application to its end, and gives its leaderships back before other beans stop. Thread-safe.
  */
 public final class Leaders implements SmartLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(Leaders.class);
+
     private final RecipeClient client;
     private final RecipePaths recipePaths;
     private final Map<String, LeaderCandidate> candidates = new ConcurrentHashMap<>();
     private final InstantSource clock;
-    private final ClientCloser closer;
+    private final Duration stopTimeout;
     private volatile boolean running;
     private boolean wasStarted;
 
-    Leaders(RecipeClient client, RecipePaths recipePaths, InstantSource clock, ClientCloser closer) {
+    Leaders(RecipeClient client, RecipePaths recipePaths, InstantSource clock, Duration stopTimeout) {
         this.client = client;
         this.recipePaths = recipePaths;
         this.clock = clock;
-        this.closer = closer;
+        this.stopTimeout = stopTimeout;
     }
 
     /**
@@ -61,11 +65,11 @@ public final class Leaders implements SmartLifecycle {
     /** {@return the candidate of this instance, which campaigns if the application has started} */
     private LeaderCandidate stand(String election) {
         LeaderCandidate found = candidates.computeIfAbsent(
-                election, name -> new LeaderCandidate(client, recipePaths.election(name), clock, closer));
+                election, name -> new LeaderCandidate(client, recipePaths.election(name), clock));
         if (running) {
             found.start();
             if (!running) { // stopped meanwhile, perhaps before it was started
-                var unused = found.stop();
+                found.stop();
             }
         }
         return found;
@@ -75,6 +79,10 @@ public final class Leaders implements SmartLifecycle {
     void answer(Checklist checks, String check) {
         checks.good(check); // there may be no candidates
         candidates.values().forEach(each -> each.answer(checks, check));
+    }
+
+    RecipePaths recipePaths() {
+        return recipePaths;
     }
 
     /** Called before Spring starts all beans that do not run. */
@@ -92,21 +100,29 @@ public final class Leaders implements SmartLifecycle {
         candidates.values().forEach(LeaderCandidate::start);
     }
 
+    /** Like {@link #stop()}, and then runs the callback. */
     @Override
     public void stop(Runnable callback) {
-        var unused = end().whenComplete((done, never) -> callback.run());
+        stop();
+        callback.run();
     }
 
-    /** {@return completes when the work of all leaders has ended} */
-    CompletableFuture<Void> end() {
-        running = false;
-        return CompletableFuture.allOf(
-                candidates.values().stream().map(LeaderCandidate::stop).toArray(CompletableFuture<?>[]::new));
-    }
-
+    /** Ends all leaderships, and waits for the leader's work up to {@code spring.lifecycle.timeout-per-shutdown-phase}. */
     @Override
     public void stop() {
-        stop(() -> {});
+        if (!running) {
+            return;
+        }
+        running = false;
+        long startNanos = System.nanoTime();
+        candidates.values().forEach(LeaderCandidate::stop);
+        for (LeaderCandidate each : candidates.values()) {
+            if (!each.awaitStop(stopTimeout.minusNanos(System.nanoTime() - startNanos))) {
+                LOG.warn(
+                        "leader-works-on reason=its work has not ended within {}; no other instance leads before",
+                        stopTimeout);
+            }
+        }
     }
 
     @Override

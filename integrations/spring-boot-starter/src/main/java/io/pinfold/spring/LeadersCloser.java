@@ -1,37 +1,49 @@
 package io.pinfold.spring;
 
-import io.pinfold.client.Blocking;
-import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 
 /**
- * Ends the leaderships of an application that is closed before Spring stops any bean. If Spring stopped a bean of the leader first,
- * nobody could learn when that has finished: message listeners answer a second stop at once. Immutable.
+ * Ends the leaderships before Spring stops or destroys a bean of the leader. If Spring stopped such a bean first, nobody
+ * could learn when that has finished: message listeners answer a second stop at once.
  *
- * @param timeout how long the application waits for the leader's work
+ * <p>This bean is registered as dependent on each bean of the leader, which puts it first also when the context is only
+ * stopped or paused, or fails to start. It never starts by itself, because Spring would start those beans with it.
  */
-record LeadersCloser(ApplicationContext context, Leaders leaders, Duration timeout)
-        implements ApplicationListener<ContextClosedEvent> {
-    private static final Logger LOG = LoggerFactory.getLogger(LeadersCloser.class);
+record LeadersCloser(ApplicationContext context, Leaders leaders)
+        implements ApplicationListener<ContextClosedEvent>, SmartLifecycle, DisposableBean {
+    static final String BEAN = "pinfoldLeadersCloser";
 
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
-        if (event.getApplicationContext() != context) {
-            return; // that of a child, which is closed alone
+        if (event.getApplicationContext() == context) { // a child is closed alone
+            leaders.stop();
         }
-        try {
-            Blocking.get(leaders.end(), timeout.toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (TimeoutException | ExecutionException e) {
-            LOG.warn(
-                    "leader-works-on reason=its work has not ended within {}; no other instance leads before", timeout);
-        }
+    }
+
+    @Override
+    public void start() {}
+
+    @Override
+    public void stop() {
+        leaders.stop();
+    }
+
+    @Override
+    public void destroy() {
+        leaders.stop();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return leaders.isRunning();
+    }
+
+    @Override
+    public boolean isAutoStartup() {
+        return false;
     }
 }

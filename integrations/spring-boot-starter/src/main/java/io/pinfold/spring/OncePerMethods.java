@@ -53,19 +53,7 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
     @Override
     void call(Method method, OncePer annotation, Work work) throws Exception {
         JobGuard guard = guards.computeIfAbsent(new Job(work.type(), method), job -> guard(job, annotation));
-        ClientCloser closer = beans.getBean(ClientCloser.class);
-        closer.workBegins();
-        try {
-            guard.runIfDue(run -> {
-                LeaseCalls calls = new LeaseCalls(run.lease());
-                var unused = run.lease().lost().thenCompose(lost -> calls.end());
-                if (!calls.run(() -> OncePerRun.call(run, work))) {
-                    run.lease().ensureHeld();
-                }
-            });
-        } finally {
-            closer.workEnds(); // the run is recorded
-        }
+        guard.runIfDue(run -> OncePerRun.call(run, work));
     }
 
     private JobGuard guard(Job job, OncePer annotation) {
@@ -73,7 +61,8 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
         JobGuard.Builder builder = JobGuard.builder(
                         beans.getBean(PinfoldClient.class),
                         beans.getBean(RecipePaths.class).job(name))
-                .catchUp(annotation.catchUp());
+                .catchUp(annotation.catchUp())
+                .interruptOnLoss();
         schedule(annotation, job.method()).apply(builder);
         return (annotation.atMostOnce() ? builder.atMostOnce() : builder).build();
     }

@@ -9,9 +9,9 @@ import java.time.InstantSource;
 import java.util.concurrent.ConcurrentHashMap;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -58,9 +58,9 @@ public class PinfoldAutoConfiguration {
 
     /** Spring destroys it before everything that was created earlier, such as the servers. */
     @Bean
-    ClientCloser pinfoldClientCloser(ObjectProvider<EmbeddedServers> embedded) {
+    ClientCloser pinfoldClientCloser(ObjectProvider<EmbeddedServers> embedded, Environment environment) {
         embedded.ifAvailable(servers -> {});
-        return new ClientCloser();
+        return new ClientCloser(shutdownTimeout(environment));
     }
 
     @Bean(destroyMethod = "")
@@ -90,18 +90,24 @@ public class PinfoldAutoConfiguration {
     }
 
     @Bean
-    Leaders pinfoldLeaders(PinfoldClient client, RecipePaths recipePaths, ClientCloser closer) {
-        return new Leaders(client, recipePaths, InstantSource.system(), closer);
+    Leaders pinfoldLeaders(PinfoldClient client, RecipePaths recipePaths, Environment environment) {
+        return new Leaders(client, recipePaths, InstantSource.system(), shutdownTimeout(environment));
+    }
+
+    @Bean(LeadersCloser.BEAN)
+    LeadersCloser pinfoldLeadersCloser(ApplicationContext context, Leaders leaders) {
+        return new LeadersCloser(context, leaders);
     }
 
     @Bean
-    LeadersCloser pinfoldLeadersCloser(ApplicationContext context, Leaders leaders) {
-        return new LeadersCloser(
-                context,
-                leaders,
-                Binder.get(context.getEnvironment())
-                        .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
-                        .orElse(SHUTDOWN_TIMEOUT));
+    WorkAwaiter pinfoldWorkAwaiter(PinfoldClient client, Environment environment) {
+        return new WorkAwaiter(client, shutdownTimeout(environment));
+    }
+
+    private static Duration shutdownTimeout(Environment environment) {
+        return Binder.get(environment)
+                .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
+                .orElse(SHUTDOWN_TIMEOUT);
     }
 
     @Bean
@@ -120,7 +126,7 @@ public class PinfoldAutoConfiguration {
     }
 
     @Bean
-    static LeaderOnlyMethods.Beans pinfoldLeaderOnlyBeans(ListableBeanFactory beans) {
+    static LeaderOnlyMethods.Beans pinfoldLeaderOnlyBeans(ConfigurableListableBeanFactory beans) {
         return new LeaderOnlyMethods.Beans(beans, ConcurrentHashMap.newKeySet());
     }
 
@@ -194,8 +200,8 @@ public class PinfoldAutoConfiguration {
     static class Integration {
         @Bean
         @ConditionalOnMissingBean(LockRegistry.class)
-        PinfoldLockRegistry pinfoldLockRegistry(PinfoldClient client, RecipePaths recipePaths, ClientCloser closer) {
-            return new PinfoldLockRegistry(client, recipePaths, closer);
+        PinfoldLockRegistry pinfoldLockRegistry(PinfoldClient client, RecipePaths recipePaths) {
+            return new PinfoldLockRegistry(client, recipePaths);
         }
     }
 
@@ -204,8 +210,8 @@ public class PinfoldAutoConfiguration {
     static class ShedLock {
         @Bean
         @ConditionalOnMissingBean(LockProvider.class)
-        PinfoldLockProvider pinfoldLockProvider(PinfoldClient client, RecipePaths recipePaths, ClientCloser closer) {
-            return new PinfoldLockProvider(client, recipePaths, closer);
+        PinfoldLockProvider pinfoldLockProvider(PinfoldClient client, RecipePaths recipePaths) {
+            return new PinfoldLockProvider(client, recipePaths);
         }
     }
 }

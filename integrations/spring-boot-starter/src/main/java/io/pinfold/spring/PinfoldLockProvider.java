@@ -2,8 +2,11 @@ package io.pinfold.spring;
 
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Lease;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.locks.DistributedLock;
 import java.lang.ref.Cleaner;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -11,25 +14,29 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.LockingTaskExecutor;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
 /**
- * Locks for ShedLock. A lock is free again when it was unlocked, but not before its {@code lockAtLeastFor}, and as soon as the
- * session of a process that died is over. {@code lockAtMostFor} is for locks that nothing can unlock any more: it does not end
- * the lock of a task that still runs. {@code unlock()} throws a {@link io.pinfold.LeaseLostException} if the lock was lost
- * before. Thread-safe.
+ * Locks for ShedLock. A lock is free again when it was unlocked or its session has ended, but never before its {@code
+ * lockAtLeastFor}. {@code lockAtMostFor} is for locks that nothing can unlock any more: it does not end the lock of a task
+ * that still runs.
+ *
+ * <p>A task that ShedLock runs is interrupted when its lock is lost. Code that calls {@link #lock} itself is not, because it
+ * may pass the lock to another thread. In both cases {@code unlock()} throws a {@link io.pinfold.LeaseLostException} if the
+ * lock was lost before. Thread-safe.
  */
 public final class PinfoldLockProvider implements LockProvider {
     private static final Cleaner CLEANER = Cleaner.create();
 
     private final RecipeClient client;
     private final RecipePaths recipePaths;
-    private final ClientCloser closer;
+    private final LeaseRunner runner;
 
-    PinfoldLockProvider(RecipeClient client, RecipePaths recipePaths, ClientCloser closer) {
+    PinfoldLockProvider(RecipeClient client, RecipePaths recipePaths) {
         this.client = client;
         this.recipePaths = recipePaths;
-        this.closer = closer;
+        this.runner = new LeaseRunner(client.runtime()).interruptOnLoss(true);
     }
 
     @Override
@@ -37,96 +44,99 @@ public final class PinfoldLockProvider implements LockProvider {
         try {
             return DistributedLock.at(client, recipePaths.lock(configuration.getName()))
                     .tryAcquire()
-                    .map(lease -> new Taken(configuration, lease, closer));
+                    .flatMap(lease -> begin(configuration, lease));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();
         }
     }
 
+    private Optional<SimpleLock> begin(LockConfiguration configuration, Lease lease) {
+        LeasedWork work = runner.begin(lease);
+        MinimumHold minimum = new MinimumHold(client, recipePaths.minimumHold(configuration.getName()), lease);
+        Task task = new Task(lease, work, work.enter(isCalledByShedLock()), minimum);
+        boolean started = false;
+        try {
+            started = minimum.tryBegin(configuration) && !work.isOver();
+            return started ? Optional.of(new Taken(configuration, task)) : Optional.empty();
+        } finally {
+            if (!started) {
+                task.end(System.nanoTime());
+            }
+        }
+    }
+
+    /** ShedLock's executor runs the task in the thread that took the lock. */
+    private static boolean isCalledByShedLock() {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.anyMatch(
+                        frame -> LockingTaskExecutor.class.isAssignableFrom(frame.getDeclaringClass())));
+    }
+
+    /** One run of a task, through all extensions of its lock. */
+    private record Task(Lease lease, LeasedWork work, LeasedWork.Call call, MinimumHold minimum) {
+        /** Ends the work now, and releases the lock at the given time. */
+        void end(long releaseNanos) {
+            call.close();
+            long left = releaseNanos - System.nanoTime();
+            if (left <= 0) {
+                lease.close();
+            } else {
+                var unused = new CompletableFuture<Void>()
+                        .completeOnTimeout(null, left, TimeUnit.NANOSECONDS)
+                        .thenRun(lease::close);
+            }
+            work.close();
+        }
+    }
+
     /** A lock that its task has not given back yet. */
     private static final class Taken extends AbstractSimpleLock {
-        private final Lease lease;
-        private final Forgotten forgotten;
+        private final Task task;
         private final long sinceNanos = System.nanoTime();
+        private final AtomicBoolean used = new AtomicBoolean();
 
-        Taken(LockConfiguration configuration, Lease lease, ClientCloser closer) {
+        Taken(LockConfiguration configuration, Task task) {
             super(configuration);
-            this.lease = lease;
-            this.forgotten = new Forgotten(
-                    lease, sinceNanos + configuration.getLockAtMostFor().toNanos(), closer);
-            CLEANER.register(this, forgotten);
+            this.task = task;
+            CLEANER.register(this, ifForgotten(task, used, after(configuration.getLockAtMostFor())));
+        }
+
+        /** Static, because the action must not refer to the lock. */
+        private static Runnable ifForgotten(Task task, AtomicBoolean used, long releaseNanos) {
+            return () -> {
+                if (!used.get()) {
+                    task.end(releaseNanos);
+                }
+            };
+        }
+
+        private long after(Duration time) {
+            return sinceNanos + time.toNanos();
         }
 
         @Override
         protected void doUnlock() {
+            used.set(true);
             try {
-                lease.ensureHeld(); // otherwise another instance may have run the task at the same time
+                task.work().ensureNotLost(); // otherwise another instance may have run the task at the same time
             } finally {
-                closeAt(sinceNanos + lockConfiguration.getLockAtLeastFor().toNanos(), lease);
-                forgotten.end();
+                // Instances with release 0.2 know only the lease, so it is kept although the time is recorded.
+                task.end(after(lockConfiguration.getLockAtLeastFor()));
             }
         }
 
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
-            try {
-                if (!lease.isOver()) { // without a connection, too: the task goes on, and nothing else would keep its
-                    // lock
-                    return Optional.of(new Taken(extended, lease, forgotten.closer));
-                }
-                // ShedLock does not unlock what it could not extend.
-                closeAt(forgotten.limitNanos(), lease);
+            used.set(true);
+            if (task.lease().isOver()) {
+                task.work().interrupt();
+                task.end(after(lockConfiguration.getLockAtMostFor())); // ShedLock does not unlock it any more
                 return Optional.empty();
-            } finally {
-                forgotten.end();
             }
-        }
-    }
-
-    /** Gives back a lock after its {@code lockAtMostFor} if nothing can unlock it any more: the task has lost it. */
-    private static final class Forgotten implements Runnable {
-        private final Lease lease;
-        private final long limitNanos;
-        private final ClientCloser closer;
-        private final AtomicBoolean isOver = new AtomicBoolean();
-
-        Forgotten(Lease lease, long limitNanos, ClientCloser closer) {
-            this.lease = lease;
-            this.limitNanos = limitNanos;
-            this.closer = closer;
-            closer.workBegins();
-        }
-
-        /** {@return whether it was not over before} */
-        boolean end() {
-            boolean isFirst = isOver.compareAndSet(false, true);
-            if (isFirst) {
-                closer.workEnds();
-            }
-            return isFirst;
-        }
-
-        long limitNanos() {
-            return limitNanos;
-        }
-
-        @Override
-        public void run() {
-            if (end()) {
-                closeAt(limitNanos, lease);
-            }
-        }
-    }
-
-    private static void closeAt(long nanos, Lease lease) {
-        long left = nanos - System.nanoTime();
-        if (left <= 0) {
-            lease.close();
-        } else {
-            var unused = new CompletableFuture<Void>()
-                    .completeOnTimeout(null, left, TimeUnit.NANOSECONDS)
-                    .thenRun(lease::close);
+            // Also without a connection: the task continues, and nothing else would keep its lock.
+            task.minimum().change(extended);
+            return Optional.of(new Taken(extended, task));
         }
     }
 }

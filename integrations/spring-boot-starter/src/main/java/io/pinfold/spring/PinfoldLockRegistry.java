@@ -3,6 +3,8 @@ package io.pinfold.spring;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.pinfold.client.RecipeClient;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.locks.ThreadOwnedLock;
 import java.util.Set;
@@ -23,12 +25,12 @@ public final class PinfoldLockRegistry implements LockRegistry {
     /** What is held has to stay the same object, although its holder may not keep it. */
     private final Set<Held> held = ConcurrentHashMap.newKeySet();
 
-    private final ClientCloser closer;
+    private final LeaseRunner runner;
 
-    PinfoldLockRegistry(RecipeClient client, RecipePaths recipePaths, ClientCloser closer) {
+    PinfoldLockRegistry(RecipeClient client, RecipePaths recipePaths) {
         this.client = client;
         this.recipePaths = recipePaths;
-        this.closer = closer;
+        this.runner = new LeaseRunner(client.runtime());
     }
 
     @Override
@@ -40,6 +42,8 @@ public final class PinfoldLockRegistry implements LockRegistry {
 
     private final class Held implements Lock {
         private final ThreadOwnedLock lock;
+        /** Ends the holder's work; guarded by the lock. */
+        private Runnable endWork = () -> {};
 
         Held(ThreadOwnedLock lock) {
             this.lock = lock;
@@ -76,18 +80,12 @@ public final class PinfoldLockRegistry implements LockRegistry {
 
         /** The lock stays when the application is closed, until its holder has finished. */
         private void begin() {
-            if (lock.holdCount() > 1) {
-                return;
-            }
-            boolean hasBegun = false;
-            try {
-                closer.workBegins();
-                hasBegun = true;
+            if (lock.holdCount() == 1) {
+                LeasedWork work = runner.begin(lock.lease());
+                LeasedWork.Call call = work.enter(false);
+                work.close(); // it ends with the call
+                endWork = call::close;
                 held.add(this);
-            } finally {
-                if (!hasBegun) {
-                    lock.unlock();
-                }
             }
         }
 
@@ -97,11 +95,12 @@ public final class PinfoldLockRegistry implements LockRegistry {
                 lock.unlock();
                 return;
             }
+            Runnable end = endWork;
             held.remove(this);
             try {
                 lock.unlock();
             } finally {
-                closer.workEnds();
+                end.run();
             }
         }
 

@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -42,6 +43,23 @@ final class ProtectionCheck implements InstantiationAwareBeanPostProcessor, Smar
     ProtectionCheck(ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment) {
         this.beans = beans;
         this.environment = environment;
+        if (AotDetector.useGeneratedArtifacts() && !hasServers()) {
+            refuseIgnoredServers();
+        }
+    }
+
+    /** Ahead-of-time processing evaluates the conditions of beans at build time, so a later setting cannot add them. */
+    private void refuseIgnoredServers() {
+        for (String property : List.of("pinfold.servers", "pinfold.embedded.enabled")) {
+            if (!environment.getProperty(property, "false").equalsIgnoreCase("false")) {
+                throw new UnprotectedException(
+                        property
+                                + " is set, but would be ignored: the application was processed ahead of time without it.",
+                        "Set " + property
+                                + " at build time too. The value of pinfold.servers may be a placeholder then,"
+                                + " because the one at the start overrides it.");
+            }
+        }
     }
 
     /**

@@ -67,6 +67,9 @@ record SessionHealth(Verdict.Result result, Map<String, String> details) {
             all.bad(CONFIG, stale);
             details.put(CONFIG, stale);
         }
+        if (leaders.recipePaths().unnamed()) { // harmless for the only application of an ensemble
+            details.put("root", RecipePaths.UNNAMED);
+        }
         return new SessionHealth(all.verdict().result(), details);
     }
 }

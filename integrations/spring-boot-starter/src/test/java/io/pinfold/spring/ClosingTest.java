@@ -189,10 +189,11 @@ class ClosingTest {
     /** The session has ended, so the lock protects nothing. */
     @Test
     void lockThatIsTakenWhileTheApplicationClosesIsRefused(PinfoldClient client) {
-        ClientCloser closer = new ClientCloser();
+        ClientCloser closer = new ClientCloser(Duration.ZERO);
+        closer.closing(client);
         RecipePaths paths = new RecipePaths("/closing");
-        LockProvider shedLock = new PinfoldLockProvider(client, paths, closer);
-        Lock lock = new PinfoldLockRegistry(client, paths, closer).obtain("order");
+        LockProvider shedLock = new PinfoldLockProvider(client, paths);
+        Lock lock = new PinfoldLockRegistry(client, paths).obtain("order");
 
         closer.destroy();
 

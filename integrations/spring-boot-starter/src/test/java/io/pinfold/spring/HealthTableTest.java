@@ -37,7 +37,7 @@ class HealthTableTest {
         SimulatedEnsemble.run(3, 1, ensemble -> {
             PinfoldClient client = ensemble.client("application");
             client.create("/app/config", new byte[0], CreateOptions.PERSISTENT.withParents());
-            Leaders leaders = new Leaders(client, new RecipePaths("/app"), InstantSource.system(), new ClientCloser());
+            Leaders leaders = new Leaders(client, new RecipePaths("/app"), InstantSource.system(), Duration.ZERO);
             try (ConfigTree config = ConfigTree.at(client, "/app/config")) {
                 ensemble.await(config.ready());
                 missing.from(ensemble, client);

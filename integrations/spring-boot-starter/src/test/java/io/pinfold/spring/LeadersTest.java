@@ -12,6 +12,7 @@ import io.pinfold.testing.junit.PinfoldTest;
 import io.pinfold.testing.kit.TestEnsemble;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -71,7 +72,7 @@ class LeadersTest {
         ensemble.faults().isolate(client);
         await().until(() -> client.sessionState() != SessionState.CONNECTED);
 
-        assertThat(leaders.end()).succeedsWithin(Duration.ofSeconds(15));
+        assertThat(CompletableFuture.runAsync(leaders::stop)).succeedsWithin(Duration.ofSeconds(15));
 
         assertThat(importer.isRunning()).isFalse();
         ensemble.faults().restore(client);
@@ -80,7 +81,7 @@ class LeadersTest {
     /** The work may be that of another instance, which cannot lead now. */
     @Test
     void leaderWithoutWorkIsUnknown(TestEnsemble ensemble) {
-        Leaders leaders = new Leaders(ensemble.client("web"), new RecipePaths("/web"), now::get, new ClientCloser());
+        Leaders leaders = new Leaders(ensemble.client("web"), new RecipePaths("/web"), now::get, Duration.ofMinutes(1));
         leaders.start();
 
         await().until(() -> leaders.leadership("importer").isPresent());
@@ -99,7 +100,7 @@ class LeadersTest {
         ExecutorService caller = Executors.newSingleThreadExecutor();
         try {
             for (int round = 0; round < 5_000; round++) {
-                Leaders leaders = new Leaders(client, new RecipePaths("/stopping"), now::get, new ClientCloser());
+                Leaders leaders = new Leaders(client, new RecipePaths("/stopping"), now::get, Duration.ofMinutes(1));
                 leaders.start();
                 CountDownLatch began = new CountDownLatch(1);
                 Future<?> calls = caller.submit(() -> {
@@ -124,7 +125,7 @@ class LeadersTest {
     }
 
     private Leaders leaders(PinfoldClient client, Lifecycle bean) {
-        Leaders leaders = new Leaders(client, new RecipePaths("/app"), now::get, new ClientCloser());
+        Leaders leaders = new Leaders(client, new RecipePaths("/app"), now::get, Duration.ofMinutes(1));
         leaders.candidate("leader").beans().add("importer", bean);
         leaders.start();
         return leaders;

@@ -25,7 +25,7 @@ class PinfoldLockProviderTest {
     @Test
     void lockThatIsExtendedWithoutConnectionIsNotFreeWhileItsTaskRuns(TestEnsemble ensemble) {
         PinfoldClient client = ensemble.client("job");
-        LockProvider locks = new PinfoldLockProvider(client, new RecipePaths("/app"), new ClientCloser());
+        LockProvider locks = new PinfoldLockProvider(client, new RecipePaths("/app"));
         SimpleLock lock = locks.lock(lasting(Duration.ofMillis(1))).orElseThrow();
         ensemble.faults().isolate(client);
         await().atMost(Duration.ofMinutes(1)).until(() -> client.sessionState() != SessionState.CONNECTED);
@@ -42,7 +42,7 @@ class PinfoldLockProviderTest {
     @Test
     void taskLearnsThatAnotherInstanceMayHaveRunBesideIt(TestEnsemble ensemble) throws Exception {
         PinfoldClient client = ensemble.client("lost");
-        LockProvider locks = new PinfoldLockProvider(client, new RecipePaths("/lost"), new ClientCloser());
+        LockProvider locks = new PinfoldLockProvider(client, new RecipePaths("/lost"));
         SimpleLock lock = locks.lock(lasting(Duration.ofDays(1))).orElseThrow();
 
         ensemble.faults().expire(client);

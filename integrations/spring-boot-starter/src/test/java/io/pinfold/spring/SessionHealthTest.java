@@ -24,7 +24,7 @@ class SessionHealthTest {
                         .readOnly(true)
                         .sessionTimeout(Duration.ofSeconds(3))
                         .build()) {
-            Leaders leaders = new Leaders(client, new RecipePaths("/app"), InstantSource.system(), new ClientCloser());
+            Leaders leaders = new Leaders(client, new RecipePaths("/app"), InstantSource.system(), Duration.ZERO);
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> SessionHealth.of(client, leaders, null, null).result() == Verdict.Result.GOOD);
 

@@ -1,6 +1,7 @@
 package io.pinfold.simulator.life.habits;
 
 import io.pinfold.election.Leader;
+import io.pinfold.election.LeaderBody;
 import io.pinfold.election.LeaderElection;
 import io.pinfold.election.LeaderObserver;
 import io.pinfold.election.Leadership;
@@ -60,7 +61,8 @@ final class ElectionHabit implements Habit {
                                 () -> election.tryCampaign((Duration) Refused.NOTHING.get(0)));
                     }
                     try {
-                        election.run(leadership -> lead(process, leadership));
+                        // The cast selects the method that the released library has too.
+                        election.run((LeaderBody) leadership -> lead(process, leadership));
                     } catch (io.pinfold.PinfoldException refused) {
                         world.pause(Duration.ofSeconds(1)); // the caller learned of it, and goes on
                     }

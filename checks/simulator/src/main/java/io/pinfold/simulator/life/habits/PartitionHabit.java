@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** All processes divide shards among them; opening a shard fails now and then. */
 final class PartitionHabit implements Habit {
@@ -28,13 +29,15 @@ final class PartitionHabit implements Habit {
 
     @Override
     public void begin(LifeProcess process) {
+        Consumer<Partition> open = shard -> opened(process, shard); // the type that the released library has too
+        Consumer<Partition> close = shard -> closed(process, shard);
         world.start(process.name() + ".shards", () -> {
             while (world.isBusy()) {
                 try {
                     Partitioner shards = Partitioner.builder(process.client(), PATH)
                             .resources(SHARDS)
-                            .onAssigned(shard -> opened(process, shard))
-                            .onRevoking(shard -> closed(process, shard))
+                            .onAssigned(open)
+                            .onRevoking(close)
                             .join(process.name(), Duration.ofSeconds(30));
                     process.closeLater("partitioner", shards::close);
                     return;

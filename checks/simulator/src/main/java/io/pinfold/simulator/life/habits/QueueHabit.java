@@ -5,6 +5,7 @@ import io.pinfold.PinfoldException;
 import io.pinfold.framework.Codec;
 import io.pinfold.queue.Consumption;
 import io.pinfold.queue.Delivery;
+import io.pinfold.queue.Handler;
 import io.pinfold.queue.PutOptions;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.simulator.life.Application;
@@ -42,7 +43,8 @@ final class QueueHabit implements Habit {
     public void begin(LifeProcess process) {
         WorkQueue<String> queue = queue(process);
         Pool pool = new Pool(world, process.name() + "-handlers", 1 + world.below("queue.pool", 2));
-        Consumption workers = queue.consume(4, pool, delivery -> handle(process, delivery));
+        Handler<String> handler = delivery -> handle(process, delivery); // the type that the released library has too
+        Consumption workers = queue.consume(4, pool, handler);
         process.closeLater("consumption", () -> {
             workers.close();
             pool.shutdown();

@@ -3,9 +3,12 @@ package io.pinfold.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.testing.junit.PinfoldTest;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -13,29 +16,30 @@ import org.junit.jupiter.api.Timeout;
 
 @PinfoldTest
 @Timeout(180)
-class LeaseCallsTest {
+class NestedWorkTest {
     /** As when a job calls a method of the leader, and the session of both is lost. */
     @Test
     void callIsInterruptedAlthoughAnotherOneWithinTookTheInterrupt(PinfoldClient client) throws Exception {
-        LeaseCalls job = new LeaseCalls(DistributedLock.at(client, "/job").acquire());
-        LeaseCalls leader = new LeaseCalls(DistributedLock.at(client, "/leader").acquire());
+        LeaseRunner runner = new LeaseRunner(client.runtime());
+        LeasedWork job = runner.begin(DistributedLock.at(client, "/job").acquire());
+        LeasedWork leader = runner.begin(DistributedLock.at(client, "/leader").acquire());
         CountDownLatch began = new CountDownLatch(1);
         CountDownLatch bothAreOver = new CountDownLatch(1);
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
-        LeaseCalls.Call step = () -> {
+        LeasedWork.Task<Exception> step = () -> {
             began.countDown();
             while (bothAreOver.getCount() > 0) {
                 Thread.onSpinWait();
             }
         };
-        LeaseCalls.Call steps = () -> {
-            leader.run(step);
+        LeasedWork.Task<Exception> steps = () -> {
+            leader.tryRun(step);
             interrupted.complete(Thread.currentThread().isInterrupted());
         };
         CompletableFuture<Boolean> isInterruptedAfterwards = CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        job.run(steps);
+                        job.tryRun(steps);
                     } catch (Exception e) {
                         throw new IllegalStateException(e);
                     }
@@ -44,7 +48,11 @@ class LeaseCallsTest {
                 task -> new Thread(task).start());
 
         began.await();
-        CompletableFuture<Void> ended = CompletableFuture.allOf(job.end(), leader.end());
+        for (LeasedWork work : List.of(job, leader)) {
+            work.interrupt();
+            work.close();
+        }
+        CompletableFuture<Void> ended = CompletableFuture.allOf(job.ended(), leader.ended());
         bothAreOver.countDown();
 
         assertThat(interrupted).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(true);

@@ -1,25 +1,26 @@
-package io.pinfold.client;
+package io.pinfold.internal.shutdown;
 
 import java.util.concurrent.CompletableFuture;
 
 /** Runs a task when the JVM shuts down, unless it has become unnecessary before. Stateless. */
-final class ShutdownHook {
+public final class ShutdownHook {
     private ShutdownHook() {}
 
     /**
      * Registers a task.
      *
+     * @param name the name of the thread
      * @param task runs concurrently with all other hooks
      * @param end when it completes, the hook is removed, so that nothing stays in memory
      * @return the hook
      */
-    static Thread add(Runnable task, CompletableFuture<?> end) {
-        Thread hook = new Thread(null, task, "pinfold-client-shutdown", 0, false);
+    public static Thread add(String name, Runnable task, CompletableFuture<?> end) {
+        Thread hook = new Thread(null, task, name, 0, false);
         try {
             Runtime.getRuntime().addShutdownHook(hook);
             end.whenComplete((result, failure) -> remove(hook));
         } catch (IllegalStateException shuttingDown) {
-            return hook; // the application opened a client in its own shutdown hook, and closes it there
+            return hook; // the application opened something in its own shutdown hook, and closes it there
         }
         return hook;
     }

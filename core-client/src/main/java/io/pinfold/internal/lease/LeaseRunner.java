@@ -1,0 +1,146 @@
+package io.pinfold.internal.lease;
+
+import io.pinfold.client.Blocking;
+import io.pinfold.client.ClientRuntime;
+import io.pinfold.framework.Lease;
+import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.internal.shutdown.BoundedWait;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the application's code under the leases of one recipe. The recipe configures a runner, and then {@linkplain
+ * #begin begins} a {@link LeasedWork} for each lease. Thread-safe once it is configured.
+ */
+public final class LeaseRunner {
+    private final @Nullable ClientRuntime runtime;
+    private final ActiveWork active;
+    private @Nullable ClassLoader classLoader;
+    private boolean interruptOnLoss;
+    private boolean serial;
+    private volatile boolean finishing = true;
+
+    /**
+     * Creates a runner that neither interrupts code nor changes its class loader.
+     *
+     * @param runtime belongs to the client whose {@code close()} waits for the code; null if the client is unknown
+     */
+    public LeaseRunner(@Nullable ClientRuntime runtime) {
+        this.runtime = runtime;
+        this.active = runtime == null ? new ActiveWork() : activeWork(runtime);
+    }
+
+    /**
+     * {@return the work under all leases of a client}
+     *
+     * @param runtime belongs to the client
+     */
+    public static ActiveWork activeWork(ClientRuntime runtime) {
+        return runtime.shared(ActiveWork.class, ActiveWork::new);
+    }
+
+    /** {@return this runner} The code runs in other threads, with the context class loader of the calling thread. */
+    public LeaseRunner inOtherThreads() {
+        classLoader = Thread.currentThread().getContextClassLoader();
+        return this;
+    }
+
+    /**
+     * {@return this runner}
+     *
+     * @param interrupt whether the code is interrupted when its lease is lost
+     */
+    public LeaseRunner interruptOnLoss(boolean interrupt) {
+        interruptOnLoss = interrupt;
+        return this;
+    }
+
+    /** {@return this runner} Its work lasts until the recipe is {@linkplain #closing closed} or the lease is lost. */
+    public LeaseRunner untilClosed() {
+        finishing = false;
+        return this;
+    }
+
+    /** {@return this runner} The code of all its leases shares one serial executor, so none of it can wait for the rest. */
+    public LeaseRunner serial() {
+        serial = true;
+        return this;
+    }
+
+    /**
+     * {@return the work under a lease, which the caller must close}
+     *
+     * @param lease the lease, which the caller releases
+     */
+    public LeasedWork begin(Lease lease) {
+        return begin(List.of(lease));
+    }
+
+    /**
+     * {@return the work under several leases, which is over when one of them is}
+     *
+     * @param leases at least one lease
+     */
+    public LeasedWork begin(List<Lease> leases) {
+        return LeasedWork.begin(this, leases, active, interruptOnLoss);
+    }
+
+    /** The recipe is being closed, so a closing client keeps the leases valid while the code stops. */
+    public void closing() {
+        finishing = true;
+    }
+
+    /** {@return whether the client is closing, so that the recipe should not start more work by itself} */
+    public boolean isClientClosing() {
+        return active.isClientClosing();
+    }
+
+    /**
+     * Waits until the recipe has stopped, unless its own code calls this method. Logs the work that takes too long.
+     *
+     * @param stopped completes when the recipe has stopped
+     * @param timeout the maximum time to wait
+     * @return false after the timeout
+     */
+    public boolean await(CompletableFuture<?> stopped, Duration timeout) {
+        Predicate<ActiveWork.Work> own = work -> work instanceof LeasedWork leased && leased.belongsTo(this);
+        return active.has(own.and(active.ofCallingThread())) || await(stopped, timeout, own);
+    }
+
+    /**
+     * Waits for the client's work that ends by itself, whichever runner began it. Skips the work of the calling thread,
+     * and work for which an earlier wait has timed out. Logs the work that takes too long.
+     *
+     * @param timeout the maximum time to wait
+     */
+    public void awaitFinishingWork(Duration timeout) {
+        Predicate<ActiveWork.Work> awaited =
+                active.ofCallingThread().or(active.givenUp()).negate().and(ActiveWork.Work::isFinishing);
+        await(active.ended(awaited), timeout, awaited);
+    }
+
+    private boolean await(CompletableFuture<?> event, Duration timeout, Predicate<ActiveWork.Work> awaited) {
+        BoundedWait wait = new BoundedWait(runtime == null ? System::nanoTime : runtime::nanoTime, Blocking::get);
+        boolean inTime = wait.until(event, Blocking.toNanos(timeout));
+        if (!inTime) {
+            active.giveUp(awaited, "it keeps its lease until it returns or the session ends");
+        }
+        return inTime;
+    }
+
+    @Nullable
+    ClassLoader classLoader() {
+        return classLoader;
+    }
+
+    boolean isSerial() {
+        return serial;
+    }
+
+    boolean isFinishing() {
+        return finishing;
+    }
+}

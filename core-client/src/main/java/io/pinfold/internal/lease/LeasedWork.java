@@ -1,0 +1,308 @@
+package io.pinfold.internal.lease;
+
+import io.pinfold.LeaseLostException;
+import io.pinfold.client.UserCode;
+import io.pinfold.framework.Failures;
+import io.pinfold.framework.Lease;
+import io.pinfold.framework.LeaseState;
+import io.pinfold.framework.LeasedCode.Code;
+import io.pinfold.framework.SharedFuture;
+import io.pinfold.internal.shutdown.ActiveWork;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The application's work under one lease: any number of calls of its code, in any threads. A closing client waits until
+ * the recipe has closed this object, so the recipe closes it after it has recorded the result. Thread-safe.
+ */
+@SuppressWarnings("try") // a call only has to be open while the code runs
+public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
+    /** The calls of all leases that were interrupted and still run. Calls can be nested in one thread. */
+    private static final Queue<Call> INTERRUPTED = new ConcurrentLinkedQueue<>();
+
+    private static final ThreadLocal<@Nullable Boolean> INTERRUPTING = new ThreadLocal<>();
+
+    /**
+     * The application's code, without a result.
+     *
+     * @param <E> the type of its exceptions
+     */
+    @FunctionalInterface
+    public interface Task<E extends Exception> {
+        /**
+         * Runs the code.
+         *
+         * @throws E if it fails
+         */
+        void run() throws E;
+    }
+
+    private final LeaseRunner runner;
+    private final List<Lease> leases;
+    private final List<String> paths;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile boolean lossReported;
+
+    private final List<Call> calls = new CopyOnWriteArrayList<>();
+    /** Guards the end of a call against interrupts, so that no thread is interrupted after its call. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private volatile boolean interrupted;
+    private volatile boolean closed;
+
+    private LeasedWork(LeaseRunner runner, List<Lease> leases) {
+        this.runner = runner;
+        this.leases = leases;
+        this.paths = leases.stream().map(Lease::path).toList();
+    }
+
+    static LeasedWork begin(LeaseRunner runner, List<Lease> leases, ActiveWork active, boolean interruptOnLoss) {
+        LeasedWork work = new LeasedWork(runner, leases);
+        var unused = work.ended.thenRun(active.add(work)::remove);
+        if (interruptOnLoss) {
+            leases.forEach(lease -> SharedFuture.beforeCallers(lease.lost(), why -> work.interrupt()));
+        }
+        return work;
+    }
+
+    /**
+     * Runs code in the calling thread, and checks the lease immediately before and after it.
+     *
+     * @param code the code
+     * @param <T> the type of its result
+     * @param <E> the type of its exceptions
+     * @return its result
+     * @throws LeaseLostException if the code did not start, outlived the lease, or threw the interrupt for its loss
+     * @throws E if the code fails
+     */
+    public <T, E extends Exception> T call(Code<T, E> code) throws E {
+        T result = start(code);
+        ensureNotLost();
+        return result;
+    }
+
+    private <T, E extends Exception> T start(Code<T, E> code) throws E {
+        try (Call call = new Call(true)) {
+            if (isOver()) {
+                throw lost("before the code started");
+            }
+            return code.call();
+        } catch (Exception failure) {
+            if (failure instanceof InterruptedException && wasInterrupted()) {
+                LeaseLostException lost = lost("while the code ran");
+                lost.addSuppressed(failure);
+                throw lost;
+            }
+            throw failure;
+        }
+    }
+
+    /**
+     * Like {@link #call}, for code that continues in the background.
+     *
+     * @param code starts the work, and returns a stage that completes when the work has stopped
+     * @param <T> the type of its result
+     * @return a future that completes after the stage and the second check
+     */
+    public <T> CompletableFuture<T> callAsync(Callable<? extends CompletionStage<T>> code) {
+        CompletableFuture<CompletionStage<T>> started = UserCode.call(() -> start(code::call));
+        return Failures.unwrapped(started.thenCompose(Function.identity()).thenApply(result -> {
+            ensureNotLost();
+            return result;
+        }));
+    }
+
+    /**
+     * Runs code in the calling thread, unless the lease is over. A caller that records the work as done must check
+     * {@link #isLost} afterwards.
+     *
+     * @param code the code
+     * @param <E> the type of its exceptions
+     * @return whether the code started
+     * @throws E if the code fails
+     */
+    public <E extends Exception> boolean tryRun(Task<E> code) throws E {
+        try (Call call = new Call(true)) {
+            if (isOver()) {
+                return false;
+            }
+            code.run();
+            return true;
+        }
+    }
+
+    /**
+     * Runs the code that stops the work. It runs even if the lease is over, and is not interrupted.
+     *
+     * @param code the code
+     */
+    public void runCleanup(Runnable code) {
+        try (Call call = new Call(false)) {
+            code.run();
+        }
+    }
+
+    /**
+     * {@return a call of the calling thread, for frameworks that run the code themselves between two methods}
+     *
+     * @param interruptible whether the thread is certain to run the code until the call is closed
+     */
+    public Call enter(boolean interruptible) {
+        return new Call(interruptible);
+    }
+
+    /** {@return whether no more code can start} */
+    public boolean isOver() {
+        return closed || interrupted || leases.stream().anyMatch(Lease::isOver);
+    }
+
+    /** {@return whether the lease is lost, or was reported as lost at some time, so that the code may have stopped early} */
+    public boolean isLost() {
+        return leases.stream().anyMatch(lease -> lease.state() == LeaseState.LOST) || lossReported;
+    }
+
+    /** Throws a {@link LeaseLostException} if the work {@linkplain #isLost is lost}. */
+    public void ensureNotLost() {
+        if (isLost()) {
+            throw lost("while the code ran");
+        }
+    }
+
+    private LeaseLostException lost(String when) {
+        String path = leases.stream()
+                .filter(Lease::isOver)
+                .findFirst()
+                .orElse(leases.get(0))
+                .path();
+        return new LeaseLostException(path, "The lease " + path + " was lost " + when + ". The work is not complete");
+    }
+
+    /** Interrupts the calls that are running, once, and lets no more code start. The interrupt ends with its call. */
+    public void interrupt() {
+        lock.lock();
+        try {
+            if (interrupted) {
+                return;
+            }
+            interrupted = true;
+            for (Call call : calls) {
+                if (call.interruptible) {
+                    INTERRUPTED.add(call);
+                    interrupt(call.thread);
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static void interrupt(Thread thread) {
+        INTERRUPTING.set(true);
+        try {
+            thread.interrupt();
+        } finally {
+            INTERRUPTING.remove();
+        }
+    }
+
+    /** {@return whether the calling thread is inside {@link Thread#interrupt()} because some lease has ended} */
+    public static boolean isInterrupting() {
+        return INTERRUPTING.get() != null;
+    }
+
+    /** {@return whether {@link #interrupt()} was called} */
+    public boolean wasInterrupted() {
+        return interrupted;
+    }
+
+    /** Lets no more code start. The work ends when the running calls have returned. Does not block. */
+    @Override
+    public void close() {
+        closed = true;
+        endIfIdle();
+    }
+
+    /** {@return a future that completes when this object is closed and all its calls have returned} */
+    public CompletableFuture<Void> ended() {
+        return ended;
+    }
+
+    private void endIfIdle() {
+        if (closed && calls.isEmpty()) {
+            ended.complete(null);
+        }
+    }
+
+    boolean belongsTo(LeaseRunner candidate) {
+        return runner == candidate;
+    }
+
+    @Override
+    public List<String> paths() {
+        return paths;
+    }
+
+    @Override
+    public List<Thread> threads() {
+        return calls.stream().map(call -> call.thread).toList();
+    }
+
+    @Override
+    public Object group() {
+        return runner.isSerial() ? runner : paths;
+    }
+
+    @Override
+    public boolean isFinishing() {
+        return runner.isFinishing();
+    }
+
+    @Override
+    public void lossReported() {
+        lossReported = true;
+    }
+
+    /** One execution of the code by one thread. It is registered before the lease is checked, so it misses no interrupt. */
+    public final class Call implements AutoCloseable {
+        private final Thread thread = Thread.currentThread();
+        private final @Nullable ClassLoader previousLoader = thread.getContextClassLoader();
+        private final boolean interruptible;
+
+        private Call(boolean interruptible) {
+            this.interruptible = interruptible;
+            if (runner.classLoader() != null) {
+                thread.setContextClassLoader(runner.classLoader());
+            }
+            calls.add(this);
+        }
+
+        /** Ends the call. Clears the interrupt that it received, unless an enclosing call was interrupted too. */
+        @Override
+        public void close() {
+            lock.lock();
+            try {
+                calls.remove(this);
+            } finally {
+                lock.unlock();
+            }
+            if (INTERRUPTED.remove(this) && thread.equals(Thread.currentThread())) {
+                var unused = Thread.interrupted();
+                if (INTERRUPTED.stream().anyMatch(call -> call.thread.equals(thread))) {
+                    interrupt(thread);
+                }
+            }
+            if (runner.classLoader() != null) {
+                thread.setContextClassLoader(previousLoader);
+            }
+            endIfIdle();
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.pinfold.spring;
+
+import io.pinfold.client.net.ClientEnvironment;
+import io.pinfold.client.net.NettyEnvironment;
+import io.pinfold.client.net.ServerConnection;
+import io.pinfold.client.net.ServerConnectionListener;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A real client environment whose clock can skip ahead, as if the process had been paused. */
+final class PausableEnvironment implements ClientEnvironment {
+    private final ClientEnvironment real = new NettyEnvironment(null);
+    private final AtomicLong skippedNanos = new AtomicLong();
+    private final Map<Object, Runnable> timers = new ConcurrentHashMap<>();
+
+    /** An hour passes. The leases are lost, but nothing has noticed that yet. */
+    void pause() {
+        skippedNanos.addAndGet(Duration.ofHours(1).toNanos());
+    }
+
+    /** Runs the timers that became due during the pause. */
+    void fireTimers() {
+        timers.keySet().forEach(key -> real.execute(() -> fire(key)));
+    }
+
+    private void fire(Object key) {
+        Runnable task = timers.remove(key);
+        if (task != null) {
+            task.run();
+        }
+    }
+
+    @Override
+    public Cancellable schedule(long delayNanos, Runnable task) {
+        Object key = new Object();
+        timers.put(key, task);
+        Cancellable timer = real.schedule(delayNanos, () -> fire(key));
+        return () -> {
+            timers.remove(key);
+            timer.cancel();
+        };
+    }
+
+    @Override
+    public long nanoTime() {
+        return real.nanoTime() + skippedNanos.get();
+    }
+
+    @Override
+    public long wallMillis() {
+        return real.wallMillis() + Duration.ofNanos(skippedNanos.get()).toMillis();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        real.execute(task);
+    }
+
+    @Override
+    public ServerConnection connect(String host, int port, ServerConnectionListener listener) {
+        return real.connect(host, port, listener);
+    }
+
+    @Override
+    public Executor callbacks() {
+        return real.callbacks();
+    }
+
+    @Override
+    public long randomLong() {
+        return real.randomLong();
+    }
+
+    @Override
+    public String processName() {
+        return real.processName();
+    }
+
+    @Override
+    public void close() {
+        real.close();
+    }
+}

@@ -1,0 +1,99 @@
+package io.pinfold.locks;
+
+import io.pinfold.client.ClientRuntime;
+import io.pinfold.framework.Failures;
+import io.pinfold.framework.Lease;
+import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.lease.LeasedWork;
+import io.pinfold.locks.Acquirable.Computation;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link Acquirable#withLock} and its variants. Stateless. */
+final class LockedWork {
+    private LockedWork() {}
+
+    static <L, E extends Exception> void run(Acquirable<L> lock, L granted, Acquirable.Work<? super L, E> code)
+            throws E {
+        LockedWork.<L, Boolean, E>call(lock, granted, lease -> {
+            code.run(lease);
+            return true;
+        });
+    }
+
+    static <L, T, E extends Exception> T call(Acquirable<L> lock, L granted, Computation<? super L, T, E> code)
+            throws E {
+        List<Lease> leases = leasesOf(granted);
+        try (LeasedWork work =
+                new LeaseRunner(runtimeOf(lock)).interruptOnLoss(true).begin(leases)) {
+            return work.call(() -> code.call(granted));
+        } finally {
+            LeaseSet.closeAll(leases);
+        }
+    }
+
+    static <L, T> CompletableFuture<T> callAsync(
+            Acquirable<L> lock, Computation<? super L, ? extends CompletionStage<T>, ?> code) {
+        ClientRuntime runtime = runtimeOf(lock);
+        LeaseRunner runner = new LeaseRunner(runtime).inOtherThreads().interruptOnLoss(true);
+        Executor callbacks = runtime == null ? Runnable::run : SerialExecutor.forEach(runtime.callbackExecutor());
+        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<L> attempt = lock.acquireAsync();
+        // The grant may have arrived already, and the code must not block the caller.
+        var unused = attempt.thenComposeAsync(granted -> start(runner, granted, code, result), callbacks)
+                .whenComplete((value, failure) -> {
+                    if (failure == null) {
+                        result.complete(value);
+                    } else {
+                        result.completeExceptionally(Failures.innermost(failure));
+                    }
+                });
+        var unusedWithdrawal = result.whenComplete((value, failure) -> attempt.cancel(false));
+        return result;
+    }
+
+    private static <L, T> CompletableFuture<T> start(
+            LeaseRunner runner,
+            L granted,
+            Computation<? super L, ? extends CompletionStage<T>, ?> code,
+            CompletableFuture<T> result) {
+        List<Lease> leases = leasesOf(granted);
+        LeasedWork work = runner.begin(leases);
+        return work.<T>callAsync(() -> result.isDone() ? result : code.call(granted))
+                .whenComplete((value, failure) -> {
+                    LeaseSet.closeAll(leases);
+                    work.close();
+                });
+    }
+
+    private static List<Lease> leasesOf(Object granted) {
+        if (granted instanceof Lease lease) {
+            return List.of(lease);
+        }
+        if (granted instanceof LeaseSet set) {
+            return List.copyOf(set.leases());
+        }
+        throw new UnsupportedOperationException("withLock needs a Lease or a LeaseSet, not " + granted.getClass());
+    }
+
+    /** {@link Acquirable} is public and released, so it cannot require a method for this. */
+    private static @Nullable ClientRuntime runtimeOf(Acquirable<?> lock) {
+        if (lock instanceof DistributedLock known) {
+            return known.runtime();
+        }
+        if (lock instanceof DistributedSemaphore known) {
+            return known.runtime();
+        }
+        if (lock instanceof LockSet known) {
+            return known.runtime();
+        }
+        if (lock instanceof TrackedAcquirable<?> known) {
+            return known.runtime();
+        }
+        return lock instanceof ContentionLock<?> known ? known.runtime() : null;
+    }
+}
