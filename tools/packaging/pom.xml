@@ -14,6 +14,8 @@
   <name>Pinfold packages</name>
   <description>Archive, Debian package, container, Kubernetes manifest and monitoring of the server.</description>
 
+  <url/><!-- otherwise the Debian package would get the placeholder of the parent as its home page -->
+
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
@@ -89,6 +91,29 @@
             </executions>
           </plugin>
           <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>3.1.0</version>
+            <executions>
+              <execution>
+                <!-- Debian's policy requires a compressed changelog. -->
+                <id>changelog</id>
+                <phase>process-resources</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <copy file="src/doc/changelog" todir="${project.build.directory}" overwrite="true"/>
+                    <replace file="${project.build.directory}/changelog" token="VERSION" value="${project.version}"/>
+                    <replace file="${project.build.directory}/changelog" token="-SNAPSHOT" value="~snapshot"/>
+                    <gzip src="${project.build.directory}/changelog" destfile="${project.build.directory}/changelog.gz"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <groupId>org.vafer</groupId>
             <artifactId>jdeb</artifactId>
             <version>1.15</version>
@@ -145,8 +170,26 @@
                     </data>
                     <data>
                       <type>file</type>
-                      <src>${project.basedir}/../../LICENSE</src>
+                      <src>${project.basedir}/../cli/target/h2.jar</src>
+                      <dst>/usr/share/pinfold/lib/h2.jar</dst>
+                    </data>
+                    <data>
+                      <type>directory</type>
+                      <src>${project.basedir}/../cli/src/main/resources/META-INF/licenses</src>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/usr/share/doc/pinfold/licenses</prefix>
+                      </mapper>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${project.basedir}/src/doc/copyright</src>
                       <dst>/usr/share/doc/pinfold/copyright</dst>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${project.build.directory}/changelog.gz</src>
+                      <dst>/usr/share/doc/pinfold/changelog.gz</dst>
                     </data>
                   </dataSet>
                 </configuration>

@@ -17,6 +17,10 @@
       <outputDirectory>lib</outputDirectory>
     </file>
     <file>
+      <source>../cli/target/h2.jar</source>
+      <outputDirectory>lib</outputDirectory>
+    </file>
+    <file>
       <source>src/conf/zoo.cfg</source>
       <outputDirectory>conf</outputDirectory>
     </file>
@@ -28,6 +32,10 @@
     <fileSet>
       <directory>src/monitoring</directory>
       <outputDirectory>monitoring</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>../cli/src/main/resources/META-INF/licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
     </fileSet>
   </fileSets>
 </assembly>

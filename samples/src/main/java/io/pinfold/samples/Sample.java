@@ -32,7 +32,8 @@ public final class Sample {
             new Sample(
                     "fenced-table",
                     "a lock protects a database table; a late update changes nothing",
-                    (environment, say) -> FencedTableSample.run(environment.servers(), environment::endSession, say)),
+                    (environment, say) -> FencedTableSample.run(
+                            environment.servers(), H2Loader::connect, environment::endSession, say)),
             new Sample(
                     "rw-lock",
                     "shared readers, an exclusive writer, and a downgrade",

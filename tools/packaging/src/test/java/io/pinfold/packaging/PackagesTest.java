@@ -12,6 +12,8 @@ import io.pinfold.client.PinfoldClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +73,44 @@ class PackagesTest {
 
         assertKeepsAValue(servers, servers);
         await().atMost(Duration.ofMinutes(2)).until(() -> hasClasses(home.resolve("lib"))); // made in the background
+        assertTrue(Files.exists(home.resolve("licenses/README.txt")));
+        run(home.resolve("bin/pinfold").toString(), "sample", "fenced-table"); // needs h2.jar
+    }
+
+    @Test
+    void debianPackageFollowsThePolicy() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/lintian")), "There is no lintian here");
+
+        run("lintian", "--fail-on", "error", built(".deb").toString());
+
+        run("dpkg-deb", "--field", built(".deb").toString());
+        assertFalse(Files.readString(dir.resolve("output")).contains("${"), "A placeholder was not replaced");
+    }
+
+    @Test
+    void jarHasOnlyTheLibrariesThatItsLicenceFileLists() throws IOException {
+        try (FileSystem jar = FileSystems.newFileSystem(Path.of("../cli/target/pinfold.jar"));
+                Stream<Path> files = Files.walk(jar.getPath("/"))) {
+            Path licences = jar.getPath("/META-INF/licenses");
+            String index = Files.readString(licences.resolve("README.txt"));
+            List<String> listed = Pattern.compile("\\(([\\w.]+)\\), https")
+                    .matcher(index)
+                    .results()
+                    .map(library -> '/' + library.group(1).replace('.', '/') + '/')
+                    .filter(prefix -> !prefix.equals("/org/h2/")) // it has a jar of its own
+                    .toList();
+
+            assertEquals(
+                    List.of(),
+                    files.map(Path::toString)
+                            .filter(name -> name.endsWith(".class") && !name.startsWith("/io/pinfold/"))
+                            .filter(name -> name.contains("telnet") || listed.stream().noneMatch(name::contains))
+                            .toList());
+            Pattern.compile("\\S+\\.txt")
+                    .matcher(index)
+                    .results()
+                    .forEach(text -> assertTrue(Files.exists(licences.resolve(text.group())), text.group()));
+        }
     }
 
     @Test
