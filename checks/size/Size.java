@@ -34,6 +34,19 @@ import java.util.stream.Stream;
  * with a debugger. See checks/size/run.
  */
 public class Size {
+    /** The modules may grow by 2 % over the lines that they had at commit 7d469975. Beyond that, new code has to displace old code. */
+    private static final int MAX_LINES = 64_717 * 102 / 100;
+
+    private static final List<String> MODULES = List.of(
+            "core-client",
+            "core-engine",
+            "core-migration",
+            "core-server",
+            "recipes-locks",
+            "recipes-election",
+            "recipes-queue",
+            "recipes-config",
+            "recipes-groups");
     private static final int ROUNDS = 5;
     /** Where each way ends, as type and method. */
     private static final Map<String, String> ENDS = Map.of(
@@ -45,7 +58,11 @@ public class Size {
             work();
             return;
         }
-        countLines(Path.of(args[0]));
+        int lines = countLines(Path.of(args[0]));
+        if (lines > MAX_LINES) {
+            System.err.printf(Locale.ROOT, "The modules have %,d lines more than the maximum.%n", lines - MAX_LINES);
+            System.exit(1);
+        }
         watch();
     }
 
@@ -140,9 +157,9 @@ public class Size {
     }
 
     /** Counts lines with code, without comments and empty ones. */
-    private static void countLines(Path root) throws IOException {
+    private static int countLines(Path root) throws IOException {
         int all = 0;
-        for (String module : List.of("core-client", "core-engine", "core-migration", "core-server")) {
+        for (String module : MODULES) {
             Path sources = root.resolve(module + "/src/main/java");
             int lines = 0;
             List<Path> files = new ArrayList<>();
@@ -158,9 +175,10 @@ public class Size {
                         .filter(line -> !line.isEmpty() && !line.startsWith("//"))
                         .count();
             }
-            System.out.printf(Locale.ROOT, "%-15s %,7d lines in %,4d files%n", module, lines, files.size());
+            System.out.printf(Locale.ROOT, "%-16s %,7d lines in %,4d files%n", module, lines, files.size());
             all += lines;
         }
-        System.out.printf(Locale.ROOT, "%-15s %,7d lines%n", "together", all);
+        System.out.printf(Locale.ROOT, "%-16s %,7d lines; the maximum is %,d%n", "together", all, MAX_LINES);
+        return all;
     }
 }

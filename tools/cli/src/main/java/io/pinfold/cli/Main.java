@@ -111,7 +111,7 @@ public final class Main implements Runnable {
         ConnectedCommands.add(pinfold, ServerOptions::ofShortCommand, options -> new StatusCommand(options).spec());
     }
 
-    static CommandLine commandLine() {
+    public static CommandLine commandLine() {
         CommandLine pinfold =
                 new CommandLine(new Main()).addSubcommand(new DemoCommand()).addSubcommand(new SampleCommand());
         ConnectedCommands.add(pinfold, ServerOptions::new, LockCommand::new);

@@ -1,17 +1,18 @@
-package io.pinfold.cli;
+package io.pinfold.rules;
 
+import static io.pinfold.rules.Repository.ROOT;
+import static io.pinfold.rules.Repository.read;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.cli.Main;
 import io.pinfold.samples.Sample;
 import io.pinfold.wire.OpCode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -29,8 +30,6 @@ import picocli.CommandLine;
 /** What the documents say is so: tests exist, code compiles, commands are known, links lead somewhere. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DocsTest {
-    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-
     private static final Pattern TEST_NAME = Pattern.compile("`([A-Z]\\w*Test)(?:\\.(\\w+))?`");
     private static final Pattern CODE = Pattern.compile("`([A-Za-z][\\w-]*)(\\.\\w+)?`");
     private static final Pattern LINK = Pattern.compile("]\\(([^)#: ]*)(?:#([^)]*))?\\)");
@@ -44,6 +43,7 @@ class DocsTest {
     private static final Set<String> OTHER_COMMANDS = Set.of(
             "mvn verify",
             "mvn -q install -DskipTests",
+            ".ci/run",
             "mvn spotless:apply",
             "mvn test -pl recipes-locks -am",
             "checks/benchmarks/run",
@@ -62,7 +62,7 @@ class DocsTest {
     private static final Set<String> TUTORIAL = Set.of("getting-started.md", "testing.md", "spring-boot.md");
 
     private List<Path> documents = List.of();
-    private List<Path> sources = List.of();
+    private final List<Path> sources = Repository.javaSources();
 
     @BeforeAll
     void findFiles() throws IOException {
@@ -72,15 +72,6 @@ class DocsTest {
                             files.filter(file -> file.toString().endsWith(".md")))
                     .toList();
         }
-        List<Path> found = new ArrayList<>();
-        try (Stream<Path> folders = Files.walk(ROOT, 3)) {
-            for (Path src : folders.filter(folder -> folder.endsWith("src")).toList()) {
-                try (Stream<Path> files = Files.walk(src)) {
-                    files.filter(file -> file.toString().endsWith(".java")).forEach(found::add);
-                }
-            }
-        }
-        sources = found;
     }
 
     @Test
@@ -295,14 +286,6 @@ class DocsTest {
     /** Without indentation and empty lines, in which a document and a source may differ. */
     private static String squeeze(String text) {
         return text.lines().map(String::trim).filter(line -> !line.isEmpty()).collect(Collectors.joining("\n"));
-    }
-
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private record Block(String document, String text) {}

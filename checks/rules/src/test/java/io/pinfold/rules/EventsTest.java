@@ -1,10 +1,12 @@
-package io.pinfold.cli;
+package io.pinfold.rules;
 
+import static io.pinfold.rules.Repository.ROOT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
+import io.pinfold.cli.Main;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +22,6 @@ import org.junit.jupiter.api.TestInstance;
 /** What servers, clients and recipes log are events with a name that stays, then keys and values, and a command lists them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EventsTest {
-    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-
     private static final Pattern CALL = Pattern.compile(
             "\\bLOG\\s*\\.\\s*(?:(?:trace|debug|info|warn|error)|at\\w+\\((?:[^()]|\\([^()]*\\))*\\)\\s*\\.\\s*log)\\(");
 
@@ -33,12 +33,10 @@ class EventsTest {
     private final List<String> lines = new ArrayList<>();
 
     @BeforeAll
-    void readTheSources() throws IOException {
-        try (Stream<Path> files = Files.walk(ROOT)) {
-            for (Path file : files.filter(EventsTest::isLibrary).sorted().toList()) {
-                linesOf(Files.readString(file), lines);
-            }
-        }
+    void readTheSources() {
+        Repository.javaSources().stream()
+                .filter(EventsTest::isLibrary)
+                .forEach(file -> linesOf(Repository.read(file), lines));
     }
 
     /** The lines of the audit log have the form that Apache ZooKeeper gives them. */
@@ -89,8 +87,10 @@ class EventsTest {
 
     @Test
     void theCommandListsEveryEventAndNoOther() {
+        StringWriter out = new StringWriter();
+        Main.commandLine().setOut(new PrintWriter(out)).execute("server", "--list-events");
         TreeSet<String> listed = Pattern.compile("(?m)^  ([a-z -]+) \\[[A-Z, ]+] \\S")
-                .matcher(Invocation.of("server --list-events").out())
+                .matcher(out.toString())
                 .results()
                 .flatMap(row -> Stream.of(row.group(1).split(" ")))
                 .collect(Collectors.toCollection(TreeSet::new));

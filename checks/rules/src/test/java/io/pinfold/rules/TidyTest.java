@@ -1,20 +1,17 @@
-package io.pinfold;
+package io.pinfold.rules;
 
+import static io.pinfold.rules.Repository.ROOT;
+import static io.pinfold.rules.Repository.read;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -80,7 +77,7 @@ class TidyTest {
 
     /** Modules whose commands write to a terminal, and what tells beginners without a logger of their mistakes. */
     private static final Set<String> TALKATIVE =
-            Set.of("cli", "samples", "shell", "simulator", "SessionNotifier.java", "MistakeLog.java");
+            Set.of("cli", "samples", "test-log", "shell", "simulator", "SessionNotifier.java", "MistakeLog.java");
 
     private static final Set<String> NOBODY = Set.of();
 
@@ -142,28 +139,15 @@ class TidyTest {
                     Set.of("ConfigFileTest.java"), // contains typical paths of a zoo.cfg
                     "use @TempDir, or a path relative to the module"));
 
-    private Path root;
-    private List<Path> sources;
-
-    @BeforeAll
-    void findTheSources() throws IOException {
-        root = findRoot();
-        sources = new ArrayList<>();
-        try (Stream<Path> folders = Files.walk(root, 3)) {
-            for (Path src :
-                    folders.filter(folder -> folder.endsWith("src")).sorted().toList()) {
-                try (Stream<Path> files = Files.walk(src)) {
-                    sources.addAll(files.filter(TidyTest::isChecked).sorted().toList());
-                }
-            }
-        }
-    }
+    private final List<Path> sources = Repository.javaSources().stream()
+            .filter(file -> !file.endsWith("TidyTest.java")) // it contains the forbidden patterns
+            .toList();
 
     @Test
     void rulesCoverTheWholeRepository() {
-        assertTrue(sources.stream().anyMatch(file -> file.endsWith("io/pinfold/Stat.java")), "in " + root);
+        assertTrue(sources.stream().anyMatch(file -> file.endsWith("io/pinfold/Stat.java")), "in " + ROOT);
         assertTrue(
-                sources.stream().anyMatch(file -> file.endsWith("io/pinfold/server/PinfoldServer.java")), "in " + root);
+                sources.stream().anyMatch(file -> file.endsWith("io/pinfold/server/PinfoldServer.java")), "in " + ROOT);
     }
 
     @Test
@@ -198,7 +182,7 @@ class TidyTest {
                 .filter(folder -> sources.stream()
                         .noneMatch(file -> file.endsWith("package-info.java")
                                 && packageOf(file.getParent()).equals(packageOf(folder))))
-                .map(folder -> root.relativize(folder).toString())
+                .map(folder -> ROOT.relativize(folder).toString())
                 .toList();
         assertEquals("", String.join("\n", missing), "packages without package-info.java");
     }
@@ -218,45 +202,23 @@ class TidyTest {
         Matcher matcher = Pattern.compile(rule.pattern()).matcher(text);
         while (matcher.find()) {
             long line = text.substring(0, matcher.start() + 1).lines().count();
-            found.add(root.relativize(file) + ":" + line + ": " + matcher.group() + " - instead: " + rule.instead());
+            found.add(ROOT.relativize(file) + ":" + line + ": " + matcher.group() + " - instead: " + rule.instead());
         }
     }
 
     /** The benchmarks run libraries of others, as tests do. */
     private boolean isMain(Path file) {
-        return root.relativize(file).toString().matches(".*\\bsrc.main\\b.*")
+        return ROOT.relativize(file).toString().matches(".*\\bsrc.main\\b.*")
                 && !module(file).equals("benchmarks");
     }
 
     /** {@return the folder of the module, without the one that it is in} */
     private String module(Path file) {
-        Path relative = root.relativize(file);
+        Path relative = ROOT.relativize(file);
         int src = 0;
         while (!relative.getName(src).toString().equals("src")) {
             src++;
         }
         return relative.getName(src - 1).toString();
-    }
-
-    /** This file contains the forbidden patterns. */
-    private static boolean isChecked(Path file) {
-        return file.toString().endsWith(".java") && !file.endsWith("io/pinfold/TidyTest.java");
-    }
-
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** The tests of a module run in its folder; the root is the outermost parent folder with a build file. */
-    private static Path findRoot() {
-        Path folder = Path.of("").toAbsolutePath();
-        while (folder.getParent() != null && Files.exists(folder.getParent().resolve("pom.xml"))) {
-            folder = folder.getParent();
-        }
-        return folder;
     }
 }

@@ -1,10 +1,10 @@
-package io.pinfold.cli;
+package io.pinfold.rules;
 
+import static io.pinfold.rules.Repository.ROOT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -12,6 +12,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,20 +23,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.objectweb.asm.ClassReader;
 
 /**
  * The file {@code api.txt} of each module has the signatures that programs may use. A new one is added by
- * {@code mvn test -pl cli -am -Dtest=ApiTest -Dpinfold.api.add=true -Dsurefire.failIfNoSpecifiedTests=false}; nothing removes one.
+ * {@code mvn test -pl checks/rules -am -Dtest=ApiTest -Dpinfold.api.add=true -Dsurefire.failIfNoSpecifiedTests=false}; nothing removes one.
  */
 class ApiTest {
-    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+    /** It has no module descriptor, because Spring Boot has none. Its API is the public part of its only package. */
+    private static final String SPRING_STARTER = "integrations/spring-boot-starter";
 
     @ParameterizedTest
     @MethodSource("modules")
     void exportedSignaturesAreThoseOfTheFile(String module) throws IOException, ReflectiveOperationException {
         Path file = ROOT.resolve(module).resolve("api.txt");
         SortedSet<String> known = new TreeSet<>(Files.exists(file) ? Files.readAllLines(file) : List.of());
-        SortedSet<String> present = signatures(ROOT.resolve(module).resolve("target/classes"));
+        SortedSet<String> present = signatures(module);
 
         SortedSet<String> removed = new TreeSet<>(known);
         removed.removeAll(present);
@@ -53,7 +56,8 @@ class ApiTest {
 
     static List<String> modules() throws IOException {
         try (Stream<Path> modules = Files.walk(ROOT, 2)) {
-            return modules.filter(module -> exports(module.resolve("src/main/java/module-info.java")))
+            return modules.filter(module -> module.endsWith(SPRING_STARTER)
+                            || exports(module.resolve("src/main/java/module-info.java")))
                     .map(module -> ROOT.relativize(module).toString())
                     .sorted()
                     .toList();
@@ -62,34 +66,34 @@ class ApiTest {
 
     /** Programs cannot use a module that exports nothing, such as the console. */
     private static boolean exports(Path moduleInfo) {
-        try {
-            return Files.exists(moduleInfo) && Files.readString(moduleInfo).contains("    exports ");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        return Files.exists(moduleInfo) && Repository.read(moduleInfo).contains("    exports ");
+    }
+
+    private static List<String> exportedPackages(Path classes) throws IOException {
+        try (InputStream in = Files.newInputStream(classes.resolve("module-info.class"))) {
+            return ModuleDescriptor.read(in).exports().stream()
+                    .filter(exported -> !exported.isQualified())
+                    .map(ModuleDescriptor.Exports::source)
+                    .toList();
         }
     }
 
-    private static SortedSet<String> signatures(Path classes) throws IOException, ReflectiveOperationException {
-        ModuleDescriptor module;
-        try (InputStream in = Files.newInputStream(classes.resolve("module-info.class"))) {
-            module = ModuleDescriptor.read(in);
-        }
+    private static SortedSet<String> signatures(String module) throws IOException, ReflectiveOperationException {
+        Path classes = ROOT.resolve(module).resolve("target/classes");
         SortedSet<String> signatures = new TreeSet<>();
-        for (ModuleDescriptor.Exports exported : module.exports()) {
-            if (exported.isQualified()) {
-                continue;
-            }
-            try (Stream<Path> files =
-                    Files.list(classes.resolve(exported.source().replace('.', '/')))) {
-                for (String name : files.map(file -> file.getFileName().toString())
-                        .filter(file -> file.endsWith(".class") && !file.equals("package-info.class"))
-                        .toList()) {
-                    add(
-                            Class.forName(
-                                    exported.source() + '.' + name.substring(0, name.length() - ".class".length()),
-                                    false,
-                                    ApiTest.class.getClassLoader()),
-                            signatures);
+        for (String exported :
+                module.equals(SPRING_STARTER) ? List.of("io.pinfold.spring") : exportedPackages(classes)) {
+            try (DirectoryStream<Path> files =
+                    Files.newDirectoryStream(classes.resolve(exported.replace('.', '/')), "*.class")) {
+                for (Path file : files) {
+                    ClassReader type = new ClassReader(Files.readAllBytes(file));
+                    if (Modifier.isPublic(
+                            type.getAccess())) { // loading the others would need all optional dependencies
+                        add(
+                                Class.forName(
+                                        type.getClassName().replace('/', '.'), false, ApiTest.class.getClassLoader()),
+                                signatures);
+                    }
                 }
             }
         }

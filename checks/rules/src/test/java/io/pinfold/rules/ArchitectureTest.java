@@ -1,4 +1,4 @@
-package io.pinfold.cli;
+package io.pinfold.rules;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nam
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static io.pinfold.rules.Repository.ROOT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -40,7 +41,6 @@ import org.junit.jupiter.api.TestInstance;
 /** The arrows between the modules, and what their exported packages show. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
-    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String[] PROGRAMS = {"io.pinfold.samples..", "io.pinfold.cli.."};
     private static final Set<String> EXPORTED = Set.of(
             "io.pinfold",
@@ -65,6 +65,8 @@ class ArchitectureTest {
 
     private final JavaClasses classes = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(
+                    location -> !location.contains("/io/pinfold/spring/")) // on the class path for ApiTest only
             .importPackages("io.pinfold");
 
     @Test
