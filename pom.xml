@@ -34,6 +34,7 @@
   </developers>
 
   <modules>
+    <module>checks/test-log</module>
     <module>core-client</module>
     <module>core-engine</module>
     <module>core-migration</module>
@@ -59,6 +60,7 @@
     <module>tools/cli</module>
     <module>tools/packaging</module>
     <module>integrations/bom</module>
+    <module>checks/rules</module>
     <module>checks/consumers</module>
     <module>checks/distribution</module>
   </modules>
@@ -71,27 +73,31 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <!-- The 4.1 that client and server are tested with too: that of Apache ZooKeeper. -->
     <netty41.version>4.1.130.Final</netty41.version>
     <caffeine.version>3.3.1</caffeine.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jackson.version>2.22.4</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
     <asm.version>9.11.1</asm.version>
-    <jline.version>3.26.3</jline.version>
+    <jline.version>3.30.17</jline.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <mockito.version>5.24.0</mockito.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.17.4</micrometer.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <zookeeper.version>3.9.5</zookeeper.version>
     <!-- The one that this release of Apache ZooKeeper serves its commands over HTTP with. -->
     <zookeeper.jetty.version>9.4.58.v20250814</zookeeper.jetty.version>
     <curator.version>5.9.0</curator.version>
+    <shedlock.version>7.2.2</shedlock.version>
+    <spring-boot4.version>4.2.1</spring-boot4.version>
+    <spring-integration4.version>7.2.1</spring-integration4.version><!-- that of Spring Boot 4 -->
+    <h2.version>2.3.232</h2.version>
 
     <compiler.plugin.version>3.16.0</compiler.plugin.version>
     <!-- Newer ones need a newer Maven. -->
@@ -105,9 +111,11 @@
     <!-- Published modules turn this on in their own pom: every exported type is documented. -->
     <doclint>-Xdoclint:none</doclint>
     <test.groups/>
-    <test.excludedGroups>long</test.excludedGroups>
+    <test.excludedGroups>slow | long</test.excludedGroups>
     <!-- Whether the recipes are tested on Apache ZooKeeper: no or only. -->
     <test.zookeeper>no</test.zookeeper>
+    <!-- The default build runs one seed of each simulated test; the other tiers run the number that the test declares. -->
+    <pinfold.seeds>1</pinfold.seeds>
     <test.parallel>true</test.parallel>
     <test.parallelism>2</test.parallelism>
     <test.methods>same_thread</test.methods>
@@ -115,7 +123,6 @@
     <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -Xmx1g</test.jvm>
     <errorprone.version>2.42.0</errorprone.version><!-- the last for JDK 17 -->
     <nullaway.version>0.14.4</nullaway.version>
-    <errorprone.excluded>none</errorprone.excluded>
   </properties>
 
   <dependencyManagement>
@@ -315,7 +322,7 @@
       <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
-        <version>1.1.10.5</version>
+        <version>1.1.10.12</version>
         <scope>test</scope>
       </dependency>
       <dependency>
@@ -364,6 +371,11 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-dependency-plugin</artifactId>
+          <version>3.11.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.2.0</version>
         </plugin>
@@ -395,6 +407,10 @@
                       <exclude>META-INF/MANIFEST.MF</exclude>
                       <exclude>META-INF/INDEX.LIST</exclude>
                       <exclude>META-INF/DEPENDENCIES</exclude>
+                      <!-- These names collide, so tools/cli has the same texts in META-INF/licenses. -->
+                      <exclude>META-INF/LICENSE*</exclude>
+                      <exclude>META-INF/NOTICE*</exclude>
+                      <exclude>META-INF/*-LICENSE</exclude>
                       <exclude>META-INF/maven/**</exclude>
                       <exclude>**/module-info.class</exclude>
                     </excludes>
@@ -402,7 +418,6 @@
                 </filters>
                 <transformers>
                   <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                  <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
                   <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                     <resource>META-INF/io.netty.versions.properties</resource>
                   </transformer>
@@ -480,6 +495,10 @@
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
           <argLine>${test.jvm}</argLine>
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <statelessTestsetInfoReporter>
+            <disable>true</disable><!-- one summary for each module, instead of two lines for each class -->
+          </statelessTestsetInfoReporter>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excludedGroups}</excludedGroups>
           <properties>
@@ -492,25 +511,12 @@
               junit.jupiter.execution.parallel.config.strategy=fixed
               junit.jupiter.execution.parallel.config.fixed.parallelism=${test.parallelism}
               junit.jupiter.execution.parallel.config.executor-service=worker_thread_pool
+              pinfold.seeds=${pinfold.seeds}
               pinfold.test.zookeeper=${test.zookeeper}
               junit.jupiter.testclass.order.default=org.junit.jupiter.api.ClassOrderer$OrderAnnotation
             </configurationParameters>
           </properties>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-source-plugin</artifactId>
-        <version>3.4.0</version>
-        <executions>
-          <execution>
-            <id>attach-sources</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>jar-no-fork</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <!-- Users get POMs with plain versions, and without the parent, the build and the dependencies of tests. -->
@@ -561,15 +567,32 @@
 
   <profiles>
     <profile>
-      <!-- Error Prone for modules that have a file .errorprone, and NullAway on their main sources; see docs/contributing.md. -->
+      <!-- Error Prone for all sources, and NullAway for main sources, except those in .mvn/unchecked-sources.properties. -->
       <id>errorprone</id>
-      <activation>
-        <file>
-          <exists>${basedir}/.errorprone</exists>
-        </file>
-      </activation>
+      <properties>
+        <errorprone>-Xplugin:ErrorProne -XepExcludedPaths:.*/(${unchecked.sources}) -Xep:OperatorPrecedence:OFF</errorprone>
+      </properties>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <version>1.2.1</version>
+            <executions>
+              <execution>
+                <id>unchecked-sources</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>read-project-properties</goal>
+                </goals>
+                <configuration>
+                  <files>
+                    <file>${maven.multiModuleProjectDirectory}/.mvn/unchecked-sources.properties</file>
+                  </files>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
@@ -589,7 +612,7 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:${errorprone.excluded} -Xep:OperatorPrecedence:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.Option,picocli.CommandLine.Parameters</arg>
+                <arg>${errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.pinfold,com.example -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.Option,picocli.CommandLine.Parameters</arg>
               </compilerArgs>
             </configuration>
             <executions>
@@ -601,7 +624,7 @@
                     <arg>-Werror</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:${errorprone.excluded} -Xep:OperatorPrecedence:OFF -Xep:NullAway:OFF</arg>
+                    <arg>${errorprone} -Xep:NullAway:OFF</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -611,12 +634,38 @@
       </build>
     </profile>
     <profile>
+      <!-- Surefire writes the output of tests to files; this library prints the part that belongs to a failed test. -->
+      <id>module-with-tests</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/test/java</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.pinfold</groupId>
+          <artifactId>pinfold-test-log</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- The tests of the default build with all their seeds, and the slow tests; see docs/contributing.md. -->
+      <id>full</id>
+      <properties>
+        <test.excludedGroups>long</test.excludedGroups>
+        <pinfold.seeds/>
+      </properties>
+    </profile>
+    <profile>
       <!-- The tests that take too long for every build, and no others; see docs/contributing.md. -->
       <id>long</id>
       <properties>
         <test.groups>long | servers</test.groups>
         <test.zookeeper>only</test.zookeeper>
         <test.excludedGroups/>
+        <pinfold.seeds/>
         <!-- Several of them take all processors, and others watch the time of foreign servers. -->
         <test.parallel>false</test.parallel>
       </properties>
@@ -625,10 +674,24 @@
       </modules>
     </profile>
     <profile>
-      <!-- For tools/release/run: Javadoc, an SBOM, and the publisher in the POMs. -->
+      <!-- For tools/release/run: sources, Javadoc, an SBOM, and the publisher in the POMs. -->
       <id>release</id>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <id>attach-sources</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>

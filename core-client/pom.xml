@@ -15,8 +15,6 @@
 
   <properties>
     <doclint>-Xdoclint:all/protected</doclint>
-    <!-- New packages are checked. -->
-    <errorprone.excluded>(?!.*/io/pinfold/(evidence|mistakes)/).*</errorprone.excluded>
   </properties>
 
   <dependencies>

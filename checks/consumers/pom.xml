@@ -19,9 +19,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <spring-boot3.version>3.5.16</spring-boot3.version>
-    <spring-boot4.version>4.2.0</spring-boot4.version>
-    <spring-integration4.version>7.2.0</spring-integration4.version><!-- that of Spring Boot 4 -->
-    <shedlock.version>7.2.0</shedlock.version>
     <consumers.skip>true</consumers.skip><!-- the profile long has them built -->
   </properties>
 

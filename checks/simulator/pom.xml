@@ -15,8 +15,6 @@
   <description>The command pinfold sim: the project's own simulation. Not published.</description>
 
   <properties>
-    <!-- Error Prone checks the packages that are newer than it. -->
-    <errorprone.excluded>.*/io/pinfold/simulator/(recipes/)?[A-Za-z-]+[.]java</errorprone.excluded>
     <main.class>io.pinfold.simulator.SimCommand</main.class>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Most of what a simulated ensemble leaves behind is gone within a run, if the young generation is large enough. -->

@@ -16,8 +16,8 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <micrometer.version>1.18.0</micrometer.version><!-- what this Spring Boot needs -->
+    <spring-boot.version>${spring-boot4.version}</spring-boot.version>
+    <micrometer.version>1.18.1</micrometer.version><!-- what this Spring Boot needs -->
   </properties>
 
   <dependencyManagement>

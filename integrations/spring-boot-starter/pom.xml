@@ -18,8 +18,6 @@
     <doclint>-Xdoclint:all/protected</doclint>
     <spring-boot.version>3.5.16</spring-boot.version><!-- the oldest that is supported; the application chooses its own -->
     <micrometer.version>1.15.12</micrometer.version><!-- what it comes with -->
-    <spring-boot4.version>4.2.0</spring-boot4.version>
-    <shedlock.version>7.2.0</shedlock.version>
   </properties>
 
   <dependencyManagement>

@@ -43,7 +43,7 @@
     <!-- Edits lines in a terminal. The shell works without it. -->
     <dependency>
       <groupId>org.jline</groupId>
-      <artifactId>jline</artifactId>
+      <artifactId>jline-reader</artifactId>
       <version>${jline.version}</version>
       <optional>true</optional>
     </dependency>

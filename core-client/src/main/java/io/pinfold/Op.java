@@ -32,9 +32,13 @@ public sealed interface Op {
          * @param mode the kind of znode
          * @param ttlMillis idle time in milliseconds, or −1
          */
-        public Create {
-            acl = List.copyOf(requireNonNull(acl, "acl"));
-            requireNonNull(mode, "mode");
+        // With a compact constructor, javac 17 would drop @Nullable from the class file.
+        public Create(String path, byte @Nullable [] data, List<Acl> acl, CreateMode mode, long ttlMillis) {
+            this.path = path;
+            this.data = data;
+            this.acl = List.copyOf(requireNonNull(acl, "acl"));
+            this.mode = requireNonNull(mode, "mode");
+            this.ttlMillis = ttlMillis;
         }
     }
 

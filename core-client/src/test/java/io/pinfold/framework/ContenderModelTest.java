@@ -8,6 +8,7 @@ import io.pinfold.framework.QueueModel.Fault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -39,6 +40,7 @@ class ContenderModelTest {
     }
 
     @Test
+    @Tag("slow")
     void twoFaultsCloseTogetherDoNoHarm() {
         List<Mishap> all = mishaps(stepsOf(2), 2);
         for (int i = 0; i < all.size(); i++) {
@@ -61,6 +63,7 @@ class ContenderModelTest {
      * {@code LocksMisusedTest}.
      */
     @Test
+    @Tag("slow")
     void manyFaultsInManyOrdersDoNoHarm() {
         for (long seed = 0; seed < 6_000; seed++) {
             runAtRandom(seed);

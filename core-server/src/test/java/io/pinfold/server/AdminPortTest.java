@@ -35,6 +35,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -180,6 +181,7 @@ class AdminPortTest {
     }
 
     @Test
+    @Tag("slow")
     void tellsWhichSnapshotIsTheNewest(@TempDir Path dir) throws Exception {
         try (PinfoldServer server = PinfoldServer.start(CONFIG.withDataDir(dir).withSnapCount(20));
                 PinfoldClient client = PinfoldClient.connect(server.connectString())) {
@@ -321,6 +323,7 @@ class AdminPortTest {
     }
 
     @Test
+    @Tag("slow")
     void aMemberWithoutAQuorumLivesButIsNotReady() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3)
                 .config(config -> config.withAdminAddress(ANY_PORT))
@@ -348,6 +351,7 @@ class AdminPortTest {
     }
 
     @Test
+    @Tag("slow")
     void restartedMemberIsNotReadyWhileTheNextOneMustNotStop() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3)
                 .config(config -> config.withAdminAddress(ANY_PORT))
@@ -374,6 +378,7 @@ class AdminPortTest {
     }
 
     @Test
+    @Tag("slow")
     void majorityIsReadyAfterAllMembersStopped() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3)
                 .config(config -> config.withAdminAddress(ANY_PORT))
@@ -395,6 +400,7 @@ class AdminPortTest {
     }
 
     @Test
+    @Tag("slow")
     void aMemberThatHangsDoesNotLive() throws Exception {
         CompletableFuture<Boolean> goOn = new CompletableFuture<>();
         try (PinfoldServer server = PinfoldServer.start(CONFIG)) {

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a server does with the sockets of clients. The build runs this with one event loop and with several. */
@@ -21,6 +22,7 @@ class ClientSocketsTest {
     private final ServerConfig memory = ServerConfig.standalone();
 
     @Test
+    @Tag("slow")
     void whatArrivesWhileTheServerHangsIsAnsweredLater() throws Exception {
         Request longRequest = new Request.SetData("/nothing", new byte[1_000_000], -1);
         CompletableFuture<Boolean> goOn = new CompletableFuture<>();

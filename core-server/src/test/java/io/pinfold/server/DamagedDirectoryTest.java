@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Timeout(180)
 @ResourceLock(ServerWords.LOG)
+@Tag("slow")
 class DamagedDirectoryTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final int ZNODES = 12;

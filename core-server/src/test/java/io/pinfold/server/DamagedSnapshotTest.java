@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** A member on real files and sockets comes back with damaged snapshots: it takes older ones, or those of its leader. */
 @Timeout(180)
 @ResourceLock(ServerWords.LOG)
+@Tag("slow")
 class DamagedSnapshotTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final int SNAPSHOTS = 3;

@@ -20,6 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -198,6 +199,7 @@ class FourLetterWordsTest {
     }
 
     @Test
+    @Tag("slow")
     void saysThatItDoesNotServeWithoutAQuorum() throws Exception {
         try (Ensemble ensemble = Ensemble.start(3)) {
             ensemble.kill(1);

@@ -8,11 +8,13 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A member with two addresses for its peers. */
 @Timeout(180)
+@Tag("slow")
 class FurtherAddressTest {
     @Test
     void memberListensOnTheSecondAddressAsSoonAsThatIsPossible() throws Exception {

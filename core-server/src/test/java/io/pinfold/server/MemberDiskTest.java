@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -127,6 +128,7 @@ class MemberDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderWhoseDiskHangsHandsOverAndKnowsEverythingWhenItGoesOn() throws Exception {
         FailingDisk disk = disks.get(leader);
         disk.hang();

@@ -10,6 +10,7 @@ import io.netty.util.Version;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What client and server use of Netty. The build runs this test, and a few with sockets, on each Netty that applications bring. */
@@ -25,6 +26,7 @@ class NettyVersionsTest {
     }
 
     @Test
+    @Tag("slow")
     void everyUsedMemberExists() {
         List<JavaAccess<?>> used = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS).importPackages("io.pinfold").stream()

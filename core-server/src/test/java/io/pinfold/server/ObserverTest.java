@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member without a vote, as {@code server.4=...:observer} says. */
+@Tag("slow")
 class ObserverTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

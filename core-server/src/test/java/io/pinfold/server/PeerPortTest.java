@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -154,6 +155,7 @@ class PeerPortTest {
     }
 
     @Test
+    @Tag("slow")
     void greetingThatArrivesTooSlowlyEnds() throws Exception {
         try (Socket socket = connect()) {
             socket.setSoTimeout(400);

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,7 @@ class PinfoldServerTest {
     }
 
     @Test
+    @Tag("slow")
     void aRestartFromASnapshotAndTheLogBehindItLosesNothing() throws IOException {
         try (PinfoldServer server = PinfoldServer.start(disk().withSnapCount(1000));
                 RawClient client = new RawClient(server.clientPort())) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * which is far more than a server needs, and covers what a busy machine adds. {@code -Dpinfold.fuzz.seconds=600} does so for ten
  * minutes and tells how long that client waited at most.
  */
+@Tag("slow")
 class PortFuzzTest {
     private static final long SEED = Long.getLong("pinfold.fuzz.seed", 1);
     private static final int SECONDS = Integer.getInteger("pinfold.fuzz.seconds", 1);

@@ -38,6 +38,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -148,6 +149,7 @@ class TakeoverTest {
     }
 
     @Test
+    @Tag("slow")
     void serversThatTookOverTogetherAreOneEnsemble() throws Exception {
         List<ServerConfig> configs = thoseThatTookOver();
         TakeoverFile file = Objects.requireNonNull(TakeoverFile.read(dir.resolve("copy1")));

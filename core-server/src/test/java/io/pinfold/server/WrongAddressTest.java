@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The configuration of a new server has the address of a member of another ensemble. */
 @Timeout(120)
+@Tag("slow")
 class WrongAddressTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -19,12 +19,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A new server has the number of a running member in its {@code myid}. */
 @Timeout(120)
+@Tag("slow")
 class WrongNumberTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

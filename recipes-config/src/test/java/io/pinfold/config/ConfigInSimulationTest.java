@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 
 /** Changes take effect once or not at all while the ensemble's leader is killed repeatedly. */
 class ConfigInSimulationTest {
@@ -78,6 +79,7 @@ class ConfigInSimulationTest {
     }
 
     @SimulatedTest
+    @Tag("slow")
     void refusalsFailIfOneCannotBeRead(SimulatedEnsemble ensemble, PinfoldClient a, PinfoldClient b) throws Exception {
         ConfigTree config = ConfigTree.at(a, "/config");
         config.publish(Map.of("limit", Codec.TEXT.encode("none")));

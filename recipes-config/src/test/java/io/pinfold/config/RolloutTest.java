@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Publications that are undone, and values for some members, on both servers. */
@@ -97,6 +98,7 @@ class RolloutTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void undoWithAnUnknownOutcomeIsReported() throws Exception {
         PinfoldClient hasty = open(PinfoldClient.builder(network.connectString())
                 .operationTimeout(Duration.ofSeconds(2))

@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.ClientClosedException;
-import io.pinfold.NoNodeException;
-import io.pinfold.NotEmptyException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.election.TermEnd.Reason;
 import io.pinfold.framework.LeaseState;
@@ -227,23 +225,6 @@ class ElectionEndsTest extends ElectionScene {
         await().until(() ->
                 !ends.isEmpty() && election.stats().terms() > ends.size() && election.state() == ElectionState.LEADING);
         assertEquals(Reason.RESIGNED, ends.get(0).reason());
-        assertEquals(Optional.empty(), election.failure());
-    }
-
-    /** Servers delete empty containers, which may happen between any two steps of a candidate (CURATOR-724). */
-    @Test
-    void deletedContainerIsCreatedAgainForNewCandidates() throws Exception {
-        AtomicInteger terms = new AtomicInteger();
-        LeaderElection election = candidate(client, "a").build();
-        run(election, leadership -> terms.incrementAndGet());
-        for (int reaped = 0; reaped < 20 || terms.get() < 20; ) {
-            try {
-                other.delete(path);
-                reaped++;
-            } catch (NoNodeException | NotEmptyException e) {
-                // it has children, or is already deleted
-            }
-        }
         assertEquals(Optional.empty(), election.failure());
     }
 

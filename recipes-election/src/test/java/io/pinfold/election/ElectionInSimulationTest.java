@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.ClientClosedException;
+import io.pinfold.NoNodeException;
+import io.pinfold.NotEmptyException;
 import io.pinfold.QuotaExceededException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.junit.SimulatedTest;
@@ -17,11 +19,32 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Timeout;
 
 /** Elections in simulated time. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ElectionInSimulationTest {
+    /** Servers delete empty containers, which may happen between any two steps of a candidate (CURATOR-724). */
+    @SimulatedTest(seeds = 5)
+    void deletedContainerIsCreatedAgainForNewCandidates(SimulatedEnsemble ensemble, PinfoldClient client) {
+        PinfoldClient reaper = ensemble.client("reaper", builder -> builder);
+        AtomicInteger terms = new AtomicInteger();
+        LeaderElection election = LeaderElection.at(client, "/election");
+        election.runAsync(leadership -> CompletableFuture.completedFuture(terms.incrementAndGet()));
+
+        for (int reaped = 0; reaped < 20 || terms.get() < 20; ) {
+            assertEquals(Optional.empty(), election.failure());
+            try {
+                reaper.delete("/election");
+                reaped++;
+            } catch (NoNodeException | NotEmptyException e) {
+                // it has children, or is already deleted
+            }
+        }
+        assertEquals(Optional.empty(), election.failure());
+    }
+
     @SimulatedTest
     void termEndsWhenTheLeaderResignsAfterTheWallClockWasSetForward(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {

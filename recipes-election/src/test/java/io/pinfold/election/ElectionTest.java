@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of elections, on both servers; {@code client} uses a network with faults. */
@@ -88,6 +89,7 @@ class ElectionTest extends ElectionScene {
     }
 
     @Test
+    @Tag("slow")
     void campaignEndsAfterItsTimeout() throws Exception {
         Leadership leader = candidate(other, "a").build().campaign();
 
@@ -254,6 +256,7 @@ class ElectionTest extends ElectionScene {
     }
 
     @Test
+    @Tag("slow")
     void reconnectionAfterTheLossKeepsThePlaceUntilTheBodyReturns() throws Exception {
         PinfoldClient late = mortal(Duration.ofSeconds(2));
         LeaderElection first = candidate(late, "a").build();

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of the barrier and the double barrier, on both servers. */
@@ -217,6 +218,7 @@ class BarrierTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void doubleBarrierSurvivesAnOutageBeyondTheOperationTimeout() throws Exception {
         PinfoldClient hasty = open(PinfoldClient.builder(network.connectString())
                 .sessionTimeout(Duration.ofSeconds(30))

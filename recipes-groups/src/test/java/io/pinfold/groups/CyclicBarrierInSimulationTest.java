@@ -11,6 +11,7 @@ import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 
 class CyclicBarrierInSimulationTest {
     private static final Duration LONGER_THAN_A_SESSION = Duration.ofSeconds(30);
@@ -47,6 +48,7 @@ class CyclicBarrierInSimulationTest {
     }
 
     @SimulatedTest(seeds = 10)
+    @Tag("slow")
     void busyProcessMissesNoChangeDuringItsTransaction(
             SimulatedEnsemble ensemble, PinfoldClient busy, PinfoldClient other) throws Exception {
         ensemble.faults().delayCallbacks(busy, Duration.ofMillis(30));

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of groups, on both servers. */
@@ -243,6 +244,7 @@ class GroupTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void groupSettlesWhileMembersUpdateTheirData() throws Exception {
         Membership<String> busy = mine.join("busy", "0");
         theirs.onSettled(Duration.ofSeconds(1), changes::add);

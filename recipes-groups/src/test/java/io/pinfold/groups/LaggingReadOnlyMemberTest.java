@@ -20,12 +20,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Recipes at a member without a quorum that has missed the latest changes. */
 @Timeout(120)
+@Tag("slow")
 class LaggingReadOnlyMemberTest {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
 

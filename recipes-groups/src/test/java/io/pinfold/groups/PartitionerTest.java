@@ -29,6 +29,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of the partitioner, on both servers. */
@@ -230,6 +231,7 @@ class PartitionerTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void memberWithoutPermissionRetriesAtGrowingIntervals() throws Exception {
         AtomicInteger calls = new AtomicInteger();
         PinfoldClient counted = open(PinfoldClient.builder("127.0.0.1:" + port)

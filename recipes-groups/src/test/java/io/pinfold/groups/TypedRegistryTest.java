@@ -27,6 +27,7 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryForever;
 import org.apache.curator.x.discovery.ServiceDiscovery;
 import org.apache.curator.x.discovery.ServiceDiscoveryBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Payloads of the application's own classes, beside Apache Curator. */
@@ -64,6 +65,7 @@ class TypedRegistryTest extends TwoClients {
     }
 
     @Test
+    @Tag("slow")
     void bothLibrariesReadThePayloadsOfTheOther() throws Exception {
         CuratorFramework curator = open(CuratorFrameworkFactory.newClient("127.0.0.1:" + port, new RetryForever(50)));
         curator.start();

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A timeout of zero asks the server once, and its answer counts. */
@@ -102,6 +103,7 @@ class ZeroTimeoutTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void waitingWithoutAnyServerFailsAfterTheOperationTimeout() {
         PinfoldClient hasty = open(PinfoldClient.builder(network.connectString())
                 .operationTimeout(Duration.ofMillis(300))

@@ -32,6 +32,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of the job guard, on both servers; the test provides the clock. */
@@ -74,6 +75,7 @@ class JobGuardTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void jobDoesNotStartWithALostLease() throws Exception {
         AtomicInteger leases = new AtomicInteger();
         PinfoldClient unlucky = open(PinfoldClient.builder(network.connectString())
@@ -176,6 +178,7 @@ class JobGuardTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void runWithAnExpiredSessionCannotCompleteTheSlot() throws Exception {
         JobRun run = hourly(mortal(MOMENT)).build().tryBegin().orElseThrow();
 

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of locks with local hand-over, on both servers. */
@@ -179,6 +180,7 @@ class LocalHandOffTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void holderThatExceedsItsTimeIsFencedByTheNextOne() throws Exception {
         DistributedLock limited = DistributedLock.builder(mortal(MOMENT), path)
                 .localHandOff(HAND_OVERS)
@@ -193,6 +195,7 @@ class LocalHandOffTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void expiredSessionEndsTheLeaseAndTheOthersQueueAgain() throws Exception {
         DistributedLock mortal = DistributedLock.builder(mortal(MOMENT), path)
                 .localHandOff(HAND_OVERS)
@@ -215,6 +218,7 @@ class LocalHandOffTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void missingServerAndClosedClientAreReported() throws Exception {
         DistributedLock lonely =
                 DistributedLock.builder(connectToNobody(), path).localHandOff(1).build();

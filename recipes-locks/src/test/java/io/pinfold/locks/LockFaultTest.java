@@ -30,6 +30,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of the lock when connections, sessions, replies or callbacks fail, on both servers. */
@@ -83,6 +84,7 @@ class LockFaultTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void lostReplyThatMayNotBeReadForAMomentCostsNoPermit() throws Exception {
         DistributedSemaphore permits =
                 DistributedSemaphore.builder(other, path).permits(2).build();
@@ -115,6 +117,7 @@ class LockFaultTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void missingServerIsReportedAfterTheTimeout() {
         PinfoldClient lonely = connectToNobody();
         long start = System.nanoTime();
@@ -127,6 +130,7 @@ class LockFaultTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void outageDoesNotDelayTheTimeout() throws Exception {
         DistributedLock.at(other, path).acquire();
         client.exists(path); // connected, so that its znode exists long before the timeout
@@ -151,6 +155,7 @@ class LockFaultTest extends RecipeScene {
 
     /** See also {@code HeldLeaseTest}, {@code LiveSessionTest}. */
     @Test
+    @Tag("slow")
     void leaseIsLostBeforeTheNextClientGetsTheLock() throws Exception {
         Lease lease = DistributedLock.at(mortal(Duration.ofSeconds(1)), path).acquire();
         CompletableFuture<Long> lostAt = lease.lost().thenApply(lost -> System.nanoTime());
@@ -225,6 +230,7 @@ class LockFaultTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void waiterWithAnExpiredSessionQueuesAgain() throws Exception {
         Lease lease = DistributedLock.at(other, path).acquire();
         CompletableFuture<Lease> attempt =

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of lock sets, on both servers. */
@@ -112,6 +113,7 @@ class LockSetTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void allLocksShareOneTimeout() throws Exception {
         DistributedLock.at(other, b).acquire();
         Lease first = DistributedLock.at(other, a).acquire();
@@ -232,6 +234,7 @@ class LockSetTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void invalidUseIsReported() throws Exception {
         assertThrows(IllegalArgumentException.class, () -> LockSet.of(client));
         assertThrows(IllegalArgumentException.class, () -> LockSet.of(client, a, b, a));

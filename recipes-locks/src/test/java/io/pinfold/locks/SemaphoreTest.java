@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of the semaphore, on both servers. */
@@ -96,6 +97,7 @@ class SemaphoreTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void tryAcquireWaitsThroughAShortOutage() throws Exception {
         here.tryAcquire().orElseThrow().close();
         network.isolate();
@@ -118,6 +120,7 @@ class SemaphoreTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void callerWithManyPermitsIsNotOvertaken() throws Exception {
         Permits two = here.acquire(2);
         CompletableFuture<Permits> many = there.permits(3).acquireAsync();
@@ -254,6 +257,7 @@ class SemaphoreTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void waiterWithAnExpiredSessionQueuesAgain() throws Exception {
         Permits all = there.acquire(3);
         CompletableFuture<Permits> head = mortals().acquireAsync();
@@ -452,6 +456,7 @@ class SemaphoreTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void missingServerIsReportedAfterTheTimeout() {
         PinfoldClient lonely = connectToNobody();
         DistributedSemaphore semaphore =

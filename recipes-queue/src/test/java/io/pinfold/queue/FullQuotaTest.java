@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -56,6 +57,7 @@ class FullQuotaTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void queueThatFilledItsQuotaCanBeDrained(boolean isZooKeeper) throws Exception {
         start(isZooKeeper);
         try (PinfoldClient client = PinfoldClient.connect(address)) {
@@ -85,6 +87,7 @@ class FullQuotaTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void itemWithoutSpaceInTheDeadLettersHoldsUpNoOthers(boolean isZooKeeper) throws Exception {
         start(isZooKeeper);
         try (PinfoldClient client = PinfoldClient.connect(address)) {
@@ -125,6 +128,7 @@ class FullQuotaTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void firstPutOfALostSessionLeavesSpaceForAClaim(boolean isZooKeeper) throws Exception {
         start(isZooKeeper);
         try (PinfoldClient client = PinfoldClient.connect(address);

@@ -30,6 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of the queue when requests, replies, connections and sessions are lost, on both servers. */
@@ -104,6 +105,7 @@ class QueueFaultContractTest extends QueueContract {
     }
 
     @Test
+    @Tag("slow")
     void putWithALostReplyCreatesOneItemAfterItsSessionExpired() throws Exception {
         beMortal();
         String alive = signOfLife();
@@ -354,6 +356,7 @@ class QueueFaultContractTest extends QueueContract {
     }
 
     @Test
+    @Tag("slow")
     void waitingConsumerContinuesInANewSession() throws Exception {
         beMortal();
         CompletableFuture<Delivery<String>> waiting = queue.takeAsync();
@@ -400,6 +403,7 @@ class QueueFaultContractTest extends QueueContract {
 
     /** The connections of producers and consumers are cut repeatedly. */
     @Test
+    @Tag("slow")
     void eachItemHasItsEffectOnceDespiteLostConnections() throws Exception {
         int producers = 2;
         int each = 40;

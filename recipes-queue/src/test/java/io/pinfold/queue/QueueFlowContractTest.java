@@ -31,6 +31,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Puts and takes of several items, subscriptions, and paused queues, on both servers. */
@@ -191,6 +192,7 @@ class QueueFlowContractTest extends QueueContract {
     // --------------------------------------------------------------------------------------------------
 
     @Test
+    @Tag("slow")
     void missingPermissionIsReportedUntilItIsGranted() throws Exception {
         byte[] credentials = "ada:secret".getBytes(UTF_8);
         path = "/guarded" + System.nanoTime();

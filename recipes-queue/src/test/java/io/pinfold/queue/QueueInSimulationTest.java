@@ -355,6 +355,7 @@ class QueueInSimulationTest {
     }
 
     @SimulatedTest(seeds = 15)
+    @Tag("slow")
     void firstPutIsNotRepeatedByARequestOfAnEarlierSessionAfterTheQueueWasClosed(
             SimulatedEnsemble ensemble, PinfoldClient other) throws Exception {
         PinfoldClient client = ensemble.client("a", settings -> settings.sessionTimeout(Duration.ofSeconds(1)));

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Queues after manual deletions and refused puts, on both servers. */
@@ -137,6 +138,7 @@ class QueueRepairContractTest extends QueueContract {
     }
 
     @Test
+    @Tag("slow")
     void oneOfTwoPutsReplacesAnOrphanedDedupKey() throws Exception {
         PutOptions once = PutOptions.dedupKey("once");
         for (int i = 0; i < 10; i++) {

@@ -34,6 +34,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Handlers, codecs, subscribers and executors that throw exceptions, on both servers. */
@@ -161,6 +162,7 @@ class QueueUserCodeContractTest extends QueueContract {
     }
 
     @Test
+    @Tag("slow")
     void itemThatAnExecutorDropsIsReleasedWhenTheConsumptionIsClosed() throws Exception {
         theirs.putAll(List.of("a", "b"), PutOptions.DEFAULT);
         LinkedBlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();

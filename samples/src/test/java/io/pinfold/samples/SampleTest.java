@@ -27,6 +27,7 @@ class SampleTest {
 
     @ParameterizedTest
     @MethodSource("names")
+    @Tag("slow")
     void sampleSucceedsOnAnEmbeddedServer(String name) {
         String checked = assertTimeoutPreemptively(PATIENCE, () -> {
             try (SampleEnvironment environment = SampleEnvironment.embedded()) {
@@ -52,6 +53,7 @@ class SampleTest {
     }
 
     @Test
+    @Tag("slow")
     void tourRunsEverySampleAndMeasuresLatencies() {
         assertTimeoutPreemptively(Duration.ofSeconds(60), () -> {
             try (SampleEnvironment environment = SampleEnvironment.embedded()) {
@@ -68,6 +70,7 @@ class SampleTest {
     }
 
     @Test
+    @Tag("slow")
     void routerThatLearnsNothingKnowsNoWorkers() throws Exception {
         try (SampleEnvironment environment = SampleEnvironment.embedded()) {
             assertThrows(AssertionError.class, () -> GroupSample.run(environment.servers(), worker -> {}, say::tell));

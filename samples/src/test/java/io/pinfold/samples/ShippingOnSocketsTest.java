@@ -7,10 +7,12 @@ import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.PinfoldTest;
 import io.pinfold.testing.kit.TestEnsemble;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An example test of a user's component on real sockets. */
 @PinfoldTest(members = 3)
+@Tag("slow")
 class ShippingOnSocketsTest {
     @Test
     void orderIsShippedOnceDespiteALostReply(TestEnsemble ensemble, PinfoldClient client) throws Exception {

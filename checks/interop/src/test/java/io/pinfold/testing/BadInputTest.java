@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -156,6 +157,7 @@ class BadInputTest {
     }
 
     @Test
+    @Tag("slow")
     void unfinishedHandshakeTimesOut() throws Exception {
         try (RawConnection silent = RawConnection.open(server.port());
                 RawConnection interrupted = RawConnection.open(server.port())) {
@@ -167,6 +169,7 @@ class BadInputTest {
     }
 
     @Test
+    @Tag("slow")
     void sessionOfAVanishedClientExpires() throws Exception {
         try (FaultProxy proxy = FaultProxy.to(server.port());
                 RawSession session = RawSession.open(proxy.port(), Duration.ofSeconds(1));
@@ -273,6 +276,7 @@ class BadInputTest {
     }
 
     @Test
+    @Tag("slow")
     void slowReaderOfALongReplyKeepsItsSession() throws Exception {
         ServerConfig config = OurServer.limits()
                 .withClientPort(0)
@@ -340,6 +344,7 @@ class BadInputTest {
     }
 
     @Test
+    @Tag("slow")
     void lockedDataDirectoryIsNamedInTheError(@TempDir Path directory) throws Exception {
         try (ServerProcess holder = ServerProcess.start(ServerMain.class.getName(), directory.toString(), "0")) {
             IOException refusal = assertThrows(

@@ -23,10 +23,12 @@ import org.apache.curator.retry.RetryForever;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Curator's recipes work on our server. */
+@Tag("slow")
 class CuratorInteropTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -25,12 +25,14 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clients of ZooKeeper see is imported, whatever they did while it wrote a snapshot, and with each of its settings. */
 @Timeout(120)
+@Tag("slow")
 class ImportWhileWritingTest {
     @TempDir
     private Path dir;

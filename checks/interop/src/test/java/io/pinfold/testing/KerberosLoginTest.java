@@ -56,6 +56,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Clients that log in with Kerberos, to servers that are configured as those of ZooKeeper. */
 @Isolated
+@Tag("slow")
 class KerberosLoginTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

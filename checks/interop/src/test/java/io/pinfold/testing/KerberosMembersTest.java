@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Members prove to each other with Kerberos on which hosts they are, as ZooKeeper's keys {@code quorum.auth} ask for. */
 @Isolated
+@Tag("slow")
 class KerberosMembersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** Two members that believe each other would serve clients much earlier. */

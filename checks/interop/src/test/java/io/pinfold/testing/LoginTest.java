@@ -56,6 +56,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * configuration for the whole JVM.
  */
 @Isolated
+@Tag("slow")
 class LoginTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 

@@ -30,6 +30,7 @@ import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ class ReadOnlyModeTest {
     private Path dir;
 
     @Test
+    @Tag("slow")
     void readOnlyClientsAreServedReadsUntilThereIsAQuorumAgain() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3)
                 .config(config -> config.withTickTime(Duration.ofMillis(200))
@@ -79,6 +81,7 @@ class ReadOnlyModeTest {
     }
 
     @Test
+    @Tag("slow")
     void callThatIsBoundToAReadOnlySessionFailsInTheNextOne() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(2)
                 .config(config -> config.withTickTime(Duration.ofMillis(200))
@@ -129,6 +132,7 @@ class ReadOnlyModeTest {
     }
 
     @Test
+    @Tag("slow")
     void ourClientReadsInReadOnlyModeAndLosesItsLeases() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3)
                         .config(config -> config.withTickTime(Duration.ofMillis(100))

@@ -45,10 +45,12 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS between clients and servers, with valid and invalid certificates. */
+@Tag("slow")
 class TlsTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     static final Path FILES = Path.of("src", "test", "resources", "tls");

@@ -23,6 +23,7 @@ import org.apache.zookeeper.server.DataTreeMXBean;
 import org.apache.zookeeper.server.ZooKeeperServerMXBean;
 import org.apache.zookeeper.server.quorum.LocalPeerMXBean;
 import org.apache.zookeeper.server.quorum.QuorumMXBean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -56,6 +57,7 @@ class ZooKeeperBeansTest {
     }
 
     @Test
+    @Tag("slow")
     void beanOfAMemberIsNamedAfterItsRole() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3)
                 .config(config -> config.withJmx(true).withElectionTimeout(Duration.ofSeconds(4)))

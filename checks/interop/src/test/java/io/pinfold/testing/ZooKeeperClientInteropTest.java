@@ -35,6 +35,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -256,6 +257,7 @@ class ZooKeeperClientInteropTest {
     }
 
     @Test
+    @Tag("slow")
     void clientLearnsThatItsSessionExpired() throws Exception {
         AtomicReference<KeeperState> state = new AtomicReference<>();
         ZooKeeper victim = connect("", SESSION_TIMEOUT, event -> state.set(event.getState()));
@@ -269,6 +271,7 @@ class ZooKeeperClientInteropTest {
     }
 
     @Test
+    @Tag("slow")
     void disconnectedClientLosesItsSession() throws Exception {
         try (FaultProxy proxy = FaultProxy.to(server.port())) {
             EventLog log = new EventLog();
@@ -286,6 +289,7 @@ class ZooKeeperClientInteropTest {
     }
 
     @Test
+    @Tag("slow")
     void sessionEphemeralsAndWatchesSurviveARestartOfTheServer() throws Exception {
         EventLog log = new EventLog();
         create("/over", CreateMode.PERSISTENT);
@@ -309,6 +313,7 @@ class ZooKeeperClientInteropTest {
     }
 
     @Test
+    @Tag("slow")
     void missedEventsAreDeliveredAfterAReconnection() throws Exception {
         try (FaultProxy proxy = FaultProxy.to(server.port())) {
             EventLog log = new EventLog();

@@ -7,6 +7,7 @@ import io.pinfold.simulator.follow.ZooKeeperBug;
 import io.pinfold.simulator.recipes.Mistake;
 import io.pinfold.simulator.recipes.RecipePrograms;
 import io.pinfold.testing.sim.PlantedBug;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,6 +24,7 @@ class FollowerSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void copyAndItsClientsAgreeWithTheEnsembleDespiteFaults() {
         assertEquals(
                 "",
@@ -34,6 +36,7 @@ class FollowerSimulationTest {
     @EnumSource(
             value = ZooKeeperBug.class,
             names = {"ZOOKEEPER_CHANGE_LOST", "ZOOKEEPER_LOOKS_STOPPED"})
+    @Tag("slow")
     void plantedBugIsDetected(ZooKeeperBug bug) {
         assertNotEquals("", run(bug, MixedClients::new, MOST_SEEDS).failure());
     }

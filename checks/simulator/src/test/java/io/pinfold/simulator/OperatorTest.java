@@ -13,6 +13,7 @@ import io.pinfold.testing.sim.SimOperator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ class OperatorTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
+    @Tag("slow")
     void allDisksCanBeReplacedOneAfterTheOther(int members) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Ensemble ensemble = new Ensemble(seed, EnsembleSetup.of(members));
@@ -36,6 +38,7 @@ class OperatorTest {
     }
 
     @Test
+    @Tag("slow")
     void membersThatAllFilesListJoinAfterARollingRestart() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Ensemble ensemble = new Ensemble(seed, EnsembleSetup.of(3).withThreeAndTwo());

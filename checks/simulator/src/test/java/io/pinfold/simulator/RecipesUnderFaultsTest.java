@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Programs with our recipes on simulated ensembles with faults of members, disks and links; the programs are paused and
  * killed, too. The recipes must keep their guarantees, and no program may wait for ever.
  */
+@Tag("slow")
 class RecipesUnderFaultsTest {
     private static final int FIRST_SEED = 61;
     private static final int SEEDS = 20;

@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Plans that once found a bug; each file describes the bug, and names the recipes if the programs used any. */
+@Tag("slow")
 class RememberedPlansTest {
     private static final String FAMILIES = "# recipes ";
 

@@ -11,11 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SimCommandTest {
     @Test
+    @Tag("slow")
     void successfulSeedIsReported() {
         Run run = Run.of("sim --seed 3");
 
@@ -48,6 +50,7 @@ class SimCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void engineWithoutARuleIsFoundOut() {
         Run run = Run.of("sim --without-recipes --break LONGER_LOG_WINS --seeds 100");
 

@@ -8,9 +8,11 @@ import io.pinfold.simulator.follow.ZooKeeperBug;
 import io.pinfold.testing.sim.EnsembleSetup;
 import io.pinfold.testing.sim.PlantedBug;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Something happens in the moment when requests wait, because three members take over from a simulated ZooKeeper ensemble. */
+@Tag("slow")
 class TakeoverFaultsTest {
     private static final long MILLI = 1_000_000;
     /** The copies are proven to be complete by then. */

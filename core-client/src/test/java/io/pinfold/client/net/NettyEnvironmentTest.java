@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@link NettyEnvironment} with real sockets. */
@@ -89,6 +90,7 @@ class NettyEnvironmentTest {
     }
 
     @Test
+    @Tag("slow")
     void attemptWithoutAFreeFileDescriptorFailsOnTheLoop() throws IOException {
         Process limited = new ProcessBuilder(
                         "sh",

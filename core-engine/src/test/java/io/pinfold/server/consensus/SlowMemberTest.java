@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member whose acknowledgements always arrive one write later than those of the others. */
+@Tag("slow")
 class SlowMemberTest {
     private final SmallCluster cluster = SmallCluster.ledByFirst(3);
 

@@ -11,6 +11,7 @@ import io.pinfold.server.storage.MemoryDisk;
 import io.pinfold.server.storage.StorageException;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ensembles of whole members, of which one or more come back with damaged, old or empty directories. */
@@ -328,6 +329,7 @@ class DamagedMembersTest {
      * <p>See also {@code DamagedDirectoryTest}, {@code DamagedSnapshotTest}, {@code EnsembleTest}.
      */
     @Test
+    @Tag("slow")
     void damageOfOneMemberAtATimeIsRepairedWithoutLoss() throws IOException {
         for (int seed = Integer.getInteger("damage.seed", 0); seed < Integer.getInteger("damage.seeds", 12); seed++) {
             try {

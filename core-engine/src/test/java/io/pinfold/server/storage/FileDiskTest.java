@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +84,7 @@ class FileDiskTest {
 
     @Test
     @Timeout(180)
+    @Tag("slow")
     void deletedLockLetsNoOtherProcessIn() throws Exception {
         for (int start = 1; start <= 2; start++) {
             try (Storage first = Storage.open(new FileDisk(directory), SMALL)) {

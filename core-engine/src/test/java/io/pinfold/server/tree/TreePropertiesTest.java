@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What holds for every sequence of requests; each failure names the seed that shows it. */
 class TreePropertiesTest {
     @Test
+    @Tag("slow")
     void randomRequestsGetTheSameAnswersAsFromASimpleModel() {
         forEachSeed(2500, seed -> new TreeRun(seed).steps(120).compareWithModel());
     }
@@ -33,6 +35,7 @@ class TreePropertiesTest {
     }
 
     @Test
+    @Tag("slow")
     void everyCaptureRestoresTheStateAtItsBeginning() {
         int[] captures = {0};
         forEachSeed(1000, seed -> {

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +108,7 @@ class ZooKeeperFollowerTest {
     }
 
     @Test
+    @Tag("slow")
     void differentCopyIsReplacedAndTheChangeIsKept() throws Exception {
         try (PinfoldServer server = PinfoldServer.start(config())) {
             leader.create("/a");

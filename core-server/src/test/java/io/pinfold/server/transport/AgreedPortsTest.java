@@ -23,11 +23,13 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 @Timeout(180)
+@Tag("slow")
 class AgreedPortsTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
 

@@ -8,8 +8,10 @@ import io.pinfold.server.storage.StorageOptions;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class NodeLoopTest {
     @Test
     void aTaskThatHangsIsNotBegunAgain() throws Exception {

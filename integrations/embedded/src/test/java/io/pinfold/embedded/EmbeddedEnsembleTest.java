@@ -26,6 +26,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ class EmbeddedEnsembleTest {
     Path directory;
 
     @Test
+    @Tag("slow")
     void firstThreeInstancesAreMembersAndALeaseSurvivesTheirRollingRestart() throws Exception {
         try (Instances instances = new Instances(directory, 4)) {
             instances.startAll();
@@ -59,6 +61,7 @@ class EmbeddedEnsembleTest {
     }
 
     @Test
+    @Tag("slow")
     void memberIsNotReadyWhileItIsMissedByTheOthersOrMissesThem() throws Exception {
         try (Instances instances = new Instances(directory, 3)) {
             instances.startAll();
@@ -75,6 +78,7 @@ class EmbeddedEnsembleTest {
     }
 
     @Test
+    @Tag("slow")
     void closedInstanceThatWasNoMemberIsNotReady() throws Exception {
         try (Instances instances = new Instances(directory, 2)) {
             instances.start(1, builder -> builder.members(1));
@@ -90,6 +94,7 @@ class EmbeddedEnsembleTest {
     }
 
     @Test
+    @Tag("slow")
     void fencingTokensGrowWhenAllDisksAreReplaced() throws Exception {
         long before;
         try (Instances instances = new Instances(directory, 3)) {
@@ -111,6 +116,7 @@ class EmbeddedEnsembleTest {
     }
 
     @Test
+    @Tag("slow")
     void newInstanceTakesThePlaceOfOneThatWasReplacedInTheList() throws Exception {
         try (Instances instances = new Instances(directory, 4)) {
             instances.startAll();
@@ -132,6 +138,7 @@ class EmbeddedEnsembleTest {
     }
 
     @Test
+    @Tag("slow")
     void memberRefusesTheDataOfAnotherOne() throws Exception {
         try (Instances instances = new Instances(directory, 3)) {
             instances.startAll();
@@ -146,6 +153,7 @@ class EmbeddedEnsembleTest {
     }
 
     @Test
+    @Tag("slow")
     void programOfTheManualShipsOrdersInEachInstance() throws Exception {
         Instances instances = new Instances(directory, 3);
         String all = instances.address(1) + "," + instances.address(2) + "," + instances.address(3);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ class MachineNamesTest {
     }
 
     @Test
+    @Tag("slow")
     void memberWaitsForTheNamesOfTheListInsteadOfBeingAClient() throws Exception {
         Path names = Files.createFile(directory.resolve("hosts"));
         Process instance = start(names);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ class EmbeddedTest {
     static class Application {}
 
     @Test
+    @Tag("slow")
     void applicationsAreReadyWhenTheirMembersVote() throws Exception {
         AtomicReference<ConfigurableApplicationContext> first = new AtomicReference<>();
         List<CompletableFuture<ConfigurableApplicationContext>> starting = new ArrayList<>();
@@ -89,6 +91,7 @@ class EmbeddedTest {
     }
 
     @Test
+    @Tag("slow")
     void applicationThatWaitsForOtherInstancesStopsWhenItIsAskedTo() {
         try (ServerProcess alone = ServerProcess.start(Alone.class.getName(), addresses.get(0), directory.toString())) {
             await().atMost(Duration.ofMinutes(1))

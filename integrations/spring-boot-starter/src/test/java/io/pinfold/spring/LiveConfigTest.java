@@ -10,6 +10,7 @@ import io.pinfold.testing.junit.PinfoldTest;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -26,6 +27,7 @@ import org.springframework.validation.Validator;
 @PinfoldTest
 @SpringBootTest(properties = "pinfold.config.root=/config")
 @Timeout(180)
+@Tag("slow")
 class LiveConfigTest {
     @Test
     void changeReachesThePropertiesOfBeans(

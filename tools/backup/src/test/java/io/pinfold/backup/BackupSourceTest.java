@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -90,6 +91,7 @@ class BackupSourceTest extends BackupScene {
     }
 
     @Test
+    @Tag("slow")
     void memberThatHasLostDataIsRefusedUntilItHasThemAgain() throws IOException {
         writeSeveralFiles();
         List<Path> logs = files("log-");

@@ -57,6 +57,7 @@ class RemoteFilesTest extends BackupScene {
     }
 
     @Test
+    @Tag("slow")
     void superUserBacksUpLooksBackAndUndoesFromAnotherMachine() {
         client.create("/app", "old".getBytes(UTF_8));
         for (int i = 0; i < 200; i++) {
@@ -134,6 +135,7 @@ class RemoteFilesTest extends BackupScene {
     }
 
     @Test
+    @Tag("slow")
     void onlySnapshotsAndTheLogAreGivenOut() throws Exception {
         assertEquals(200, status("/files"));
         assertEquals(200, status("/files/identity-a"));

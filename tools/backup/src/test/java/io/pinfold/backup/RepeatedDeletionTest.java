@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Subtrees that several sessions deleted, or that somebody deleted more than once. */
@@ -96,6 +97,7 @@ class RepeatedDeletionTest extends BackupScene {
     }
 
     @Test
+    @Tag("slow")
     void undoRefusesTheFilesOfAServerThatMissedTheLatestDeletion() throws IOException {
         client.create("/app", "old".getBytes(UTF_8));
         client.delete("/app");

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The HTTP commands {@code snapshot} and {@code restore}. */
+@Tag("slow")
 class SnapshotCommandsTest extends BackupScene {
     private static final String SUPER = "digest super:secret";
     private static final String SUPER_DIGEST = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the log of a running server still knows of deleted and changed znodes. */
@@ -84,6 +85,7 @@ class UndoTest extends BackupScene {
 
     /** A path and a time may mean something in both. */
     @Test
+    @Tag("slow")
     void undoRefusesTheFilesOfAnotherEnsemble() throws IOException {
         client.create("/app", "here".getBytes(UTF_8));
         Path files = directory.resolve("other");

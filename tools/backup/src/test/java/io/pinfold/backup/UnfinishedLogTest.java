@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Logs that lack the beginning or the end of what is to be undone. */
+@Tag("slow")
 class UnfinishedLogTest extends BackupScene {
     @Override
     ServerConfig config() {

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -77,6 +78,7 @@ class LockCommandTest extends CommandScene {
     }
 
     @Test
+    @Tag("slow")
     void endsTheCommandAndWhatItStartedWhenTheLockIsLost() throws Exception {
         CompletableFuture<Invocation> run =
                 begin("/locks/lost", "--", "sh", "-c", "sleep 1000 & " + started() + "; wait");
@@ -120,6 +122,7 @@ class LockCommandTest extends CommandScene {
 
     /** See also {@code ElectCommandTest}, {@code WhyCommandTest}. */
     @Test
+    @Tag("slow")
     void endsTheCommandBeforeAServerThatIsSilentCanGiveTheLockAway() throws Exception {
         PinfoldServer silent = PinfoldServer.start(ServerConfig.standalone().withTickTime(Duration.ofMillis(100)));
         CompletableFuture<Invocation> run;
@@ -249,6 +252,7 @@ class LockCommandTest extends CommandScene {
     }
 
     @Test
+    @Tag("slow")
     void passesASignalOnAndLeavesTheOutputAlone() throws Exception {
         String script = "trap 'echo ending; exit 5' TERM; printf 'a b'; " + loop();
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

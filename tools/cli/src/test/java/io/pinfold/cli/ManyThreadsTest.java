@@ -37,6 +37,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>With {@code -Dpinfold.threads.seconds=60} it takes so long.
  */
+@Tag("slow")
 class ManyThreadsTest extends CommandScene {
     private static final int SECONDS = Integer.getInteger("pinfold.threads.seconds", 2);
     private static final int THREADS = 12;

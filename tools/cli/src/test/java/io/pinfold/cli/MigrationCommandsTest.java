@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +83,7 @@ class MigrationCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void exportOfAMemberIsCompleteOnlyIfAMajorityHasNothingLater() throws Exception {
         try (PinfoldServer server =
                 PinfoldServer.start(ServerConfig.standalone().withClientPort(0).withDataDir(dir.resolve("ours")))) {

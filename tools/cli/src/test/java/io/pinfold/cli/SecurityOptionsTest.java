@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -33,6 +34,7 @@ class SecurityOptionsTest extends CommandScene {
     }
 
     @Test
+    @Tag("slow")
     void serversThatSpeakTlsAreSpokenToWithACertificate() throws Exception {
         Path identity = FILES.resolve("server.pem");
         TlsConfig tls = TlsConfig.defaults().withTrust(Path.of(TRUST)).withIdentity(identity, identity);

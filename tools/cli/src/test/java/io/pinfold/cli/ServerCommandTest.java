@@ -36,6 +36,7 @@ class ServerCommandTest {
 
     @Test
     @DisabledOnOs(OS.WINDOWS) // which has no SIGTERM
+    @Tag("slow")
     void saysWhereItServesStopsOnSigtermAndKeepsWhatItAcknowledged() throws IOException, InterruptedException {
         Path config = Files.writeString(
                 dir.resolve("zoo.cfg"),

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ class StartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ls /", "status"})
+    @Tag("slow")
     void shortCommandLoadsLittle(String command) throws IOException, InterruptedException {
         try (PinfoldServer server =
                 PinfoldServer.start(ServerConfig.standalone().withClientPort(0))) {

@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Samples as a reader sees them on a terminal. In a process of its own, because logging is set up once in a process. */
+@Tag("slow")
 class StoryTest {
     @TempDir
     private Path dir;

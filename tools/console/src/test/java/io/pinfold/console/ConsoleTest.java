@@ -454,6 +454,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("slow")
     void memberWithoutAQuorumShowsWhoLedAndWhoIsMissing() throws Exception {
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try (Ensemble ensemble = Ensemble.builder(3)

@@ -19,11 +19,13 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What the console changes, and what it says, while its member does not hear the others. */
 @Timeout(120)
+@Tag("slow")
 class InterruptedChangesTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

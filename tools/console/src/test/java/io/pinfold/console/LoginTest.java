@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -140,6 +141,7 @@ class LoginTest {
     }
 
     @Test
+    @Tag("slow")
     void changesCountAtTheLimitOfThePersonsAddress() throws Exception {
         try (PinfoldServer small = start(config().withMaxClientCnxns(1));
                 PinfoldClient only = PinfoldClient.connect(small.connectString())) {

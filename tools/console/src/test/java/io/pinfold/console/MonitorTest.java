@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The alarms and the metrics of recipes of one server, whose console is off unless a test needs it. */
 @Timeout(180)
+@Tag("slow")
 class MonitorTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final List<Acl> SECRET = List.of(new Acl(Acl.ALL & ~Acl.READ, "world", "anyone"));

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +83,7 @@ class OtherMembersTest {
     /** It may still say that it leads. */
     @Test
     @Timeout(120)
+    @Tag("slow")
     void leaderHasAllChangesUntilItIsCutOff() throws Exception {
         try (Ensemble ensemble = Ensemble.start(3)) {
             int leader = ensemble.awaitLeader(PATIENCE);

@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.Set;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
+@Tag("slow")
 class EnsembleStatusTest {
     @Test
     void missingMembersAreNamedWithWhatToDo() throws Exception {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -14,6 +15,7 @@ import picocli.CommandLine;
 
 /** Commands whose output a disk or a reader does not take. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class IncompleteOutputTest extends ShellScene {
     /** The program of another process. */
     static final class Program {

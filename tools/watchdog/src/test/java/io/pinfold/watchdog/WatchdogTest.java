@@ -40,6 +40,7 @@ class WatchdogTest {
     }
 
     @Test
+    @Tag("slow")
     void sessionOfAKilledProcessEndsAtOnce() throws Exception {
         machine.watch();
         Process process = machine.launch("/application");
@@ -52,6 +53,7 @@ class WatchdogTest {
 
     /** It may read and copy all files, and watch itself. */
     @Test
+    @Tag("slow")
     void sessionOfALivingProcessStays() throws Exception {
         try (PinfoldClient registered = machine.settings().build()) {
             registered.awaitConnected(Machine.SOON);
@@ -101,6 +103,7 @@ class WatchdogTest {
     }
 
     @Test
+    @Tag("slow")
     void watchdogWatchesOnWhenItsProblemsCannotBeTold() throws Exception {
         Path other = Files.createFile(machine.sessions.resolve("other.session"));
         CompletableFuture<String> told = new CompletableFuture<>();

@@ -37,6 +37,7 @@ class TestingServerTest {
     }
 
     @Test
+    @Tag("slow")
     void restartedServerKeepsPortDataAndSessions() throws Exception {
         try (TestingServer server = new TestingServer();
                 CuratorFramework client = connect(server.getConnectString())) {
@@ -94,6 +95,7 @@ class TestingServerTest {
     }
 
     @Test
+    @Tag("slow")
     void droppedReplyRepeatsTheCreateOfThisClientOnly() throws Exception {
         try (TestingServer server = new TestingServer();
                 CuratorFramework client = connect(server.getConnectString());
@@ -115,6 +117,7 @@ class TestingServerTest {
     }
 
     @Test
+    @Tag("slow")
     void expiredClientLosesItsEphemeralZnodes() throws Exception {
         try (TestingServer server = new TestingServer();
                 CuratorFramework client = connect(server.getConnectString());

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** An application that uses many recipes at once keeps working on bad days, and leaves nothing behind. */
 @Isolated("counts the objects of the process")
+@Tag("slow")
 class LifeTest {
     private static final int DAYS = Integer.getInteger("life.days", 2);
 

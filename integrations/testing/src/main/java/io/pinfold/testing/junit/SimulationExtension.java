@@ -30,7 +30,11 @@ public final class SimulationExtension implements TestTemplateInvocationContextP
                 AnnotationSupport.findAnnotation(method, SimulatedTest.class).orElseThrow();
         Long only = Long.getLong(ONE_SEED);
         long first = only == null ? test.seed() : only;
-        long count = only == null ? Long.getLong(SEEDS, test.seeds()) : 1;
+        long seeds = context.getConfigurationParameter(SEEDS) // JUnit also looks in the system properties
+                .filter(value -> !value.isBlank())
+                .map(Long::decode)
+                .orElse((long) test.seeds());
+        long count = only == null ? seeds : 1;
         return LongStream.range(first, first + count).mapToObj(seed -> new SimulatedRun(test.members(), seed));
     }
 }

@@ -19,6 +19,7 @@ import io.pinfold.testing.kit.TestEnsemble;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -111,6 +112,7 @@ class EnsembleExtensionTest {
     }
 
     @Test
+    @Tag("slow")
     void ensembleStartsInLessThanHalfASecond() throws Exception {
         long shortest = Long.MAX_VALUE;
         for (int i = 0; i < 3; i++) {
