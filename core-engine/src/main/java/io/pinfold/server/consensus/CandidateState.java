@@ -14,8 +14,8 @@ import java.util.TreeSet;
 final class CandidateState extends RoleState {
     private final boolean transfer;
     private final TreeSet<Integer> granted = new TreeSet<>();
-    /** Those that granted either round over their present link. Before the first membership, only founders do that. */
-    private final TreeSet<Integer> supporters = new TreeSet<>();
+    /** The peers that were linked when the votes were requested, or have granted one, and are still linked. */
+    private final TreeSet<Integer> present = new TreeSet<>();
 
     private final long barrierZxid;
     private boolean pre;
@@ -74,6 +74,7 @@ final class CandidateState extends RoleState {
     private void campaign() {
         pre = false;
         granted.clear();
+        present.addAll(replica.links.keySet());
         replica.enterEpoch(wantedEpoch());
         replica.status().campaigns(replica.self, replica.epoch, transfer);
         replica.votes.voteForMyself();
@@ -91,11 +92,9 @@ final class CandidateState extends RoleState {
     void onVoteReply(int from, Message.VoteReply reply) {
         if (!reply.granted()) {
             goesFirst = false;
-            return;
-        }
-        supporters.add(from);
-        if (reply.pre() == pre && reply.epoch() == wantedEpoch()) {
+        } else if (reply.pre() == pre && reply.epoch() == wantedEpoch()) {
             granted.add(from);
+            present.add(from);
             count();
         }
     }
@@ -112,7 +111,7 @@ final class CandidateState extends RoleState {
         if (pre) {
             campaign();
         } else if (replica.votes.isSaved()) {
-            replica.become(new LeaderState(replica, barrierZxid, supporters));
+            replica.become(new LeaderState(replica, barrierZxid, present));
         }
     }
 
@@ -125,7 +124,7 @@ final class CandidateState extends RoleState {
     @Override
     void onPeerDown(int peer, boolean closed) {
         granted.remove(peer);
-        supporters.remove(peer);
+        present.remove(peer);
     }
 
     @Override

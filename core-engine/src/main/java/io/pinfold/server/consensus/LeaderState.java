@@ -24,7 +24,7 @@ final class LeaderState extends RoleState {
     private final SlowDiskDetector slowDiskDetector;
     final LeadershipHandover handover;
     private final long barrierZxid;
-    private final Set<Integer> supporters;
+    private final Set<Integer> founders;
     private List<LogEntry> batch = new ArrayList<>();
 
     private boolean rolling;
@@ -37,10 +37,10 @@ final class LeaderState extends RoleState {
     /** Since when there was no progress towards the next commit, although entries wait for it. */
     private long stuckSinceNanos = Long.MAX_VALUE;
 
-    /** @param supporters the members that have granted this one a vote or a pre-vote */
-    LeaderState(Replica replica, long barrierZxid, Set<Integer> supporters) {
+    /** @param founders the peers that get a vote if this leader writes the first membership */
+    LeaderState(Replica replica, long barrierZxid, Set<Integer> founders) {
         super(replica);
-        this.supporters = supporters;
+        this.founders = founders;
         this.barrierZxid = barrierZxid;
         this.readIndexes =
                 new ReadIndexTracker(replica.effects, () -> reachedByQuorum(Long.MAX_VALUE, peer -> peer.round));
@@ -65,7 +65,7 @@ final class LeaderState extends RoleState {
             }
         }
         put(new LogEntry(barrierZxid, new byte[0]));
-        change.recordFounders(supporters);
+        change.recordFounders(founders);
     }
 
     @Override

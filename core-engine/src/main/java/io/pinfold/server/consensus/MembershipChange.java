@@ -164,6 +164,7 @@ final class MembershipChange {
     void onProgress(int peer) {
         goOn();
         readmit(peer);
+        readmit(replica.self); // a leader with a new directory may have lacked a quorum for that at its last commit
     }
 
     private void goOn() {
@@ -205,12 +206,15 @@ final class MembershipChange {
                         && peer.durableZxid >= Math.min(earlierCommitZxid, replica.commitZxid());
     }
 
-    /** The first membership gives votes only to the directories that have proved to be founders by supporting this leader. */
-    void recordFounders(Set<Integer> supporters) {
+    /**
+     * Writes the first membership. Nothing was committed when this leader requested its votes, so the directories that were linked by
+     * then have forgotten nothing. One that was linked later may replace a founder that has committed under another leader.
+     */
+    void recordFounders(Set<Integer> founders) {
         if (!replica.memberships.isLogged()) {
             ClusterMembership current = replica.membership();
             ClusterMembership first =
-                    current.withIncarnations(id -> id == replica.self || supporters.contains(id) || !current.isVoter(id)
+                    current.withIncarnations(id -> id == replica.self || founders.contains(id) || !current.isVoter(id)
                             ? replica.eligibility.currentIncarnation(id)
                             : ClusterMember.NO_DIRECTORY);
             leader.propose(first.toPayload());

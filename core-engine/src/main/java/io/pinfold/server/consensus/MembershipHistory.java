@@ -65,7 +65,7 @@ final class MembershipHistory {
 
     /** {@return whether only the uncommitted membership gives a member a vote, and to this directory} */
     boolean newlyNames(int id, long incarnation) {
-        return logged && !committed.hasVote(id) && givesVote(id, incarnation);
+        return !committed.hasVote(id) && givesVote(id, incarnation);
     }
 
     /** Takes note of an entry. {@return whether it changes the membership} */

@@ -205,7 +205,10 @@ public final class ReplicaStatus {
         }
         if (!membership.isQuorum(id -> !missing.contains(id) && !emptied.contains(id))) {
             return "of the voters " + membership.voters() + " the members " + missing + " are missing"
-                    + (emptied.isEmpty() ? "" : ", and the data directories of the members " + emptied + " are new")
+                    + (emptied.isEmpty()
+                            ? ""
+                            : ", and the data directories of the members " + emptied
+                                    + " are new or were never recorded")
                     + here;
         }
         return here.isEmpty()
@@ -216,7 +219,7 @@ public final class ReplicaStatus {
     /** {@return the voters that are up as far as is known, and have lost their data; this member may be one of them} */
     private List<Integer> emptied() {
         return replica.membership().voters().stream()
-                .filter(id -> id == replica.self ? !replica.eligibility.mayVote() : isEmptied(id, replica.link(id)))
+                .filter(id -> id == replica.self ? !isVoting() : isEmptied(id, replica.link(id)))
                 .toList();
     }
 

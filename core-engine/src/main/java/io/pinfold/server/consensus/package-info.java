@@ -92,13 +92,14 @@
  * <p><b>Any two quorums of the same membership, or of two successive memberships, share a directory.</b>
  *
  * <p>A leader appends a membership only when the previous one and its own barrier are committed, and every kind of
- * entry keeps the invariant. The first membership names only founders that supported its leader, so its quorums are
- * quorums of the founders. An entry that takes the vote from a directory only removes quorums. An entry that gives the
+ * entry keeps the invariant. The first membership names only directories that existed before anything was committed,
+ * which are the founders. An entry that takes the vote from a directory only removes quorums. An entry that gives the
  * vote to a directory only adds quorums, and follows one in which that voter has none. A joint membership needs a
  * quorum of the membership before it and one of the membership after it.
  *
- * <p>Every decision of two voters needs both, so the recorded directory of either one has everything. While one of them
- * has its recorded directory, the other may therefore have any, and all quorums share the remaining one.
+ * <p>Every decision of two voters needs both, so each recorded directory has everything. If one is lost, the remaining
+ * one forms a quorum with any directory of the other voter, and all those quorums share it. This assumes that the lost
+ * directory does not return; if it does, it is an older copy.
  *
  * <p>Safety depends on who votes, not on who is elected. So a member that refuses a pre-vote because its log is longer
  * becomes a candidate itself, even if it has no vote. Otherwise the longest log could be with a learner, a removed

@@ -13,7 +13,14 @@ import java.util.Map;
  * @param beginning script commands, after which the members 1 to n run and no link is half open
  * @param target the words of the membership change, such as {@code voters 1 2}
  */
-record Bounds(List<String> beginning, Map<Event, Integer> limits, String target) {
+record Bounds(String name, List<String> beginning, Map<Event, Integer> limits, String target) {
+    private static final String TWO = "members voters 1 2; transport; led-by-first";
+    private static final String THREE = "members voters 1 2 3; transport; led-by-first";
+
+    /** The bounds that CI explores. */
+    static final List<Bounds> STANDARD =
+            List.of(of("2 voters", TWO, "timeout write restart", ""), of("3 voters", THREE, "timeout write", ""));
+
     enum Event {
         TIMEOUT,
         HEARTBEAT,
@@ -31,11 +38,14 @@ record Bounds(List<String> beginning, Map<Event, Integer> limits, String target)
      * @param beginning commands, separated by semicolons
      * @param events a word for each event that may happen, such as {@code timeout timeout write}
      */
-    static Bounds of(String beginning, String events, String target) {
+    static Bounds of(String name, String beginning, String events, String target) {
         Map<Event, Integer> limits = new EnumMap<>(Event.class);
         Script.words(events)
                 .forEach(word -> limits.merge(Event.valueOf(word.toUpperCase(Locale.ROOT)), 1, Integer::sum));
         return new Bounds(
-                Arrays.stream(beginning.split(";", -1)).map(String::strip).toList(), limits, target);
+                name + ": " + events,
+                Arrays.stream(beginning.split(";", -1)).map(String::strip).toList(),
+                limits,
+                target);
     }
 }

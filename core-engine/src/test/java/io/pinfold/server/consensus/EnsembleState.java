@@ -190,7 +190,7 @@ final class EnsembleState {
 
     private void observe(List<SafetyOracle.Event> events) {
         oracle = oracle.copy();
-        events.forEach(event -> oracle.observe(event, this::disk));
+        events.forEach(event -> oracle.observe(event, id -> id <= size ? List.of(member(id).disk) : List.of()));
         oracleFingerprint = oracle.fingerprint();
     }
 }

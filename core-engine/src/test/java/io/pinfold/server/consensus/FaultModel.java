@@ -45,7 +45,7 @@ final class FaultModel {
 
     /** {@return whether these members must elect a leader without the others} */
     boolean isSufficient(IntPredicate present) {
-        return survives(present, id -> false);
+        return oracle.agreed() != null && survives(present, id -> false);
     }
 
     /** {@return whether the ensemble must survive that this member gets an empty directory} */
@@ -55,25 +55,28 @@ final class FaultModel {
 
     /** {@return whether the ensemble must survive that this member loses the end of its log} */
     boolean mayDamage(int id) {
-        return survives(other -> other != id, other -> false);
+        return oracle.agreed() != null && survives(other -> other != id, other -> false);
     }
 
     /**
      * Each membership that is or may become committed needs a majority of present voters with the recorded, undamaged directory. Of
-     * two voters, one may have a new directory. Nothing is promised before the first membership is committed.
+     * two voters, one may have a new directory. Until the first membership is committed, only founders count.
      */
     private boolean survives(IntPredicate present, IntPredicate wiped) {
         IntPredicate usable = id -> present.test(id) && (wiped.test(id) || !isDamaged(id));
         for (ClusterMembership membership : oracle.inForce()) {
             IntPredicate intact = id -> usable.test(id) && !wiped.test(id) && isRecorded(membership, id);
             for (List<Integer> voters : voterSets(membership)) {
-                boolean isPair = voters.size() == 2 && count(voters, usable) == 2 && count(voters, intact) > 0;
+                boolean isPair = oracle.agreed() != null
+                        && voters.size() == 2
+                        && count(voters, usable) == 2
+                        && count(voters, intact) > 0;
                 if (!isPair && count(voters, intact) <= voters.size() / 2) {
                     return false;
                 }
             }
         }
-        return oracle.agreed() != null;
+        return !oracle.inForce().isEmpty();
     }
 
     /** {@return whether the only membership in force is committed, and names the directory of each voter} */
@@ -92,6 +95,8 @@ final class FaultModel {
 
     private boolean isRecorded(ClusterMembership membership, int id) {
         SmallDisk disk = disks.apply(id);
-        return disk != null && disk.joined && membership.incarnationOf(id) == disk.incarnation;
+        return disk != null
+                && (oracle.agreed() == null ? disk.admitted : disk.joined)
+                && membership.incarnationOf(id) == disk.incarnation;
     }
 }

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /** Ends all faults, and checks that the members then do what they must. */
 final class LivenessProbe {
     private static final int TIMEOUT_MILLIS = 60_000;
-    private static final int TICK_MILLIS = 50;
+    static final int TICK_MILLIS = 50;
     private static final int REDIAL_MILLIS = 250;
     /** A leader steps down after two election timeouts without a quorum. */
     private static final int STEP_DOWN_MILLIS = 800;

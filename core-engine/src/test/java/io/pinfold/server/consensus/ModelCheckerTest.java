@@ -3,13 +3,23 @@ package io.pinfold.server.consensus;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 
 /** Runs the {@link ModelChecker} to completion. */
 class ModelCheckerTest {
     @Test
     void twoVotersSurviveARestartDuringAWrite() {
-        check(Bounds.of("members voters 1 2; transport; led-by-first", "write restart", ""));
+        check(Bounds.of("2 voters", "members voters 1 2; transport; led-by-first", "write restart", ""));
+    }
+
+    @TestFactory
+    @Tag("slow")
+    Stream<DynamicTest> everyStateWithinTheBoundsIsSafeAndRecovers() {
+        return Bounds.STANDARD.stream().map(bounds -> DynamicTest.dynamicTest(bounds.name(), () -> check(bounds)));
     }
 
     private static void check(Bounds bounds) {
@@ -19,6 +29,7 @@ class ModelCheckerTest {
         if (result.counterexample() != null) {
             throw result.counterexample().shrink(clusters).asFailure();
         }
+        System.out.println(bounds.name() + ": " + result.states() + " states, " + result.probes() + " liveness probes");
         assertTrue(result.states() > 100 && result.probes() > 0, result::toString);
     }
 }

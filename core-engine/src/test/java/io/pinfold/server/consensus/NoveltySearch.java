@@ -28,8 +28,12 @@ final class NoveltySearch {
 
         long lastRound;
 
-        Cell(Trial.Path path) {
+        /** Grows with the time that it takes to repeat the path. */
+        int effort;
+
+        Cell(Trial.Path path, int effort) {
             this.path = path;
+            this.effort = effort;
         }
     }
 
@@ -94,7 +98,7 @@ final class NoveltySearch {
     }
 
     private static long cost(Cell cell) {
-        return (cell.visits + 1L) * cell.path.length();
+        return (cell.visits + 1L) * cell.effort;
     }
 
     private void record(Trial trial) {
@@ -102,14 +106,17 @@ final class NoveltySearch {
         if (path.length() > MAX_LENGTH || trial.cluster.installed().isEmpty()) {
             return;
         }
+        int size = trial.cluster.installed().size();
+        int effort = (20 + path.length()) * size * size;
         for (long feature : Situation.features(trial.cluster)) {
             Cell cell = archive.get(feature);
             if (cell == null) {
-                cell = new Cell(path);
+                cell = new Cell(path, effort);
                 archive.put(feature, cell);
                 cells.add(cell);
-            } else if (path.length() < cell.path.length()) {
+            } else if (effort < cell.effort) {
                 cell.path = path;
+                cell.effort = effort;
             }
             if (cell.lastRound != histories) {
                 cell.lastRound = histories;

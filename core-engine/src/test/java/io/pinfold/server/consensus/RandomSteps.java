@@ -31,7 +31,8 @@ final class RandomSteps {
                 this::restart,
                 this::crash,
                 this::suspect,
-                this::suspect,
+                this::failOver,
+                this::failOver,
                 this::delay,
                 this::disconnect,
                 this::repair,
@@ -55,7 +56,10 @@ final class RandomSteps {
         say("chance " + random.nextInt(1000));
         say("memory " + any(List.of(0, 400, 100_000)));
         if (random.nextInt(8) == 0) {
-            say("counter 4");
+            say("counter 3");
+        }
+        if (random.nextInt(8) == 0) {
+            ids.forEach(id -> say("clock " + id + " " + any(List.of(1970, 2026, 2027, 2070))));
         }
         if (isMixed) {
             int current = 1 + random.nextInt(2 * MAX_MEMBERS);
@@ -80,14 +84,24 @@ final class RandomSteps {
     void proceed() {
         for (int rounds = 1 + random.nextInt(6); rounds > 0; rounds--) {
             any(faults).accept(someMember());
-            progress(any(List.of(0, 0, 2, 5, 12, 30)));
+            switch (random.nextInt(8)) {
+                case 0, 1 -> progress(random.nextInt(3), false);
+                case 2, 3 -> progress(random.nextInt(12), false);
+                case 4, 5 -> progress(40, true);
+                default -> say("settle");
+            }
         }
     }
 
     /** Ends the history: all members, or just enough of them, must recover. */
     void probe() {
+        for (int id : cluster.running()) {
+            if (cluster.member(id).ledEpoch != 0 && cluster.oracle.isDeposed(cluster.member(id).ledEpoch)) {
+                trial.attempt("read " + id + " " + trial.path().length());
+            }
+        }
         if (random.nextInt(8) == 0) {
-            say("isolate " + someMember());
+            trial.attempt("isolate " + someMember());
         }
         if (random.nextInt(3) == 0 && !cluster.running().isEmpty()) {
             trial.attempt("crash " + join(cluster.running()));
@@ -108,9 +122,10 @@ final class RandomSteps {
     // ---- progress ----
 
     /** Delivers single messages and completes single disk commands. When none is left, time passes. */
-    private void progress(int steps) {
+    private void progress(int steps, boolean untilMilestone) {
+        long before = milestone();
         int pauses = 0;
-        for (int i = 0; i < steps && pauses < 3; i++) {
+        for (int i = 0; i < steps && pauses < 3 && !(untilMilestone && milestone() != before); i++) {
             List<String> ready = new ArrayList<>();
             cluster.busyWires().forEach(wire -> ready.add("message " + wire));
             for (int id : cluster.running()) {
@@ -125,6 +140,16 @@ final class RandomSteps {
                 say(any(ready));
             }
         }
+    }
+
+    /** {@return a number that changes when a leader is elected, appends an entry or commits} */
+    private long milestone() {
+        long sum = cluster.lastCommitted();
+        for (int id : cluster.running()) {
+            SmallMember member = cluster.member(id);
+            sum += member.ledEpoch == 0 ? 0 : member.api.lastZxid();
+        }
+        return sum;
     }
 
     private void pause() {
@@ -159,6 +184,23 @@ final class RandomSteps {
     private void suspect(int id) {
         say("time 700 " + id);
         say("time 10 " + id);
+    }
+
+    /** The leader fails or is cut off, and another member stands. */
+    private void failOver(int id) {
+        int leader = leaderOr(id);
+        int successor = other(leader);
+        List<Integer> peers =
+                cluster.running().stream().filter(peer -> peer != leader).toList();
+        if (random.nextBoolean()) {
+            say("crash " + leader);
+        } else {
+            peers.forEach(peer -> say("unlink " + leader + "-" + peer));
+        }
+        start(successor);
+        peers.stream().filter(peer -> peer != successor).forEach(peer -> say("link " + successor + "-" + peer));
+        suspect(successor);
+        progress(30, true);
     }
 
     private void delay(int id) {
@@ -259,13 +301,16 @@ final class RandomSteps {
     }
 
     private void harmDisk(int id) {
-        say("crash " + id);
-        if (random.nextBoolean()) {
-            say("damage " + id + " " + random.nextInt(6));
-        } else if (!say("put-back " + id)) {
-            say("keep " + id);
+        int kind = random.nextInt(9);
+        List<Integer> ids = kind == 0 || kind == 8 ? List.of(id, other(id)) : List.of(id);
+        ids.forEach(one -> say("crash " + one));
+        switch (kind) {
+            case 0, 8 -> say("unmount " + join(ids));
+            case 1, 2 -> say((cluster.hasFormerDirectory(id) ? "remount " : "keep ") + id);
+            case 3, 4 -> say((cluster.isKept(id) ? "restore " : "keep ") + id);
+            default -> say("damage " + id + " " + random.nextInt(6));
         }
-        start(id);
+        ids.forEach(this::start);
     }
 
     // ---- choices ----

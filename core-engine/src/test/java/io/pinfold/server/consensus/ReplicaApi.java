@@ -36,6 +36,8 @@ interface ReplicaApi {
 
     void onRefused(int peer);
 
+    boolean isPlausible(Message message);
+
     void onMessage(int from, Message message);
 
     void onDisk(DiskResult result);

@@ -30,6 +30,7 @@ final class ReplicaVersion {
     private final ClassLoader loader;
     private final Map<Method, Method> targets = new IdentityHashMap<>();
     private final Map<Class<?>, RecordCopier> copiers = new IdentityHashMap<>();
+    private final Map<Enum<?>, Object> constants = new IdentityHashMap<>();
     private final Constructor<?> newLog;
     private final Constructor<?> newRecovered;
     private final Constructor<?> newReplica;
@@ -48,16 +49,11 @@ final class ReplicaVersion {
     }
 
     /** Starts a replica with the content of a disk. */
-    Instance start(
-            ReplicaOptions options,
-            ReplicaEffects effects,
-            SmallDisk disk,
-            ClusterMembership membership,
-            ClusterMembership listed) {
+    Instance start(SmallMember.Setup setup, ReplicaEffects effects, SmallDisk disk, ClusterMembership membership) {
         try {
             Object log = newLog.newInstance(disk.snapshotZxid, disk.snapshotChain);
             ReplicaApi.Log logApi = proxy(ReplicaApi.Log.class, log, loader, OWN);
-            disk.log.forEach(entry -> logApi.recover(entry, Long.MAX_VALUE));
+            disk.log.forEach(entry -> logApi.recover(entry, setup.recoveredBytes()));
             UUID cluster = disk.adoptedCluster;
             Object recovered = newRecovered.newInstance(
                     cluster,
@@ -68,10 +64,10 @@ final class ReplicaVersion {
                     disk.snapshotMembership != null,
                     log,
                     disk.durableOnce,
-                    copy(listed, loader),
+                    copy(setup.listed(), loader),
                     false);
             Object callbacks = loader == OWN ? effects : proxy(effectsType, effects, OWN, loader);
-            Object replica = newReplica.newInstance(copy(options, loader), callbacks, recovered, 0L);
+            Object replica = newReplica.newInstance(copy(setup.options(), loader), callbacks, recovered, 0L);
             return new Instance(replica, proxy(ReplicaApi.class, replica, loader, OWN), logApi);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("The replica does not start", e);
@@ -107,7 +103,7 @@ final class ReplicaVersion {
 
     /** {@return an equal value whose classes of the consensus package are those of another loader} */
     private @Nullable Object copy(@Nullable Object value, ClassLoader to) throws ReflectiveOperationException {
-        if (loader == OWN || value == null) {
+        if (loader == OWN || value == null || value instanceof Number || value instanceof Boolean) {
             return value;
         }
         if (value instanceof List<?> list) {
@@ -121,7 +117,8 @@ final class ReplicaVersion {
             return value;
         }
         if (value instanceof Enum<?> constant) {
-            return in(to, constant.getDeclaringClass()).getEnumConstants()[constant.ordinal()];
+            return constants.computeIfAbsent(
+                    constant, absent -> in(to, constant.getDeclaringClass()).getEnumConstants()[constant.ordinal()]);
         }
         return value instanceof Record ? copyRecord(value, to) : value;
     }

@@ -79,8 +79,8 @@ final class SafetyOracle {
 
     // ---- checks ----
 
-    /** @param disks the disk of each member; null if it has none */
-    void observe(Event event, IntFunction<@Nullable SmallDisk> disks) {
+    /** @param disks all directories that a member has had: a leader may count one that was replaced after it acknowledged */
+    void observe(Event event, IntFunction<List<SmallDisk>> disks) {
         if (event instanceof Elected elected) {
             Long before = leaders.putIfAbsent(elected.epoch, elected.incarnation);
             if (before != null && before != elected.incarnation) {
@@ -104,7 +104,7 @@ final class SafetyOracle {
         }
     }
 
-    private void onCommitted(Committed commit, IntFunction<@Nullable SmallDisk> disks) {
+    private void onCommitted(Committed commit, IntFunction<List<SmallDisk>> disks) {
         LogEntry entry = commit.entry;
         Commit known = committed.get(entry.zxid());
         if (known != null ? known.chain != commit.chain : commit.previousZxid != lastCommitted()) {
@@ -116,10 +116,7 @@ final class SafetyOracle {
         if (known != null) {
             return;
         }
-        IntPredicate hasIt = id -> {
-            SmallDisk disk = disks.apply(id);
-            return disk != null && disk.hadDurably(entry.zxid());
-        };
+        IntPredicate hasIt = id -> disks.apply(id).stream().anyMatch(disk -> disk.hadDurably(entry.zxid()));
         if (commit.deciding != null && !FaultModel.isMajority(commit.deciding, hasIt)) {
             throw new Violation(Property.DURABILITY, "no majority has " + Told.entry(entry) + " on disk");
         }
@@ -152,6 +149,12 @@ final class SafetyOracle {
     /** {@return whether a later epoch has committed something, so that a leader of this one is deposed} */
     boolean isDeposed(long epoch) {
         return !committed.isEmpty() && committed.lastEntry().getValue().epoch > epoch;
+    }
+
+    /** {@return whether this entry was committed in a later epoch than that one} */
+    boolean isCommittedAfter(long zxid, long epoch) {
+        Commit commit = committed.get(zxid);
+        return commit != null && commit.epoch > epoch;
     }
 
     boolean hasLeaderAfter(long epoch) {

@@ -54,13 +54,17 @@ final class Script {
             case "chance" ->
                 cluster.useChance(
                         words.get(1).equals("off") ? null : new SplittableRandom(Long.parseLong(words.get(1))));
+            case "clock" -> cluster.setClock(Integer.parseInt(words.get(1)), Integer.parseInt(words.get(2)));
             case "counter" -> cluster.countUpTo(Long.parseLong(words.get(1)));
             case "led-by-first" -> cluster.settleLedByFirst();
             case "start" -> ids(rest).forEach(cluster::start);
             case "crash" -> ids(rest).forEach(cluster::crash);
             case "vanish" -> ids(rest).forEach(cluster::vanish);
             case "wipe" -> ids(rest).forEach(cluster::wipe);
-            case "replace" -> ids(rest).forEach(cluster::replace);
+            case "remount" -> ids(rest).forEach(cluster::remount);
+            case "replace" -> ids(rest).forEach(new DiskSwaps(cluster)::replace);
+            case "restore" -> ids(rest).forEach(new DiskSwaps(cluster)::restore);
+            case "unmount" -> new DiskSwaps(cluster).unmount(ids(rest));
             case "compact" -> ids(rest).forEach(id -> cluster.member(id).compact());
             case "keep" -> ids(rest).forEach(cluster::keep);
             case "put-back" -> ids(rest).forEach(cluster::putBack);
@@ -163,7 +167,7 @@ final class Script {
         return found;
     }
 
-    private static List<Integer> ids(List<String> words) {
+    static List<Integer> ids(List<String> words) {
         return words.stream().map(Integer::valueOf).toList();
     }
 }

@@ -2,6 +2,7 @@ package io.pinfold.server.consensus;
 
 import io.pinfold.server.consensus.Violation.Property;
 import io.pinfold.server.rehearsal.FaultyEnsemble;
+import java.time.Year;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,9 +30,14 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
     private final Supplier<ReplicaVersion> releasedVersion;
     private final boolean isListening;
     private final TreeMap<Integer, SmallDisk> disks = new TreeMap<>();
-    private final TreeSet<Integer> installed = new TreeSet<>();
+    /** The directory of each process that a member has had. */
+    private final TreeMap<Integer, List<SmallDisk>> used = new TreeMap<>();
     /** Copies of directories. */
     private final TreeMap<Integer, SmallDisk> kept = new TreeMap<>();
+    /** The directory that each member had before its present one. */
+    private final TreeMap<Integer, SmallDisk> former = new TreeMap<>();
+    /** The wall clocks that do not show 1970. They stand still. */
+    private final TreeMap<Integer, Long> wallMillis = new TreeMap<>();
     /** The configuration files that differ from {@link #configured}. */
     private final TreeMap<Integer, ClusterMembership> files = new TreeMap<>();
     /** Links that a member wants to open again, and members that stop, when the present turn is over. */
@@ -43,6 +49,9 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
     private boolean isBrief;
 
     private boolean hasTransportRules;
+    /** Whether no process has ended and no link has broken. */
+    private boolean isUndisturbed = true;
+
     private ClusterMembership configured = ClusterMembership.of(List.of());
     /** The members in the configuration files of those that start. */
     private ClusterMembership listed = ClusterMembership.of(List.of());
@@ -101,6 +110,10 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
         random = source;
     }
 
+    void setClock(int id, int year) {
+        wallMillis.put(id, Year.of(year).atDay(1).toEpochDay() * 86_400_000);
+    }
+
     void countUpTo(long counter) {
         maxCounter = counter;
     }
@@ -124,7 +137,13 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
                 maxCounter,
                 () -> random == null ? 0 : random.nextLong());
         return new SmallMember.Setup(
-                released.contains(id) ? releasedVersion.get() : version, released.contains(id), options, file, listed);
+                released.contains(id) ? releasedVersion.get() : version,
+                released.contains(id),
+                options,
+                file,
+                listed,
+                wallMillis.getOrDefault(id, 0L),
+                hasTransportRules ? recentBytes : Long.MAX_VALUE);
     }
 
     // ---- the output of members ----
@@ -176,20 +195,39 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
 
     @Override
     public void observe(SafetyOracle.Event event) {
-        oracle.observe(event, id -> {
-            // A leader may count the acknowledgement of a process whose disk has been replaced since.
-            SmallMember.Link link = event instanceof SafetyOracle.Committed commit
-                    ? member(commit.id()).links.get(id)
-                    : null;
-            return link == null ? disks.get(id) : link.peer().disk;
-        });
+        if (isUndisturbed
+                && event instanceof SafetyOracle.Proposed first
+                && oracle.inForce().isEmpty()) {
+            requireAllRecorded(first.membership());
+        }
+        oracle.observe(event, id -> used.getOrDefault(id, List.of()));
+    }
+
+    /** Otherwise a majority of intact founders could be unable to elect a leader, although nothing has failed yet. */
+    private static void requireAllRecorded(ClusterMembership first) {
+        if (!first.voters().stream().allMatch(first::hasVote)) {
+            throw new Violation(
+                    Property.LIVENESS, "a founder that was always linked has no vote in " + Told.membership(first));
+        }
     }
 
     @Override
     public void stopped(SmallMember member, String reason) {
-        if (hasTransportRules) {
+        if (!hasTransportRules) {
+            return;
+        }
+        // A member saves an epoch only with a vote or an entry, so a restart can make it follow a deposed leader.
+        long epoch = member.api.epoch();
+        boolean isFalseAlarm = reason.contains("committed here") && oracle.isCommittedAfter(member.appliedZxid, epoch);
+        if (!isFalseAlarm) {
             throw new Violation(Property.NO_STOP, "member " + member.id + " stops: " + reason);
         }
+        afterTurn.add(() -> {
+            if (!member.hasEnded) {
+                crash(member.id);
+                start(member.id);
+            }
+        });
     }
 
     @Override
@@ -247,7 +285,7 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
         if (hasTransportRules && agreed != null && (!disks.containsKey(id) || !disks.get(id).joined)) {
             files.put(id, fileFor(id, agreed));
         }
-        launch(id);
+        startWithOldFile(id);
     }
 
     static ClusterMembership fileFor(int id, ClusterMembership agreed) {
@@ -264,26 +302,12 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
         return membership(List.copyOf(voters), observers);
     }
 
-    /** Starts a member with a new disk and its old file. If it cannot join with that, an operator corrects the file. */
-    void replace(int id) {
-        wipe(id);
-        launch(id);
-        for (int i = 0; i < 14 && !disks.get(id).joined; i++) {
-            linkAll();
-            run(250);
-        }
-        if (!disks.get(id).joined) {
-            crash(id);
-            start(id);
-        }
-    }
-
-    private void launch(int id) {
+    void startWithOldFile(int id) {
         SmallDisk disk = disks.computeIfAbsent(id, fresh -> new SmallDisk(++directories));
         SmallMember member =
                 new SmallMember(setup(id, disk.incarnation, files.getOrDefault(id, configured)), disk, this);
         members.put(id, member);
-        installed.add(id);
+        used.computeIfAbsent(id, first -> new ArrayList<>()).add(disk);
         member.pass(0);
     }
 
@@ -295,6 +319,7 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
 
     /** Ends a process so that its peers do not notice: their links stay half open. */
     void vanish(int id) {
+        isUndisturbed = false;
         member(id).hasEnded = true;
         members.remove(id);
     }
@@ -340,6 +365,7 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
 
     @Override
     public void unlink(int a, int b, boolean closed) {
+        isUndisturbed = false;
         if (isRunning(b)) {
             super.unlink(a, b, closed);
         } else if (isRunning(a)) {
@@ -379,7 +405,7 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
 
     /** {@return the members that were ever started} */
     List<Integer> installed() {
-        return List.copyOf(installed);
+        return List.copyOf(used.keySet());
     }
 
     @Nullable
@@ -393,8 +419,18 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
     }
 
     void wipe(int id) {
-        disks.put(id, new SmallDisk(++directories));
+        former.put(id, disks.put(id, new SmallDisk(++directories)));
         outdated.remove(id);
+    }
+
+    boolean hasFormerDirectory(int id) {
+        return former.get(id) != null;
+    }
+
+    /** Gives a member the directory back that it had before its last {@link #wipe}. */
+    void remount(int id) {
+        disks.put(id, former.remove(id));
+        outdated.put(id, lastCommitted());
     }
 
     /** Copies a directory, as after a power failure at this moment. */

@@ -44,13 +44,16 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
      *
      * @param file the members that it knows while its log names none
      * @param listed the members that its replica compares with the agreed ones
+     * @param recoveredBytes the payloads of the log that stay in memory at the start
      */
     record Setup(
             ReplicaVersion version,
             boolean isReleased,
             ReplicaOptions options,
             ClusterMembership file,
-            ClusterMembership listed) {}
+            ClusterMembership listed,
+            long wallMillis,
+            long recoveredBytes) {}
 
     /** The sending end of a connection to one process of a peer. */
     record Link(SmallMember peer, Queue<Runnable> wire) {}
@@ -88,8 +91,6 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     ClusterMembership membership;
     /** The epoch that this member leads; 0 if it does not lead. */
     long ledEpoch;
-    /** The epoch of the message that is being processed; 0 for other inputs. */
-    long messageEpoch;
     /** Whether this leader works on a requested change of the membership. */
     boolean isChangeRequested;
 
@@ -100,6 +101,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     private final SmallDisk diskAtStart;
     private final List<Consumer<SmallMember>> inputs = new ArrayList<>();
     private ClusterMembership applied;
+    private long electedZxid;
     private String shown;
     private boolean rotten;
 
@@ -111,7 +113,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
         this.host = host;
         this.appliedZxid = disk.snapshotZxid;
         this.applied = disk.snapshotMembership == null ? setup.file : disk.snapshotMembership;
-        ReplicaVersion.Instance instance = setup.version.start(setup.options, this, disk, applied, setup.listed);
+        ReplicaVersion.Instance instance = setup.version.start(setup, this, disk, applied);
         this.replica = instance.replica();
         this.api = instance.api();
         this.log = instance.log();
@@ -160,11 +162,15 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
 
     /** Gives one input its turn. A {@link #copy} lacks the inputs of tests that call this directly. */
     void turn(Runnable input) {
-        api.advance(now, 0);
+        api.advance(now, setup.wallMillis);
         input.run();
         api.endOfTurn();
         leadershipChanged();
         isChangeRequested = isChangeRequested && api.membershipOutcome() == MembershipChange.UNDER_WAY;
+        if (ledEpoch != 0 && api.lastZxid() - electedZxid > setup.options.maxCounter()) {
+            throw new Violation(
+                    Violation.Property.COUNTER_LIMIT, "member " + id + " goes on leading epoch " + ledEpoch);
+        }
         host.turnEnded(this);
     }
 
@@ -204,9 +210,9 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
 
     void receive(int from, Message message) {
         step(member -> {
-            member.messageEpoch = message.epoch();
-            member.api.onMessage(from, message);
-            member.messageEpoch = 0;
+            if (member.api.isPlausible(message)) {
+                member.api.onMessage(from, message);
+            }
         });
     }
 
@@ -386,6 +392,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     public void leadershipChanged() {
         long epoch = api.role() == Role.LEADER ? api.epoch() : 0;
         if (epoch != 0 && epoch != ledEpoch) {
+            electedZxid = api.lastZxid();
             host.observe(new SafetyOracle.Elected(epoch, id, disk.incarnation));
         }
         ledEpoch = epoch;

@@ -69,7 +69,9 @@ final class Trial {
                 arguments.stream().allMatch(this::isRunning);
             case "propose", "read", "transfer", "isolate" -> isRunning(first);
             case "change" -> isRunning(first) && cluster.installed().stream().noneMatch(faults()::isDamaged);
-            case "wipe", "damage", "keep", "put-back", "replace" -> mayTouchDisk(verb, Integer.parseInt(first));
+            case "wipe", "damage", "keep", "restore", "replace", "remount" ->
+                mayTouchDisk(verb, Integer.parseInt(first));
+            case "unmount" -> mayUnmount(Script.ids(arguments));
             case "recover" -> mayRecover();
             default -> true;
         };
@@ -93,16 +95,35 @@ final class Trial {
         }
         return switch (verb) {
             case "wipe" -> faults().mayWipe(id) && !hasReleasedDefect();
+            case "remount" ->
+                cluster.hasFormerDirectory(id)
+                        && faults().mayDamage(id)
+                        && !isChangeRequested()
+                        && !hasReleasedDefect();
             case "replace" ->
-                faults().mayWipe(id)
-                        && isCalmWithout(id)
+                isCalmWithout(List.of(id))
+                        && faults().mayWipe(id)
                         && cluster.oracle.agreed().isMember(id);
             case "damage" -> faults().mayDamage(id) && !isChangeRequested();
-            case "put-back" -> cluster.isKept(id) && faults().mayWipe(id) && isCalmWithout(id);
-            default ->
-                cluster.oracle.agreed() != null
-                        && cluster.oracle.agreed().voters().size() > 1;
+            case "restore" ->
+                cluster.isKept(id)
+                        && isCalmWithout(List.of(id))
+                        && faults().mayWipe(id)
+                        && cluster.oracle.agreed().isVoter(id);
+            default -> cluster.disk(id).lastZxid() != 0;
         };
+    }
+
+    /** {@return whether these voters are too many to do without, and another one keeps its data} */
+    private boolean mayUnmount(List<Integer> ids) {
+        if (!isCalmWithout(ids) || ids.stream().anyMatch(cluster::isRunning)) {
+            return false;
+        }
+        List<Integer> voters = cluster.oracle.agreed().voters();
+        return voters.containsAll(ids)
+                && ids.size() > 1
+                && ids.size() < voters.size()
+                && 2 * ids.size() >= voters.size();
     }
 
     private boolean isChangeRequested() {
@@ -116,24 +137,21 @@ final class Trial {
                 .anyMatch(member -> member.isChangeRequested && member.links.containsKey(id));
     }
 
-    /** {@return whether all other members run, follow one leader and have everything, as the manual requires for older copies} */
-    private boolean isCalmWithout(int id) {
-        ClusterMembership agreed = cluster.oracle.agreed();
-        if (cluster.oracle.inForce().size() != 1 || isChangeRequested() || agreed.isJoint()) {
-            return false;
-        }
-        return cluster.blocked.isEmpty()
+    /** {@return whether all other members run, are in one epoch and have everything, as the manual requires for older copies} */
+    private boolean isCalmWithout(List<Integer> ids) {
+        long last = cluster.lastCommitted();
+        return faults().isSettled()
+                && !isChangeRequested()
+                && !cluster.oracle.hasLeaderAfter(last >>> 32)
+                && cluster.blocked.isEmpty()
                 && cluster.slow.isEmpty()
                 && cluster.installed().stream()
-                        .filter(other -> other != id)
-                        .allMatch(other -> cluster.isRunning(other)
-                                && !cluster.member(other).links.containsKey(id)
-                                && cluster.member(other).api.role() != Role.CANDIDATE
-                                && !cluster.oracle.isDeposed(
-                                        cluster.member(other).api.epoch())
-                                && !cluster.oracle.hasLeaderAfter(cluster.lastCommitted() >>> 32)
-                                && cluster.disk(other).lastZxid() == cluster.lastCommitted()
-                                && cluster.member(other).api.lastZxid() == cluster.lastCommitted());
+                        .filter(id -> !ids.contains(id))
+                        .allMatch(id -> cluster.isRunning(id)
+                                && ids.stream().noneMatch(cluster.member(id).links::containsKey)
+                                && cluster.member(id).api.epoch() == last >>> 32
+                                && cluster.member(id).api.lastZxid() == last
+                                && cluster.disk(id).lastZxid() == last);
     }
 
     /** Released members can lose a write when the disk of a voter is replaced whose directory was never recorded. */

@@ -16,6 +16,8 @@ final class Violation extends AssertionError {
         DURABILITY,
         /** A leader that confirms a sync has applied what was committed before the request. */
         READ_AFTER_SYNC,
+        /** A leader begins a new epoch when the counter of its zxids reaches the limit. */
+        COUNTER_LIMIT,
         /** No member throws, or stops because of a broken invariant. */
         NO_STOP,
         /** A healed majority elects a leader, catches up and commits; a leader without one steps down. */
