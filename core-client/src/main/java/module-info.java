@@ -44,6 +44,10 @@ module io.pinfold.client {
             io.pinfold.groups,
             io.pinfold.locks,
             io.pinfold.queue;
+    exports io.pinfold.internal.core to
+            io.pinfold.config,
+            io.pinfold.locks,
+            io.pinfold.queue;
     exports io.pinfold.internal.lease to
             io.pinfold.election,
             io.pinfold.groups,

@@ -38,6 +38,7 @@ class ArchitectureTest {
     private static final String WIRE = "io.pinfold.wire";
     private static final String SESSION = "io.pinfold.client.session";
     private static final String NET = "io.pinfold.client.net";
+    private static final String CORE = "io.pinfold.internal.core";
     private static final String NETTY = "io.pinfold.netty";
     private static final String TLS = "io.pinfold.tls";
     private static final String LIVE_TLS = "io.pinfold.tls.netty";
@@ -177,6 +178,8 @@ class ArchitectureTest {
                 .definedBy(METERS, JMX)
                 .layer("client")
                 .definedBy(CLIENT)
+                .layer("core")
+                .definedBy(CORE)
                 .layer("kerberos")
                 .definedBy(KERBEROS)
                 .layer("net")
@@ -209,6 +212,8 @@ class ArchitectureTest {
                 .mayOnlyBeAccessedByLayers("runner", "framework", "internal", "meters")
                 .whereLayer("mistakes")
                 .mayOnlyBeAccessedByLayers("client", "framework", "internal", "shutdown")
+                .whereLayer("core")
+                .mayOnlyBeAccessedByLayers("client", "internal", "framework")
                 .whereLayer("kerberos")
                 .mayOnlyBeAccessedByLayers("client")
                 .whereLayer("net")
@@ -232,7 +237,7 @@ class ArchitectureTest {
                 .should()
                 .resideInAnyPackage(
                         VALUES, WIRE, SESSION, NET, NETTY, TLS, LIVE_TLS, CLIENT, KERBEROS, METERS, JMX, FRAMEWORK,
-                        INTERNAL, RUNNER, SHUTDOWN, EVIDENCE, MISTAKES)
+                        INTERNAL, CORE, RUNNER, SHUTDOWN, EVIDENCE, MISTAKES)
                 .because("a new package needs a layer in this test")
                 .check(classes);
     }

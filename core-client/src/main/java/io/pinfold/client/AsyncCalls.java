@@ -16,6 +16,7 @@ import io.pinfold.WatcherType;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.PendingCall.Decoder;
 import io.pinfold.client.session.WatchRequest;
+import io.pinfold.internal.core.IdentityCheckingCalls;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.MalformedFrameException;
 import io.pinfold.wire.ReplyBodyCodec;
@@ -24,6 +25,7 @@ import io.pinfold.wire.Request;
 import io.pinfold.wire.RequestCodec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -46,7 +48,7 @@ record AsyncCalls(
         @Nullable LiveSession owner,
         CallbackExecutor completions,
         CallbackExecutor events)
-        implements AsyncClient {
+        implements AsyncClient, IdentityCheckingCalls {
     /** Servers store the TTL in five bytes. */
     private static final Duration LONGEST_TTL = Duration.ofMillis((1L << 40) - 1);
 
@@ -202,9 +204,15 @@ record AsyncCalls(
 
     @Override
     public CompletableFuture<Optional<List<OpResult>>> multiOnce(List<Op> ops, String markers) {
+        return multiOnce(ops, markers, Map.of());
+    }
+
+    @Override
+    public CompletableFuture<Optional<List<OpResult>>> multiOnce(
+            List<Op> ops, String markers, Map<String, Stat> expected) {
         return checked(() -> {
             ops.forEach(this::check);
-            return new ExactlyOnceTransaction(this, ops, checkPath(markers, false)).start();
+            return new ExactlyOnceTransaction(this, ops, checkPath(markers, false), expected).start();
         });
     }
 

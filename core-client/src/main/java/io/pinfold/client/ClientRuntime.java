@@ -50,7 +50,8 @@ public interface ClientRuntime {
      * {@return state that all recipes of this client share, created on first use} A runtime without shared state
      * creates it anew each time.
      *
-     * @param type the class of the state; there is one instance for each client
+     * @param type the class of the state; there is one instance for each namespace of a client, which all views with the
+     *     same root share
      * @param maker creates it; must not use other shared state
      * @param <T> its type
      */

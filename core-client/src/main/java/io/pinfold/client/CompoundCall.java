@@ -57,13 +57,18 @@ abstract class CompoundCall<T> {
             core.submit(() -> {
                 if (core.isCurrent(calls.owner())) {
                     sessionNumber = core.session().sessionNumber();
-                    send(first);
+                    sendAttempt(first);
                 } else {
                     fail(CallFailures.endedBefore(first.path()));
                 }
             });
         }
         return done;
+    }
+
+    /** Sends the result of {@link #attempt}. */
+    void sendAttempt(PendingCall<?> attempt) {
+        send(attempt);
     }
 
     /** Receives the end of an attempt: a result, or a failure with the reason why there was no answer, if there was none. */
@@ -128,11 +133,15 @@ abstract class CompoundCall<T> {
      * @param then gets the znode, a failure, or neither if there is no such znode
      */
     final void lookUp(String path, CreateMode mode, Attempted<Created> then) {
-        // Wait for the sync: after a lost connection each call is repeated on its own, and the read could arrive first.
-        read(request(ZnodePath.ROOT, new Request.Sync(calls.chroot().toServer(path)), body -> path))
+        sync(path)
                 .thenCompose(synced -> mode.isSequential() ? findByPrefix(path, mode) : find(path, mode))
                 .whenComplete((found, failure) -> then.accept(
                         found, failure == null ? null : BlockingCalls.failure(failure.getCause()), lookupLoss));
+    }
+
+    /** Reads must wait for the sync: after a lost connection each call is repeated on its own, and may overtake it. */
+    final CompletableFuture<String> sync(String path) {
+        return read(request(ZnodePath.ROOT, new Request.Sync(calls.chroot().toServer(path)), body -> path));
     }
 
     private CompletableFuture<@Nullable Created> findByPrefix(String prefix, CreateMode mode) {
@@ -148,7 +157,7 @@ abstract class CompoundCall<T> {
     }
 
     /** An ephemeral znode of another session will vanish soon, whatever its name. */
-    private CompletableFuture<@Nullable Created> find(String path, CreateMode mode) {
+    final CompletableFuture<@Nullable Created> find(String path, CreateMode mode) {
         Request exists = new Request.Exists(calls.chroot().toServer(path), false);
         return read(request(path, exists, AsyncCalls::readExisting).ifMissing(Optional.empty()))
                 .thenApply(found -> found.filter(stat -> !mode.isEphemeral()

@@ -1,12 +1,12 @@
 package io.pinfold.client;
 
 import io.pinfold.client.net.ClientEnvironment;
+import io.pinfold.internal.core.Namespace;
 import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.mistakes.LeaseTracker;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -16,30 +16,24 @@ import java.util.function.Supplier;
  * @param environment provides clock and threads
  * @param operationTimeout how long a call waits for the server's answer
  * @param observer observes the recipes
- * @param sharedState state that recipes share, by class; thread-safe
+ * @param namespace has the state that recipes share
  */
 record DefaultClientRuntime(
-        ClientEnvironment environment,
-        Duration operationTimeout,
-        ClientObserver observer,
-        Map<Class<?>, Object> sharedState)
+        ClientEnvironment environment, Duration operationTimeout, ClientObserver observer, Namespace namespace)
         implements ClientRuntime {
+    private static final Set<Class<?>> CLIENT_WIDE = Set.of(LeaseTracker.class, ActiveWork.class);
     private static final long VERSION_BITS = 0xf000L;
     private static final long VERSION_OWN = 0x8000L;
     private static final long VARIANT_BITS = 0xc000_0000_0000_0000L;
     private static final long VARIANT_IETF = 0x8000_0000_0000_0000L;
 
     DefaultClientRuntime(ClientEnvironment environment, Duration operationTimeout, ClientObserver observer) {
-        this(environment, operationTimeout, observer, new ConcurrentHashMap<>());
+        this(environment, operationTimeout, observer, new Namespace());
     }
 
-    /** {@return a copy for a namespace, with its own shared state: the same paths mean other znodes there} */
-    DefaultClientRuntime withOwnState() {
-        return new DefaultClientRuntime(
-                environment,
-                operationTimeout,
-                observer,
-                new ConcurrentHashMap<>(Map.of(LeaseTracker.class, leaseTracker(), ActiveWork.class, activeWork())));
+    /** {@return the runtime of a namespace below this one} */
+    DefaultClientRuntime below(String path) {
+        return new DefaultClientRuntime(environment, operationTimeout, observer, namespace.below(path));
     }
 
     /** {@return the tracker of the client and all its namespaces} */
@@ -71,7 +65,7 @@ record DefaultClientRuntime(
 
     @Override
     public <T> T shared(Class<T> type, Supplier<T> maker) {
-        return type.cast(sharedState.computeIfAbsent(type, key -> maker.get()));
+        return CLIENT_WIDE.contains(type) ? namespace.clientWide(type, maker) : namespace.shared(type, maker);
     }
 
     @Override

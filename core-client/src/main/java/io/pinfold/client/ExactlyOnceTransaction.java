@@ -7,12 +7,17 @@ import io.pinfold.Op;
 import io.pinfold.OpResult;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
+import io.pinfold.Stat;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.session.Call.Loss;
+import io.pinfold.internal.core.IdentityCheckingCalls;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,13 +36,19 @@ final class ExactlyOnceTransaction extends CompoundCall<Optional<List<OpResult>>
     /** The number of the caller's operations, which is the index of the marker's. */
     private final int size;
 
+    private final List<Op> ops;
+    /** See {@link IdentityCheckingCalls}. */
+    private final Map<String, Stat> expected;
+
     private int directoryRounds;
     /** The transaction was sent, and the client has not looked for the marker since. */
     private boolean mayHaveHappened;
 
     /** For validated operations. */
-    ExactlyOnceTransaction(AsyncCalls calls, List<Op> ops, String directory) {
+    ExactlyOnceTransaction(AsyncCalls calls, List<Op> ops, String directory, Map<String, Stat> expected) {
         super(calls);
+        this.ops = List.copyOf(ops);
+        this.expected = expected;
         this.marker = ZnodePath.child(directory, "_m_" + core.runtime().newGuid());
         List<Op> marked = new ArrayList<>(ops);
         this.size = marked.size();
@@ -48,6 +59,47 @@ final class ExactlyOnceTransaction extends CompoundCall<Optional<List<OpResult>>
     @Override
     PendingCall<List<OpResult>> attempt() {
         return change(transaction.path(), transaction.request(), transaction::results, this::attempted);
+    }
+
+    @Override
+    void sendAttempt(PendingCall<?> attempt) {
+        if (expected.isEmpty()) {
+            send(attempt);
+            return;
+        }
+        sync(marker).thenCompose(synced -> firstReplaced()).whenComplete((replaced, failure) -> {
+            if (failure != null) {
+                fail(BlockingCalls.failure(failure.getCause()));
+            } else if (replaced == size) {
+                send(attempt);
+            } else {
+                List<ErrorCode> codes = new ArrayList<>(Collections.nCopies(size, ErrorCode.OK));
+                codes.set(replaced, ErrorCode.BAD_VERSION);
+                String path = ops.get(replaced).path();
+                fail(new TransactionFailedException(
+                        replaced,
+                        codes,
+                        path,
+                        "The transaction changed nothing, because " + path + " was deleted after it had been read"));
+            }
+        });
+    }
+
+    /** {@return the index of the first operation whose znode is not the expected one; {@code size} if there is none} */
+    private CompletableFuture<Integer> firstReplaced() {
+        CompletableFuture<Integer> first = CompletableFuture.completedFuture(size);
+        for (int i = 0; i < size; i++) {
+            int index = i;
+            Stat stat = expected.get(ops.get(i).path());
+            if (stat != null) {
+                first = first.thenCombine(
+                        find(ops.get(i).path(), CreateMode.PERSISTENT),
+                        (earlier, found) -> found != null && IdentityCheckingCalls.isSameZnode(stat, found.stat())
+                                ? earlier
+                                : Math.min(earlier, index));
+            }
+        }
+        return first;
     }
 
     private void attempted(@Nullable List<OpResult> results, @Nullable PinfoldException failure, @Nullable Loss loss) {
@@ -85,7 +137,7 @@ final class ExactlyOnceTransaction extends CompoundCall<Optional<List<OpResult>>
                     if (failure == null
                             || failure instanceof NodeExistsException
                             || failure instanceof OutcomeUnknownException) {
-                        send(attempt());
+                        sendAttempt(attempt());
                     } else {
                         fail(BlockingCalls.failure(failure));
                     }
@@ -102,7 +154,7 @@ final class ExactlyOnceTransaction extends CompoundCall<Optional<List<OpResult>>
             succeed(Optional.empty());
         } else {
             mayHaveHappened = false;
-            send(attempt());
+            sendAttempt(attempt());
         }
     }
 

@@ -56,19 +56,19 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
     private final boolean isView;
     private final AsyncCalls blocking;
     private final AsyncCalls async;
-    private final ClientRuntime runtime;
+    private final DefaultClientRuntime runtime;
 
     PinfoldClient(ClientCore core) {
-        this(core, core.chroot(), false);
+        this(core, core.chroot(), core.runtime(), false);
     }
 
-    private PinfoldClient(ClientCore core, Chroot chroot, boolean isView) {
+    private PinfoldClient(ClientCore core, Chroot chroot, DefaultClientRuntime runtime, boolean isView) {
         this.core = core;
         this.chroot = chroot;
         this.isView = isView;
         this.blocking = new AsyncCalls(core, chroot, CallbackExecutor.DIRECT, core.callbackExecutor());
         this.async = new AsyncCalls(core, chroot, core.callbackExecutor(), core.callbackExecutor());
-        this.runtime = isView ? core.runtime().withOwnState() : core.runtime();
+        this.runtime = runtime;
     }
 
     /**
@@ -548,7 +548,7 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
         if (problem != null) {
             throw new BadArgumentsException(path, "The namespace \"" + path + "\" " + problem);
         }
-        return new PinfoldClient(core, chroot.below(path), true);
+        return new PinfoldClient(core, chroot.below(path), runtime.below(path), true);
     }
 
     /**

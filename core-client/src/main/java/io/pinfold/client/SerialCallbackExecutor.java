@@ -1,22 +1,18 @@
 package io.pinfold.client;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
+import io.pinfold.internal.core.SerialQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks one at a time, in order, on an executor that may have many threads. Thread-safe: a lock-free queue, and a
- * flag that shows whether a thread is emptying it.
+ * Runs callbacks one at a time and in order, and knows which thread is running one. Thread-safe.
  */
-final class SerialCallbackExecutor implements CallbackExecutor, Runnable {
+final class SerialCallbackExecutor implements CallbackExecutor {
     /** After this many tasks the thread returns to the executor, which may have other tasks waiting. */
     private static final int TASKS_PER_TURN = 1000;
 
-    private final Executor executor;
-    private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean busy = new AtomicBoolean();
-    /** The thread that empties the queue. */
+    private final SerialQueue tasks;
+    /** The thread that is running a task. */
     private volatile @Nullable Thread runner;
     /** The number of finished tasks; written by the runner only. */
     private volatile long ended;
@@ -27,40 +23,19 @@ final class SerialCallbackExecutor implements CallbackExecutor, Runnable {
     private long blockedSinceNanos;
 
     SerialCallbackExecutor(Executor executor) {
-        this.executor = executor;
+        this.tasks = new SerialQueue(executor, TASKS_PER_TURN, this::run);
     }
 
     @Override
     public void execute(Runnable task) {
-        tasks.add(task);
-        wake();
+        tasks.execute(task);
     }
 
-    private void wake() {
-        if (!tasks.isEmpty() && busy.compareAndSet(false, true)) {
-            executor.execute(this);
-        }
-    }
-
-    @Override
-    public void run() {
+    private void run(Runnable task) {
         runner = Thread.currentThread();
-        boolean interrupted = Thread.interrupted(); // meant for the owner of the thread, not for a callback
-        for (int i = 0; i < TASKS_PER_TURN; i++) {
-            Runnable task = tasks.poll();
-            if (task == null) {
-                break;
-            }
-            UserCode.run(task);
-            interrupted |= Thread.interrupted(); // the next callback may be that of another caller
-            ended = ended + 1;
-        }
+        UserCode.run(task);
         runner = null;
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
-        busy.set(false);
-        wake();
+        ended = ended + 1;
     }
 
     @Override
@@ -77,8 +52,9 @@ final class SerialCallbackExecutor implements CallbackExecutor, Runnable {
     @Nullable
     Thread blocked(long nowNanos, long nanos) {
         long now = ended;
-        if (tasks.isEmpty() || now != endedBefore) {
-            endedBefore = tasks.isEmpty() ? -1 : now; // the time counts from the first call at which a task waits
+        if (!tasks.hasWaitingTasks() || now != endedBefore) {
+            endedBefore =
+                    tasks.hasWaitingTasks() ? now : -1; // the time counts from the first call at which a task waits
             blockedSinceNanos = nowNanos;
             return null;
         }

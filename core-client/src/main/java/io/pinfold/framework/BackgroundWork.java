@@ -8,6 +8,8 @@ import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
+import io.pinfold.internal.Backoff;
+import io.pinfold.internal.core.Namespace;
 import io.pinfold.mistakes.MistakeLog;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,17 +31,18 @@ public final class BackgroundWork {
     private static final MistakeLog LOG = new MistakeLog(BackgroundWork.class);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
     /** Without a connection the pauses stay short, so that the work goes on soon after an outage. */
-    private static final int DOUBLINGS_OFFLINE = 4;
+    private static final Duration MAX_PAUSE_OFFLINE = Duration.ofMillis(1600);
 
-    private static final int DOUBLINGS_STALLED = 7;
+    private static final Duration MAX_PAUSE_STALLED = Duration.ofMillis(12_800);
 
-    /** The stalled work of one client. Thread-safe. */
+    /** The stalled work of a client and all its namespaces, with absolute paths. Thread-safe. */
     private record Stalled(Map<BackgroundWork, StalledWork> now) {}
 
     private final RecipeClient client;
     private final ClientRuntime runtime;
     private final String path;
     private final Executor executor;
+    private final Namespace namespace;
     private final Stalled stalled;
     private int failures;
     private boolean closed;
@@ -59,15 +62,22 @@ public final class BackgroundWork {
         this.runtime = client.runtime();
         this.path = path;
         this.executor = executor;
-        this.stalled = stalledWork(client);
+        this.namespace = runtime.shared(Namespace.class, Namespace::new);
+        this.stalled = stalledWork(namespace);
     }
 
-    private static Stalled stalledWork(RecipeClient client) {
-        return client.runtime().shared(Stalled.class, () -> new Stalled(new ConcurrentHashMap<>()));
+    private static Stalled stalledWork(Namespace namespace) {
+        return namespace.clientWide(Stalled.class, () -> new Stalled(new ConcurrentHashMap<>()));
     }
 
     static List<StalledWork> stalledOf(RecipeClient client) {
-        return stalledWork(client).now().values().stream()
+        Namespace namespace = client.runtime().shared(Namespace.class, Namespace::new);
+        return stalledWork(namespace).now().values().stream()
+                .flatMap(work ->
+                        namespace
+                                .relative(work.path())
+                                .map(path -> new StalledWork(path, work.reason(), work.since()))
+                                .stream())
                 .distinct()
                 .sorted(Comparator.comparing(StalledWork::since).thenComparing(StalledWork::path))
                 .toList();
@@ -104,13 +114,12 @@ public final class BackgroundWork {
                             ? new IllegalStateException("The attempt had no result")
                             : Failures.innermost(failure));
         }
-        int doublings = Math.min(failures++, isOffline ? DOUBLINGS_OFFLINE : DOUBLINGS_STALLED);
+        Duration delay = Backoff.delay(FIRST_PAUSE, isOffline ? MAX_PAUSE_OFFLINE : MAX_PAUSE_STALLED, failures++);
         if (client.session().state() == SessionState.CLOSED) {
-            doublings = 0; // the next attempt learns of it
+            delay = FIRST_PAUSE; // the next attempt learns of it
         }
         cancelPause();
-        pause = runtime.schedule(
-                FIRST_PAUSE.multipliedBy(1L << doublings), () -> executor.execute(() -> endPause(attempt)));
+        pause = runtime.schedule(delay, () -> executor.execute(() -> endPause(attempt)));
         sessions = client.addSessionListener(
                 (session, state) -> {
                     if (state == SessionState.CLOSED) {
@@ -145,7 +154,7 @@ public final class BackgroundWork {
                     cause instanceof PinfoldException ? null : cause);
         }
         Instant since = before == null ? Instant.ofEpochMilli(runtime.wallMillis()) : before.since();
-        stalled.now().put(this, new StalledWork(path, reason, since));
+        stalled.now().put(this, new StalledWork(namespace.absolute(path), reason, since));
     }
 
     /** An attempt succeeded, or there is nothing to do any more: the next pause is short again. */

@@ -20,6 +20,8 @@ import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
 import io.pinfold.client.Watcher;
+import io.pinfold.internal.Backoff;
+import io.pinfold.internal.SyncedRead;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ContenderCalls implements ContenderActions {
     private static final Duration PAUSE_FIRST = Duration.ofMillis(50);
-    private static final int PAUSE_DOUBLINGS_MAX = 5;
+    private static final Duration PAUSE_MAX = Duration.ofMillis(1600);
     private static final byte[] NO_DATA = {};
 
     private final RecipeClient client;
@@ -186,10 +188,9 @@ final class ContenderCalls implements ContenderActions {
 
     @Override
     public void resolve(int round) {
-        // Wait for the sync: after a lost connection each call is repeated on its own, and the listing could arrive
-        // first.
+
         String directory = placeOptions.directory();
-        takeListing(async.sync(directory).thenCompose(synced -> listings.list(directory)), round);
+        takeListing(SyncedRead.of(async, directory, () -> listings.list(directory)), round);
     }
 
     private void takeListing(CompletableFuture<PlaceListing> listing, int round) {
@@ -259,7 +260,7 @@ final class ContenderCalls implements ContenderActions {
         if (setbacks <= 1) {
             inputs.execute(() -> contender.pauseOver(round));
         } else {
-            after(setbacks - 2, () -> contender.pauseOver(round));
+            after(Backoff.delay(PAUSE_FIRST, PAUSE_MAX, setbacks - 2), () -> contender.pauseOver(round));
         }
     }
 
@@ -407,10 +408,10 @@ final class ContenderCalls implements ContenderActions {
         if (cause instanceof NoNodeException) {
             contender.predecessorGone(name, false);
         } else if (Failures.mayPass(cause)) {
-            after(0, () -> contender.predecessorUnwatched(name));
+            after(PAUSE_FIRST, () -> contender.predecessorUnwatched(name));
         } else if (cause instanceof QuotaExceededException) {
             pending.queued();
-            after(PAUSE_DOUBLINGS_MAX, () -> contender.predecessorUnwatched(name)); // the limit of watches is reached
+            after(PAUSE_MAX, () -> contender.predecessorUnwatched(name)); // the limit of watches is reached
         } else {
             contender.predecessorHidden(name, cause);
         }
@@ -432,9 +433,9 @@ final class ContenderCalls implements ContenderActions {
         if (cause instanceof NoNodeException) {
             contender.ownDeleted(name);
         } else if (Failures.mayPass(cause)) {
-            after(0, () -> watchOwnAgain(name));
+            after(PAUSE_FIRST, () -> watchOwnAgain(name));
         } else if (!BackgroundWork.isEndedBy(cause)) {
-            after(PAUSE_DOUBLINGS_MAX, () -> watchOwnAgain(name)); // the server may accept the watch later
+            after(PAUSE_MAX, () -> watchOwnAgain(name)); // the server may accept the watch later
         }
     }
 
@@ -478,8 +479,7 @@ final class ContenderCalls implements ContenderActions {
         }
     }
 
-    private void after(int doublings, Runnable input) {
-        Duration pause = PAUSE_FIRST.multipliedBy(1L << Math.min(doublings, PAUSE_DOUBLINGS_MAX));
+    private void after(Duration pause, Runnable input) {
         runtime.schedule(pause, () -> steps.executeInline(input));
     }
 

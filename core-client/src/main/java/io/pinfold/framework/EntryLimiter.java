@@ -2,6 +2,7 @@ package io.pinfold.framework;
 
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.UserCode;
+import io.pinfold.internal.core.Namespace;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.locks.ReentrantLock;
@@ -25,7 +26,9 @@ final class EntryLimiter {
     private boolean starting;
 
     static EntryLimiter of(RecipeClient client) {
-        return client.runtime().shared(EntryLimiter.class, EntryLimiter::new);
+        return client.runtime()
+                .shared(Namespace.class, Namespace::new)
+                .clientWide(EntryLimiter.class, EntryLimiter::new);
     }
 
     /**

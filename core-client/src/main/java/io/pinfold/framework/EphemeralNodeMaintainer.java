@@ -19,12 +19,16 @@ import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
 import io.pinfold.client.Watcher;
+import io.pinfold.internal.Backoff;
+import io.pinfold.internal.SyncedRead;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +41,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the owned node's executor, except {@link #close}, which any thread may call.
  */
 final class EphemeralNodeMaintainer {
-    private static final Duration PAUSE_FIRST = Duration.ofMillis(50);
-    private static final int PAUSE_DOUBLINGS_MAX = 5;
 
     /** The results. */
     interface Outcome {
@@ -80,7 +82,7 @@ final class EphemeralNodeMaintainer {
     /** Counts the reads; answers to older ones and ends of older pauses are ignored. */
     private int round;
 
-    private int setbacks;
+    private final Backoff backoff = Backoff.of(Duration.ofMillis(50), Duration.ofMillis(1600));
     private boolean wasThere;
     private boolean creating;
     /** A write is under way, which changes the version; also read by the closing thread. */
@@ -189,7 +191,7 @@ final class EphemeralNodeMaintainer {
             readAndWatch(true); // another object lost the reply to its own creation, and found this znode first
             return;
         }
-        setbacks = 0;
+        backoff.reset();
         there(made.stat());
         data.stored(sent);
         if (data.isWanted(sent)) {
@@ -226,11 +228,10 @@ final class EphemeralNodeMaintainer {
             return;
         }
         int asked = ++round;
-        if (behindLeader) {
-            async.sync(path);
-        }
         watched = true;
-        async.exists(path, watcher).whenComplete((found, failure) -> {
+        // If this object is closed during the sync, the read must not leave a watch behind.
+        Supplier<CompletableFuture<Optional<Stat>>> read = () -> async.exists(path, closed ? null : watcher);
+        (behindLeader ? SyncedRead.of(async, path, read) : read.get()).whenComplete((found, failure) -> {
             if (asked != round || closed) {
                 return;
             }
@@ -392,7 +393,7 @@ final class EphemeralNodeMaintainer {
 
     private void onSession(Session session, SessionState state) {
         switch (state) {
-            case CONNECTED, SUSPENDED -> setbacks = 0;
+            case CONNECTED, SUSPENDED -> backoff.reset();
             case EXPIRED -> {
                 earlierSessions.add(session.id());
                 maybeThere = false;
@@ -413,10 +414,9 @@ final class EphemeralNodeMaintainer {
 
     private void later(Runnable step) {
         int asked = round;
-        Duration pause = PAUSE_FIRST.multipliedBy(1L << Math.min(setbacks++, PAUSE_DOUBLINGS_MAX));
         client.runtime()
                 .schedule(
-                        pause,
+                        backoff.next(),
                         () -> executor.execute(() -> {
                             if (asked == round) {
                                 step.run();
@@ -476,7 +476,7 @@ final class EphemeralNodeMaintainer {
 
     private void deleteLeftover() {
         // Only a member that has caught up can show that the znode does not exist.
-        async.sync(path).thenCompose(synced -> async.exists(path, null)).whenComplete((found, failure) -> {
+        SyncedRead.exists(async, path).whenComplete((found, failure) -> {
             if (found == null) {
                 removeLater();
                 return;

@@ -2,14 +2,15 @@ package io.pinfold.framework;
 
 import io.pinfold.ClientClosedException;
 import io.pinfold.ErrorCode;
-import io.pinfold.NoAuthException;
-import io.pinfold.NoChildrenForEphemeralsException;
 import io.pinfold.Op;
 import io.pinfold.OpResult;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.AsyncClient;
+import io.pinfold.internal.ConditionalWrite;
+import io.pinfold.internal.SyncedRead;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -59,15 +60,12 @@ public final class IdempotentWrite {
         Supplier<CompletableFuture<Boolean>> delete =
                 () -> async.delete(path, -1).thenApply(gone -> true);
         CompletableFuture<Boolean> deleted = repeat(() -> {
-            // If the sync fails, the znode may exist although this server does not know it.
-            CompletableFuture<Boolean> ifMeant = async.sync(path)
-                    .thenCombine(async.exists(path, null), (synced, found) -> found)
-                    .thenCompose(found -> {
-                        found.ifPresent(stat -> meantCzxid.compareAndSet(0, stat.czxid()));
-                        return found.isPresent() && found.get().czxid() == meantCzxid.get()
-                                ? delete.get()
-                                : CompletableFuture.completedFuture(meantCzxid.get() != 0);
-                    });
+            CompletableFuture<Boolean> ifMeant = SyncedRead.exists(async, path).thenCompose(found -> {
+                found.ifPresent(stat -> meantCzxid.compareAndSet(0, stat.czxid()));
+                return found.isPresent() && found.get().czxid() == meantCzxid.get()
+                        ? delete.get()
+                        : CompletableFuture.completedFuture(meantCzxid.get() != 0);
+            });
             return Failures.onRefusal(ifMeant, ErrorCode.NO_AUTH, delete); // needs only a permission for the parent
         });
         return Failures.ifRefused(deleted, ErrorCode.NO_NODE, false);
@@ -82,13 +80,7 @@ public final class IdempotentWrite {
      * @return the results; empty if they were lost with the reply
      */
     public static CompletableFuture<Optional<List<OpResult>>> once(AsyncClient async, List<Op> ops, String markers) {
-        return async.multiOnce(ops, markers).exceptionallyCompose(failure -> {
-            // A refusal of the transaction itself is a TransactionFailedException.
-            PinfoldException cause = Failures.causeOf(failure);
-            return cause instanceof NoAuthException || cause instanceof NoChildrenForEphemeralsException
-                    ? async.multi(ops).thenApply(Optional::of)
-                    : CompletableFuture.failedFuture(cause);
-        });
+        return ConditionalWrite.once(async, ops, markers, Map.of());
     }
 
     /**

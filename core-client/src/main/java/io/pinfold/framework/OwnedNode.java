@@ -14,6 +14,7 @@ import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
+import io.pinfold.internal.Listeners;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,12 +52,13 @@ public final class OwnedNode implements AutoCloseable {
 
     // Confined to the executor.
     private final List<Update> updates = new ArrayList<>();
-    private final List<ListenerHandle<Presence>> listeners = new ArrayList<>();
+    private final Listeners<Presence> listeners;
 
     private OwnedNode(Builder builder) {
         this.client = builder.client;
         this.path = builder.path;
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
+        this.listeners = new Listeners<>(executor, client.runtime().callbackExecutor());
         this.answers = SerialExecutor.forEach(client.runtime().callbackExecutor());
         CreateOptions options =
                 CreateOptions.of(CreateMode.EPHEMERAL).withAcl(builder.acl).withParents();
@@ -141,13 +143,7 @@ public final class OwnedNode implements AutoCloseable {
      */
     public Subscription onPresence(Consumer<Presence> listener) {
         requireNonNull(listener, "listener");
-        ListenerHandle<Presence> handle =
-                new ListenerHandle<>(listener, client.runtime().callbackExecutor(), executor, listeners);
-        executor.execute(() -> {
-            listeners.add(handle);
-            handle.notifyListener(presence);
-        });
-        return handle;
+        return listeners.add(listener, () -> Optional.of(presence));
     }
 
     /**
@@ -230,7 +226,7 @@ public final class OwnedNode implements AutoCloseable {
         private void become(Presence now) {
             if (presence != now && presence != Presence.CLOSED) {
                 presence = now;
-                listeners.forEach(handle -> handle.notifyListener(now));
+                listeners.publish(now);
             }
         }
     }

@@ -15,7 +15,8 @@ import java.util.List;
  */
 public record StalledWork(String path, String reason, Instant since) {
     /**
-     * {@return the stalled work of all recipes of a client, the oldest first; empty if there is none} Does not block.
+     * {@return the stalled work of all recipes of a client, the oldest first; empty if there is none} The list
+     * includes the recipes of namespaces below the client's root, with paths as this client sees them. Does not block.
      *
      * @param client the client
      */

@@ -1,6 +1,7 @@
 package io.pinfold.framework;
 
 import io.pinfold.BadArgumentsException;
+import io.pinfold.ErrorCode;
 import io.pinfold.NoNodeException;
 import io.pinfold.PinfoldException;
 import io.pinfold.Stat;
@@ -10,10 +11,13 @@ import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Children;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Node;
+import io.pinfold.internal.Backoff;
+import io.pinfold.internal.core.IdentityCheckingCalls;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -45,8 +49,9 @@ final class TreeSynchronizer {
     private static final int VISITS_AT_ONCE = 256;
 
     private static final Duration PAUSE_FIRST = Duration.ofMillis(50);
-    private static final int PAUSE_DOUBLINGS_MAX = 5;
-    private static final int REREAD_DOUBLINGS_MAX = 8;
+    private static final Duration PAUSE_MAX = Duration.ofMillis(1600);
+    private static final Duration REREAD_PAUSE_MAX = Duration.ofMillis(12_800);
+    private static final int ZNODES_PER_AUDIT = 16;
 
     private static final long NONE = Long.MAX_VALUE;
 
@@ -55,6 +60,9 @@ final class TreeSynchronizer {
         final String path;
         boolean deep;
         boolean againDeep;
+        /** Whether it looks for changes that caused no event. */
+        boolean isAudit;
+
         int setbacks;
         /** The number of the earliest cause of this read. */
         final long cause;
@@ -87,7 +95,12 @@ final class TreeSynchronizer {
     private final NavigableMap<String, PinfoldException> unreadable = new TreeMap<>();
 
     private boolean rereading;
-    private int rereads;
+    private final Backoff rereads = Backoff.of(PAUSE_FIRST, REREAD_PAUSE_MAX);
+    /** Whether the next read of the whole tree must wait for a sync. */
+    private boolean needsSync;
+    /** The last path that an audit has passed. */
+    private String audited = "";
+
     private Set<String> touched = new TreeSet<>();
     private long zxid;
     private @Nullable PinfoldException refusal;
@@ -107,7 +120,34 @@ final class TreeSynchronizer {
         refusal = null;
         gap = null;
         zxid = 0; // the server may be another one, whose zxids start again
+        needsSync = true;
         visit(options.root(), true);
+    }
+
+    /**
+     * Compares the top and the next few persistent znodes with the server, which withholds the events of znodes that the client may not read.
+     * Such a znode shows in the number of its parent's children.
+     */
+    void audit() {
+        Set<String> paths = new TreeSet<>(Set.of(options.root()));
+        while (paths.size() <= ZNODES_PER_AUDIT) {
+            String next = PersistentSortedMap.ceiling(nodes, audited + '\0');
+            Node node = next == null ? null : PersistentSortedMap.get(nodes, next);
+            audited = node == null ? "" : node.path();
+            if (node == null) {
+                break;
+            }
+            if (!node.stat().isEphemeral()) {
+                paths.add(node.path());
+            }
+        }
+        for (String path : paths) {
+            if (!visits.containsKey(path) && !unreadable.containsKey(path)) {
+                Visit visit = new Visit(path, false, ++causes);
+                visit.isAudit = true;
+                start(visit);
+            }
+        }
     }
 
     /** Handles an event of the recursive watch. */
@@ -191,8 +231,11 @@ final class TreeSynchronizer {
             return;
         }
         // The descendants of an unreadable znode may have changed as well.
-        Visit visit = new Visit(path, deep || unreadable.containsKey(path), cause);
-        visits.put(path, visit);
+        start(new Visit(path, deep || unreadable.containsKey(path), cause));
+    }
+
+    private void start(Visit visit) {
+        visits.put(visit.path, visit);
         waiting.add(visit);
         pump();
     }
@@ -205,7 +248,15 @@ final class TreeSynchronizer {
     }
 
     private void begin(Visit visit) {
-        if (!options.withData() || visit.deep && PersistentSortedMap.get(nodes, visit.path) != null) {
+        if (needsSync && visit.deep && visit.path.equals(options.root())) {
+            // A server without a quorum refuses the sync; its state is better than none.
+            CompletableFuture<Boolean> sync = async.sync(visit.path).thenApply(synced -> true);
+            then(visit, Failures.ifRefused(sync, ErrorCode.NOT_READ_ONLY, false), synced -> {
+                needsSync = false;
+                begin(visit);
+            });
+        } else if (!options.withData()
+                || (visit.deep || visit.isAudit) && PersistentSortedMap.get(nodes, visit.path) != null) {
             then(visit, async.exists(visit.path, null), stat -> onStat(visit, stat));
         } else {
             readData(visit);
@@ -245,7 +296,11 @@ final class TreeSynchronizer {
 
     private void present(Visit visit, Node node) {
         put(node);
-        if (!visit.deep || !options.coversChildrenOf(visit.path)) {
+        boolean lists = visit.deep
+                || visit.isAudit
+                        && node.stat().numChildren()
+                                != knownChildren(visit.path).size();
+        if (!lists || !options.coversChildrenOf(visit.path)) {
             succeeded(visit);
         } else if (node.stat().numChildren() == 0) {
             removeDescendants(visit.path);
@@ -258,18 +313,22 @@ final class TreeSynchronizer {
     private void onListed(Visit visit, Children listing) {
         note(listing.stat());
         Set<String> names = Set.copyOf(listing.names());
-        for (String name : new TreeSnapshot(options.root(), zxid, false, nodes).children(visit.path)) {
+        for (String name : knownChildren(visit.path)) {
             if (!names.contains(name)) {
                 removeWithDescendants(ZnodePath.child(visit.path, name));
             }
         }
         for (String name : listing.names()) {
             String child = ZnodePath.child(visit.path, name);
-            if (options.covers(child)) {
+            if (options.covers(child) && (visit.deep || PersistentSortedMap.get(nodes, child) == null)) {
                 visit(child, true, visit.cause);
             }
         }
         succeeded(visit);
+    }
+
+    private List<String> knownChildren(String path) {
+        return new TreeSnapshot(options.root(), zxid, false, nodes).children(path);
     }
 
     private void gone(Visit visit) {
@@ -308,15 +367,14 @@ final class TreeSynchronizer {
             onIdle.run();
         } else if (Failures.mayPass(cause)) {
             underWay--;
-            Duration pause = PAUSE_FIRST.multipliedBy(1L << Math.min(visit.setbacks++, PAUSE_DOUBLINGS_MAX));
             runtime.schedule(
-                    pause,
+                    Backoff.delay(PAUSE_FIRST, PAUSE_MAX, visit.setbacks++),
                     () -> executor.execute(() -> {
                         waiting.add(visit);
                         pump();
                     }));
         } else if (cause instanceof BadArgumentsException) { // longer than the client accepts: the known state stays
-            gap = cause;
+            gap = visit.isAudit ? gap : cause; // the events still keep the copy up to date
             done(visit);
         } else {
             if (visit.path.equals(options.root())) {
@@ -324,7 +382,7 @@ final class TreeSynchronizer {
             }
             if (unreadable.put(visit.path, cause) == null) {
                 LOG.warn("watched-tree-hidden path={} reason={}", visit.path, cause.getMessage());
-                rereads = 0;
+                rereads.reset();
             }
             done(visit);
         }
@@ -344,9 +402,8 @@ final class TreeSynchronizer {
             return;
         }
         rereading = true;
-        Duration pause = PAUSE_FIRST.multipliedBy(1L << Math.min(rereads++, REREAD_DOUBLINGS_MAX));
         runtime.schedule(
-                pause,
+                rereads.next(),
                 () -> executor.execute(() -> {
                     rereading = false;
                     if (!stopped) {
@@ -403,14 +460,9 @@ final class TreeSynchronizer {
 
     /** Equal zxids are not enough: after a server was set up with empty data, they start again. */
     static boolean isSame(Stat one, Stat other) {
-        return isSameLife(one, other)
+        return IdentityCheckingCalls.isSameZnode(one, other)
                 && one.mzxid() == other.mzxid()
                 && one.mtime() == other.mtime()
                 && one.version() == other.version();
-    }
-
-    /** {@return whether both are the same znode, not two that were created at the same path} */
-    static boolean isSameLife(Stat one, Stat other) {
-        return one.czxid() == other.czxid() && one.ctime() == other.ctime();
     }
 }

@@ -17,9 +17,12 @@ import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
 import io.pinfold.client.UserCode;
+import io.pinfold.internal.Listeners;
+import io.pinfold.internal.core.IdentityCheckingCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -51,9 +54,9 @@ import org.slf4j.LoggerFactory;
  * the tree is read again after the next lost connection.
  *
  * <p>Znodes that the client may not read are omitted, with a warning in the log. If it could read them before, their last
- * state stays, and the snapshot is stale. They are read again every 50 ms to 13 s. A znode that is unreadable from its
- * creation causes no event, and neither does a later permission: it appears with its next change, or after a lost
- * connection. The server must support recursive watches (Pinfold; Apache ZooKeeper 3.6 and later).
+ * state stays, and the snapshot is stale. They are read again every 50 ms to 13 s. The server sends no event for a znode
+ * that is created unreadable, nor for a later permission, and Apache ZooKeeper sends none when a permission is revoked.
+ * The tree therefore checks the top and 16 other persistent znodes, in turn, every 10 s. The server must support recursive watches (Pinfold; Apache ZooKeeper 3.6 and later).
  *
  * <p>Thread-safe: callers read volatile fields; the rest is confined to {@code executor}.
  */
@@ -61,6 +64,8 @@ public final class WatchedTree implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchedTree.class);
     /** If changes never pause, the tree publishes its present state after this time. */
     private static final Duration MAX_QUIET_WAIT = Duration.ofSeconds(1);
+
+    private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(10);
 
     /** Whether the copy follows the server. */
     private enum Sync {
@@ -90,7 +95,7 @@ public final class WatchedTree implements AutoCloseable {
     private volatile boolean known;
 
     // Confined to the executor.
-    private final List<ListenerHandle<TreeChange>> listeners = new ArrayList<>();
+    private final Listeners<TreeChange> listeners;
     private final List<Awaiting> awaited = new ArrayList<>();
     private Sync sync = Sync.LOST;
     private boolean closed;
@@ -102,6 +107,7 @@ public final class WatchedTree implements AutoCloseable {
     private @Nullable Subscription sessions;
     private @Nullable Subscription watch;
     private ClientRuntime.@Nullable Cancellable timeout;
+    private ClientRuntime.@Nullable Cancellable nextAudit;
 
     private WatchedTree(Builder builder) {
         this.client = builder.client;
@@ -109,6 +115,7 @@ public final class WatchedTree implements AutoCloseable {
         this.runtime = client.runtime();
         this.executor = new SerialExecutor(runtime.callbackExecutor());
         this.work = new BackgroundWork(client, options.root(), executor);
+        this.listeners = new Listeners<>(executor, runtime.callbackExecutor());
         this.answers = SerialExecutor.forEach(runtime.callbackExecutor());
         this.async = client.async(executor);
         this.synchronizer = new TreeSynchronizer(async, runtime, executor, options, this::onSynchronized);
@@ -165,25 +172,21 @@ public final class WatchedTree implements AutoCloseable {
     /**
      * Adds a listener for each change from one snapshot to the next. If the tree is ready, the first call has the
      * present state, as a change from the empty tree. Calls run in order and one at a time, on the client's callback
-     * executor; exceptions are logged. {@link #snapshot()} may be ahead of the reported change.
+     * executor; exceptions are logged. {@link #snapshot()} may be ahead of the reported change. A call has no changed
+     * znodes if only {@link TreeSnapshot#exact()} or {@link TreeSnapshot#unreadable()} has changed.
      *
      * @param listener called with each change
      * @return removes the listener when closed
      */
     public Subscription onChange(Consumer<TreeChange> listener) {
         requireNonNull(listener, "listener");
-        ListenerHandle<TreeChange> handle =
-                new ListenerHandle<>(listener, runtime.callbackExecutor(), executor, listeners);
-        executor.execute(() -> {
-            listeners.add(handle);
-            if (known) {
-                TreeSnapshot empty = new TreeSnapshot(options.root(), 0, true, null);
-                List<NodeChange> all = new ArrayList<>();
-                snapshot.nodes().forEach(node -> all.add(new NodeChange.Added(node)));
-                handle.notifyListener(new TreeChange(empty, snapshot, all));
-            }
-        });
-        return handle;
+        return listeners.add(listener, () -> known ? Optional.of(presentState()) : Optional.empty());
+    }
+
+    private TreeChange presentState() {
+        List<NodeChange> all =
+                snapshot.nodes().stream().<NodeChange>map(NodeChange.Added::new).toList();
+        return new TreeChange(new TreeSnapshot(options.root(), 0, true, null), snapshot, all);
     }
 
     /**
@@ -265,6 +268,20 @@ public final class WatchedTree implements AutoCloseable {
     private void begin() {
         sessions = client.addSessionListener(this::onSession, executor);
         subscribe();
+        auditLater();
+    }
+
+    private void auditLater() {
+        nextAudit = runtime.schedule(
+                AUDIT_INTERVAL,
+                () -> executor.execute(() -> {
+                    if (sync == Sync.LIVE) {
+                        synchronizer.audit();
+                    }
+                    if (!closed) {
+                        auditLater();
+                    }
+                }));
     }
 
     private void subscribe() {
@@ -294,7 +311,7 @@ public final class WatchedTree implements AutoCloseable {
 
     private void walk() {
         sync = Sync.WALKING;
-        async.sync(options.root()); // later reads show everything that is committed now, whichever server they reach
+
         synchronizer.walk();
     }
 
@@ -405,9 +422,11 @@ public final class WatchedTree implements AutoCloseable {
             age.outdated();
         }
         known = true;
-        if (first || !changes.isEmpty() || !before.unreadable().equals(after.unreadable())) {
-            TreeChange step = new TreeChange(before, after, changes);
-            listeners.forEach(handle -> handle.notifyListener(step));
+        if (first
+                || !changes.isEmpty()
+                || before.exact() != after.exact()
+                || !before.unreadable().equals(after.unreadable())) {
+            listeners.publish(new TreeChange(before, after, changes));
         }
         if (first) {
             if (isRefused) {
@@ -439,7 +458,7 @@ public final class WatchedTree implements AutoCloseable {
         if (after == null) {
             return new NodeChange.Removed(before);
         }
-        if (!TreeSynchronizer.isSameLife(before.stat(), after.stat())) {
+        if (!IdentityCheckingCalls.isSameZnode(before.stat(), after.stat())) {
             return new NodeChange.Replaced(before, after);
         }
         return TreeSynchronizer.isSame(before.stat(), after.stat()) ? null : new NodeChange.Changed(before, after);
@@ -451,6 +470,9 @@ public final class WatchedTree implements AutoCloseable {
         }
         closed = true;
         work.close();
+        if (nextAudit != null) {
+            nextAudit.cancel();
+        }
         stale();
         synchronizer.stop();
         if (sessions != null) {

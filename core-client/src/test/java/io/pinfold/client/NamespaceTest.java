@@ -1,6 +1,7 @@
 package io.pinfold.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.BadArgumentsException;
 import io.pinfold.CreateMode;
 import io.pinfold.NoNodeException;
+import io.pinfold.framework.BackgroundWork;
+import io.pinfold.framework.StalledWork;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
@@ -56,5 +60,28 @@ class NamespaceTest {
                 .isPresent());
         assertThrows(BadArgumentsException.class, () -> whole.namespace("seven"));
         assertThrows(BadArgumentsException.class, () -> whole.namespace("/seven/"));
+    }
+
+    @Test
+    void viewsWithTheSameRootShareTheirState() {
+        Object state = tenant.runtime().shared(Object.class, Object::new);
+
+        assertSame(state, whole.namespace("/tenants/seven").runtime().shared(Object.class, Object::new));
+        assertSame(state, tenant.namespace("/").runtime().shared(Object.class, Object::new));
+        assertNotSame(state, whole.runtime().shared(Object.class, Object::new));
+    }
+
+    @Test
+    void stalledWorkIsListedByEachViewThatContainsItsPath() {
+        new BackgroundWork(tenant, "/jobs", Runnable::run).stall(new IllegalStateException("stalled"));
+
+        assertEquals(List.of("/jobs"), stalledPaths(tenant));
+        assertEquals(List.of("/tenants/seven/jobs"), stalledPaths(whole));
+        assertEquals(List.of("/"), stalledPaths(tenant.namespace("/jobs")));
+        assertEquals(List.of(), stalledPaths(whole.namespace("/tenants/se")));
+    }
+
+    private static List<String> stalledPaths(PinfoldClient view) {
+        return StalledWork.of(view).stream().map(StalledWork::path).toList();
     }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.ClientClosedException;
+import io.pinfold.ConnectionLostException;
 import io.pinfold.NoAuthException;
 import io.pinfold.UnimplementedException;
 import io.pinfold.client.SessionState;
@@ -465,6 +466,75 @@ class WatchedTreeTest {
 
         assertEquals(List.of(), changes);
         assertEquals("", text(tree, "/c"));
+    }
+
+    @Test
+    void listenerLearnsThatTheSnapshotHasBecomeExact() {
+        server.create("/c", "", 0);
+        WatchedTree tree = tree();
+        server.create("/c/a", "", 0);
+        client.flow();
+        server.delete("/c/a");
+        client.deliver(); // the event, but not the read that follows it
+        client.time.advance(Duration.ofSeconds(2));
+        assertFalse(changes.get(changes.size() - 1).after().exact());
+
+        client.flow();
+
+        assertSame(tree.snapshot(), changes.get(changes.size() - 1).after());
+        assertTrue(tree.snapshot().exact());
+    }
+
+    @Test
+    void changesWithoutAnEventAreFoundAnywhereInTheTree() {
+        server.create("/c", "", 0);
+        for (int i = 10; i < 50; i++) {
+            server.create("/c/" + i, "old", 0);
+        }
+        WatchedTree tree = tree();
+        server.observers.clear(); // as for znodes that the client may not read at that moment
+
+        server.create("/c/new", "1", 0);
+        server.create("/c/49/new", "2", 0);
+        server.set("/c/30", "3");
+        for (int i = 0; i < 3; i++) {
+            passTime();
+        }
+
+        assertEquals(
+                List.of("1", "2", "3"), List.of(text(tree, "/c/new"), text(tree, "/c/49/new"), text(tree, "/c/30")));
+    }
+
+    @Test
+    void idleTreeOfEphemeralZnodesCostsOneReadPerAudit() {
+        server.create("/c", "", 0);
+        server.create("/c/a", "", 9);
+        server.create("/c/b", "", 9);
+        tree();
+        changes.clear();
+
+        client.time.advance(Duration.ofSeconds(10));
+        client.serve();
+        client.deliver();
+
+        assertFalse(client.canServe());
+        assertEquals(List.of(), changes);
+    }
+
+    @Test
+    void treeIsNotReadBeforeASyncHasSucceeded() {
+        server.create("/c", "", 0);
+        WatchedTree tree = WatchedTree.at(client, "/c");
+        client.time.settle();
+        client.serve(); // the watch
+        client.deliver();
+
+        client.refuse(new ConnectionLostException("/c", "The sync was lost"));
+        client.flow();
+        assertFalse(tree.isKnown());
+
+        passTime();
+        assertTrue(tree.isKnown());
     }
 
     private WatchedTree tree() {

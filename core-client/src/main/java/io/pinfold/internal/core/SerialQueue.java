@@ -1,0 +1,92 @@
+package io.pinfold.internal.core;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * Runs tasks one at a time and in order, on the threads of another executor. Thread-safe: the thread that raises
+ * {@code pending} from zero has the tasks run until it is zero again.
+ */
+public final class SerialQueue implements Executor {
+    private final Executor executor;
+    private final int tasksPerTurn;
+    private final Consumer<Runnable> runner;
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger pending = new AtomicInteger();
+
+    /**
+     * Creates an empty queue.
+     *
+     * @param executor provides the threads; if it has been shut down, the tasks run in the submitting thread
+     * @param tasksPerTurn the number of tasks after which a thread returns to the executor, which may have other work
+     * @param runner runs one task; must not throw
+     */
+    public SerialQueue(Executor executor, int tasksPerTurn, Consumer<Runnable> runner) {
+        this.executor = executor;
+        this.tasksPerTurn = tasksPerTurn;
+        this.runner = runner;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        tasks.add(task);
+        if (pending.getAndIncrement() == 0) {
+            beginTurn();
+        }
+    }
+
+    /**
+     * Runs a task in the calling thread if the queue is idle, and otherwise queues it.
+     *
+     * @param task the task
+     */
+    public void executeInline(Runnable task) {
+        if (pending.compareAndSet(0, 1)) {
+            runner.accept(task);
+            if (pending.decrementAndGet() != 0) {
+                beginTurn();
+            }
+        } else {
+            execute(task);
+        }
+    }
+
+    /** {@return whether a task is waiting to start} */
+    public boolean hasWaitingTasks() {
+        return !tasks.isEmpty();
+    }
+
+    private void beginTurn() {
+        try {
+            executor.execute(() -> {
+                if (runTurn()) {
+                    beginTurn();
+                }
+            });
+        } catch (RejectedExecutionException shutDown) {
+            boolean hasMore = true;
+            while (hasMore) {
+                hasMore = runTurn();
+            }
+        }
+    }
+
+    /** Returns whether tasks are left. */
+    private boolean runTurn() {
+        boolean interrupted = Thread.interrupted(); // meant for the owner of the thread, not for a task
+        boolean hasMore = true;
+        for (int done = 0; hasMore && done < tasksPerTurn; done++) {
+            runner.accept(tasks.remove());
+            interrupted |= Thread.interrupted(); // the next task may belong to another caller
+            hasMore = pending.decrementAndGet() != 0;
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return hasMore;
+    }
+}
