@@ -52,7 +52,8 @@ final class Buckets {
     }
 
     private CompletableFuture<Integer> open(int number) {
-        return async.multi(List.of(
+        return context.reserve()
+                .grow(List.of(
                         context.create(context.layout().bucket(number), QueueContext.NOTHING, CreateMode.PERSISTENT)))
                 .handle((results, failure) -> number); // a failure shows when an item is put into it
     }
@@ -174,6 +175,6 @@ final class Buckets {
         List<Op> ops = List.of(
                 Op.set(context.layout().bucket(full), QueueContext.NOTHING, 0),
                 context.create(context.layout().bucket(full + 1), QueueContext.NOTHING, CreateMode.PERSISTENT));
-        return async.multi(ops).handle((results, failure) -> null);
+        return context.reserve().grow(ops).handle((results, failure) -> null);
     }
 }

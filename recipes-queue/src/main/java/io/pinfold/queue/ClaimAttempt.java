@@ -12,6 +12,8 @@ import io.pinfold.client.Node;
 import io.pinfold.client.Session;
 import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
+import io.pinfold.internal.Backoff;
+import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,21 +54,21 @@ final class ClaimAttempt {
     private final AsyncClient async;
     private final Item item;
     private final byte[] consumer;
-    private final QuotaReserve reserve;
+
     private Outcome outcome;
     /** Whether the reserve was deleted before the claim, not with it. */
     private boolean isQuotaFreed;
 
     private final String itemPath;
     private final String claimPath;
-    private final Backoff backoff = Backoff.withServers();
+    private final Backoff backoff = QueueContext.newBackoff();
 
-    ClaimAttempt(QueueContext context, Item item, String guid, byte[] consumer, QuotaReserve reserve, Outcome outcome) {
+    ClaimAttempt(QueueContext context, Item item, String guid, byte[] consumer, Outcome outcome) {
         this.context = context;
         this.async = context.async();
         this.item = item;
         this.consumer = consumer;
-        this.reserve = reserve;
+
         this.outcome = outcome;
         this.itemPath = context.layout().item(item);
         this.claimPath = context.layout().claim(item, guid);
@@ -102,7 +104,7 @@ final class ClaimAttempt {
             } else if (cause.code() == ErrorCode.QUOTA_EXCEEDED && isQuotaFreed) {
                 outcome.failed(item, cause);
             } else if (cause.code() == ErrorCode.QUOTA_EXCEEDED && deletions.isEmpty()) {
-                claim(reserve.use(), QueueContext.NOTHING); // the quota may be one of bytes
+                claim(context.reserve().use(), QueueContext.NOTHING); // the quota may be one of bytes
             } else if (cause.code() == ErrorCode.QUOTA_EXCEEDED) {
                 freeQuota(deletions);
             } else if (cause.code() == ErrorCode.NO_NODE && !deletions.isEmpty()) {
@@ -139,8 +141,7 @@ final class ClaimAttempt {
 
     /** Reads whether the claim exists, and its item. */
     private void readClaim() {
-        CompletableFuture<Void> synced = async.sync(claimPath);
-        synced.thenCompose(done -> async.exists(claimPath, null)).whenComplete((own, failure) -> {
+        SyncedRead.exists(async, claimPath).whenComplete((own, failure) -> {
             if (failure != null) {
                 readFailed(failure);
             } else if (own.isEmpty()) {

@@ -9,6 +9,7 @@ import io.pinfold.client.SessionState;
 import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.PendingAcquire;
+import io.pinfold.internal.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -54,8 +55,8 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
     private final Function<Claim, ClaimDelivery<T>> opener;
     private final Waiters<T> waiters = new Waiters<>();
     private final HeldClaims heldClaims;
-    private final Backoff backoff = Backoff.withServers();
-    private final QuotaReserve reserve;
+    private final Backoff backoff = QueueContext.newBackoff();
+
     private final BackgroundWork work;
     /** Why the servers refused the last attempt; any thread reads it. */
     private volatile @Nullable PinfoldException refusal;
@@ -79,7 +80,7 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
         this.claimable = new ClaimableItems(context.layout()::parse);
         this.heldClaims = new HeldClaims(context.layout());
         this.watcher = new QueueWatcher(context, claimable, heldClaims, this);
-        this.reserve = new QuotaReserve(context);
+
         this.work = new BackgroundWork(context.client(), context.layout().root(), context::step);
         this.maxDeliveries = options.maxDeliveries();
         this.keepsUnreadable = options.isDeadLetters();
@@ -165,8 +166,8 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
             }
             attempts++;
             context.markers().begin(context.layout().marker(item.get()));
-            reserve.complete();
-            new ClaimAttempt(context, item.get(), guid, consumer, reserve, this).start();
+            context.reserve().complete();
+            new ClaimAttempt(context, item.get(), guid, consumer, this).start();
         }
         if (waiting == 0) {
             accepted(); // nobody is refused any more
@@ -321,7 +322,7 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
                     context.markers().claimEnded(token);
                     context.markers().end(claim.markerPath());
                     heldClaims.remove(claim);
-                    reserve.claimEnded(); // before another attempt, which may need it
+                    context.reserve().claimEnded(); // before another attempt, which may need it
                     isRefused = false; // the quota admits changes again
                     deleteUsedUpBuckets();
                     pump();

@@ -8,6 +8,7 @@ import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
+import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -69,10 +70,14 @@ final class ClaimRemoval {
             finish(); // the server deletes both znodes
             return;
         }
-        context.async().sync(claim);
-        own(claim)
-                .thenCombine(
-                        own(marker), (one, other) -> Stream.concat(one, other).toList())
+        SyncedRead.of(
+                        context.async(),
+                        claim,
+                        () -> own(claim)
+                                .thenCombine(
+                                        own(marker),
+                                        (one, other) ->
+                                                Stream.concat(one, other).toList()))
                 .whenComplete((left, failure) -> {
                     if (left == null) {
                         again(failure);
@@ -96,7 +101,7 @@ final class ClaimRemoval {
         if (uncount != null) {
             ops.add(uncount);
         }
-        context.in(session).multi(ops).whenComplete((results, failure) -> {
+        context.reserve().endClaim(context.in(session), ops).whenComplete((results, failure) -> {
             if (failure == null) {
                 uncount = null;
                 finish();

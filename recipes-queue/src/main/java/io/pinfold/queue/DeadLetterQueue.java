@@ -2,6 +2,7 @@ package io.pinfold.queue;
 
 import io.pinfold.ErrorCode;
 import io.pinfold.framework.Failures;
+import io.pinfold.internal.Backoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -34,7 +35,7 @@ final class DeadLetterQueue<T> {
     DeadLetterQueue(QueueOptions<T> options, WorkQueue<T> owner) {
         this.options = options;
         this.owner = owner;
-        this.backoff = new Backoff(options.redeliveryPause(), LONGEST_PAUSE);
+        this.backoff = Backoff.afterImmediateRetry(options.redeliveryPause(), LONGEST_PAUSE);
     }
 
     WorkQueue<T> queue() {

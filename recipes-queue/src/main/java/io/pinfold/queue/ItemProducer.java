@@ -12,6 +12,7 @@ import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.Failures;
+import io.pinfold.internal.Backoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -51,8 +52,8 @@ final class ItemProducer {
     private final CapacityAllowance capacity;
     private final CapacityAllowance volume;
     private final Deque<PendingPut> waiting = new ArrayDeque<>();
-    private final Backoff backoff = Backoff.withServers();
-    private final Backoff crowded = new Backoff(FIRST_LOOK, LAST_LOOK);
+    private final Backoff backoff = QueueContext.newBackoff();
+    private final Backoff crowded = Backoff.afterImmediateRetry(FIRST_LOOK, LAST_LOOK);
 
     private @Nullable Integer bucket;
     /** The last bucket that was found closed. */
@@ -236,7 +237,9 @@ final class ItemProducer {
     private void send(List<PendingPut> tickets, int into) {
         PutBatch batch = new PutBatch(context, tickets, into, mark.next(), keepsReserve);
         Session session = context.client().session();
-        async.multi(batch.ops()).whenComplete((results, failure) -> {
+        // A move frees more than it takes, and its claim may be using the headroom.
+        boolean isMove = tickets.stream().allMatch(PendingPut::deletes);
+        (isMove ? async.multi(batch.ops()) : context.reserve().grow(batch.ops())).whenComplete((results, failure) -> {
             if (failure == null) {
                 committed(batch, results);
             } else {
@@ -273,6 +276,10 @@ final class ItemProducer {
     }
 
     private void failed(PutBatch batch, Session session, PinfoldException cause) {
+        if (!(cause instanceof TransactionFailedException)) {
+            // By the end of an outage, a stale entry may have been replaced by a valid one with the same version.
+            batch.tickets().forEach(pending -> pending.staleEntry = DedupEntry.NONE);
+        }
         if (cause instanceof OutcomeUnknownException) {
             resolve(batch, session);
             return;
@@ -326,7 +333,7 @@ final class ItemProducer {
             withoutReserve(PinfoldException.of(refusal.code(), znode));
             return;
         }
-        QuotaReserve.create(context, znode).whenComplete((created, failure) -> {
+        context.reserve().create(znode).whenComplete((created, failure) -> {
             if (failure == null || Failures.causeOf(failure).code() == ErrorCode.NODE_EXISTS) {
                 proceed();
             } else if (Failures.causeOf(failure).code() == ErrorCode.QUOTA_EXCEEDED) {
@@ -432,9 +439,12 @@ final class ItemProducer {
         Op block = mark.block();
         if (keepsReserve && block instanceof Op.Create) {
             // The new znode stays, so it must not take the space of the reserve. The server keeps the order.
-            QuotaReserve.createAll(context);
+            context.reserve().createAll();
         }
-        CompletableFuture<Void> sent = async.multi(List.of(block)).thenApply(results -> null);
+        CompletableFuture<Void> sent = (block instanceof Op.Create
+                        ? context.reserve().grow(List.of(block))
+                        : async.multi(List.of(block)))
+                .thenApply(results -> null);
         Failures.onRefusal(sent, ErrorCode.NO_NODE, context::layOut).whenComplete((nothing, failure) -> {
             PinfoldException cause = failure == null ? null : Failures.causeOf(failure);
             if (cause == null

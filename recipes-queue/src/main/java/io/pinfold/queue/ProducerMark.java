@@ -5,6 +5,7 @@ import io.pinfold.ErrorCode;
 import io.pinfold.Op;
 import io.pinfold.Stat;
 import io.pinfold.framework.AbandonedMarkers;
+import io.pinfold.internal.SyncedRead;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -93,16 +94,13 @@ final class ProducerMark {
 
     /** {@return what became of the transaction under way} */
     CompletableFuture<Fate> fate() {
-        return context.async()
-                .sync(path)
-                .thenCompose(synced -> context.async().exists(path, null))
-                .thenApply(stat -> {
-                    int now = stat.map(Stat::version).orElse(NOT_MADE);
-                    if (now != version + 1) {
-                        return now == version ? Fate.OPEN : Fate.UNKNOWN;
-                    }
-                    return stat.orElseThrow().dataLength() == 0 ? Fate.COUNTED : Fate.BLOCKED;
-                });
+        return SyncedRead.exists(context.async(), path).thenApply(stat -> {
+            int now = stat.map(Stat::version).orElse(NOT_MADE);
+            if (now != version + 1) {
+                return now == version ? Fate.OPEN : Fate.UNKNOWN;
+            }
+            return stat.orElseThrow().dataLength() == 0 ? Fate.COUNTED : Fate.BLOCKED;
+        });
     }
 
     /** Deletes the znode, unless a transaction is under way; any thread. */

@@ -4,6 +4,7 @@ import io.pinfold.Acl;
 import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
+import io.pinfold.PinfoldException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.ClientRuntime;
@@ -13,6 +14,7 @@ import io.pinfold.client.Session;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The common objects of a queue's parts: the client, the serial executor, the layout, and the leader's time. The clock
- * is confined to the executor; the rest is immutable.
+ * and the reserve are confined to the executor; the rest is immutable.
  */
 final class QueueContext {
     static final byte[] NOTHING = {};
@@ -35,6 +37,7 @@ final class QueueContext {
     private final Layout layout;
     private final List<Acl> acl;
     private final OwnMarkers markers;
+    private final QuotaReserve reserve = new QuotaReserve(this);
     private final ServerClock clock = new ServerClock();
 
     QueueContext(RecipeClient client, Layout layout, List<Acl> acl) {
@@ -42,7 +45,7 @@ final class QueueContext {
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
         this.async = client.async(executor);
         this.layout = layout;
-        this.markers = OwnMarkers.of(client);
+        this.markers = new OwnMarkers(client);
         this.acl = acl;
     }
 
@@ -74,6 +77,15 @@ final class QueueContext {
 
     OwnMarkers markers() {
         return markers;
+    }
+
+    QuotaReserve reserve() {
+        return reserve;
+    }
+
+    /** {@return a backoff for calls to a server} */
+    static Backoff newBackoff() {
+        return Backoff.afterImmediateRetry(Duration.ofMillis(25), Duration.ofMillis(1600));
     }
 
     ServerClock clock() {
@@ -111,8 +123,8 @@ final class QueueContext {
                 .flatMap(List::stream)
                 .map(path -> create(path, NOTHING, CreateMode.PERSISTENT))
                 .toList();
-        CompletableFuture<Void> made = inTurn(layout.roots(), this::createWithParents)
-                .thenCompose(done -> IdempotentWrite.repeat(() -> async.multi(all)))
+        CompletableFuture<Void> made = inTurn(layout.roots(), this::createRoot)
+                .thenCompose(done -> IdempotentWrite.repeat(() -> reserve.grow(all)))
                 .thenApply(created -> null);
         return Failures.onRefusal(made, ErrorCode.NODE_EXISTS, this::restore);
     }
@@ -128,6 +140,19 @@ final class QueueContext {
         CompletableFuture<Void> restored =
                 create(path).thenAccept(created -> LOG.warn("queue-part-restored path={} reason=it was missing", path));
         return Failures.ifRefused(restored, ErrorCode.NODE_EXISTS, null);
+    }
+
+    /** A new queue must not take the headroom of others. After any other failure, plain creations find the reason. */
+    private CompletableFuture<Void> createRoot(String path) {
+        return reserve.grow(List.of(create(path, NOTHING, CreateMode.PERSISTENT)), path)
+                .<Void>thenApply(created -> null)
+                .exceptionallyCompose(
+                        failure -> switch (Failures.causeOf(failure).code()) {
+                            case NODE_EXISTS -> CompletableFuture.completedFuture(null);
+                            case QUOTA_EXCEEDED ->
+                                CompletableFuture.failedFuture(PinfoldException.of(ErrorCode.QUOTA_EXCEEDED, path));
+                            default -> createWithParents(path);
+                        });
     }
 
     /**

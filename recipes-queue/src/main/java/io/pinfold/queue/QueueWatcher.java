@@ -9,6 +9,7 @@ import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Children;
 import io.pinfold.client.Subscription;
 import io.pinfold.framework.Failures;
+import io.pinfold.internal.Backoff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -40,7 +41,7 @@ final class QueueWatcher {
     private final String belowItems;
 
     private final String claims;
-    private final Backoff backoff = Backoff.withServers();
+    private final Backoff backoff = QueueContext.newBackoff();
     private final List<Subscription> watches = new ArrayList<>();
     private boolean started;
     private boolean closed;

@@ -9,6 +9,8 @@ import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.Failures;
+import io.pinfold.internal.Backoff;
+import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +60,7 @@ final class Settlement {
     private final long token;
 
     private final List<Op> ops = new ArrayList<>();
-    private final Backoff backoff = Backoff.withServers();
+    private final Backoff backoff = QueueContext.newBackoff();
     private final CompletableFuture<Outcome> done = new CompletableFuture<>();
     private boolean sent;
 
@@ -96,7 +98,7 @@ final class Settlement {
             return;
         }
         sent = true;
-        async.multi(ops).whenComplete((results, failure) -> {
+        context.reserve().endClaim(async, ops).whenComplete((results, failure) -> {
             if (failure == null) {
                 decide(Verdict.COMMITTED, null);
             } else {
@@ -134,8 +136,7 @@ final class Settlement {
         if (done.isDone()) {
             return;
         }
-        async.sync(claim)
-                .thenCompose(synced -> async.exists(claim, null))
+        SyncedRead.exists(async, claim)
                 .thenCompose(
                         stat -> stat.isPresent() ? CompletableFuture.completedFuture(Verdict.REFUSED) : claimIsGone())
                 .whenComplete((verdict, failure) -> resolved(verdict, failure));

@@ -22,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -154,6 +155,65 @@ class FullQuotaTest {
             await().atMost(LONG).until(put::isDone);
 
             assertEquals("first", queue.take(LONG).orElseThrow().item());
+        }
+    }
+
+    @Test
+    void otherQueuesLeaveRoomForAClaimHoweverOftenConsumersEnd() throws Exception {
+        start(false);
+        try (PinfoldClient client = PinfoldClient.connect(address)) {
+            WorkQueue<String> orders = WorkQueue.at(client, "/app/orders", Codec.TEXT);
+            WorkQueue<String> mails = WorkQueue.at(client, "/app/mails", Codec.TEXT);
+            orders.put("first");
+            orders.put("second");
+            mails.put("mail");
+            setQuota(client);
+            fill(mails);
+            try (PinfoldClient ending = PinfoldClient.connect(address)) {
+                WorkQueue<String> theirs = WorkQueue.at(ending, "/app/orders", Codec.TEXT);
+                theirs.take(LONG).orElseThrow();
+                theirs.take(LONG).orElseThrow(); // uses the reserve
+            }
+            for (int i = 0; i < 3; i++) {
+                fill(mails);
+                assertEquals(0, fill(WorkQueue.at(client, "/app/new-" + i, Codec.TEXT)));
+                try (PinfoldClient ending = PinfoldClient.connect(address)) {
+                    WorkQueue.at(ending, "/app/orders", Codec.TEXT).take(LONG).orElseThrow();
+                }
+            }
+
+            for (String item : List.of("first", "second")) {
+                fill(mails);
+                Delivery<String> delivery = orders.take(LONG).orElseThrow();
+                assertEquals(item, delivery.item());
+                delivery.ack();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void endOfAClaimRestoresTheReserveInTheSameTransaction(boolean acknowledges) throws Exception {
+        start(false);
+        try (PinfoldClient client = PinfoldClient.connect(address)) {
+            WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT);
+            queue.put("first");
+            setQuota(client);
+            fill(queue);
+            client.create("/app/other-1", null); // another writer takes the headroom
+            client.create("/app/other-2", null);
+            Delivery<String> delivery = queue.take(LONG).orElseThrow();
+
+            if (acknowledges) {
+                delivery.ack();
+            } else {
+                delivery.closeAsync().join();
+            }
+
+            long claimEnded = client.exists("/app/queue/claims").orElseThrow().pzxid();
+            for (String znode : List.of("/app/queue/reserve-1", "/app/queue/reserve-2")) {
+                assertEquals(claimEnded, client.exists(znode).orElseThrow().czxid());
+            }
         }
     }
 

@@ -14,6 +14,7 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.Codec;
+import io.pinfold.framework.LeaseState;
 import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.Body;
@@ -374,6 +375,34 @@ class QueueInSimulationTest {
         ensemble.advance(Duration.ofSeconds(5));
 
         assertEquals(2, theirs.size());
+    }
+
+    @SimulatedTest(seeds = 3)
+    void viewsOfOneClientDoNotShareAnItemAfterALostReply(
+            SimulatedEnsemble ensemble, PinfoldClient client, PinfoldClient producer) throws Exception {
+        List<WorkQueue<String>> views = List.of(
+                WorkQueue.at(client.namespace("/shop"), "/orders", Codec.TEXT),
+                WorkQueue.at(client.namespace("/shop"), "/orders", Codec.TEXT),
+                WorkQueue.at(client, "/shop/orders", Codec.TEXT));
+        WorkQueue.at(producer, "/shop/orders", Codec.TEXT).put("first");
+        for (WorkQueue<String> view : views) {
+            view.take().nack();
+        }
+        ensemble.advance(Duration.ofSeconds(1));
+
+        CompletableFuture<Void> lost =
+                ensemble.faults().dropReplyOf(client, OpType.MULTI).once();
+        List<CompletableFuture<Delivery<String>>> takes =
+                views.stream().map(WorkQueue::takeAsync).toList();
+        ensemble.await(lost);
+        ensemble.advance(Duration.ofSeconds(5));
+
+        assertEquals(
+                List.of(LeaseState.HELD),
+                takes.stream()
+                        .filter(CompletableFuture::isDone)
+                        .map(take -> take.join().state())
+                        .toList());
     }
 
     /**
