@@ -203,6 +203,7 @@ public final class AtomicValue<T> implements AutoCloseable {
         WatchedTree tree = WatchedTree.builder(client, path).maxDepth(0).build();
         tree.onChange(step -> step.after()
                 .get(path)
+                .filter(node -> !step.changes().isEmpty())
                 .ifPresent(node -> listener.accept(new Versioned<>(decode(bytes(node)), node.version()))));
         return tree::close;
     }

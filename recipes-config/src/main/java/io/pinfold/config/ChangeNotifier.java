@@ -3,9 +3,9 @@ package io.pinfold.config;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Subscription;
 import io.pinfold.framework.NodeChange;
-import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.TreeChange;
 import io.pinfold.framework.WatchedTree;
+import io.pinfold.internal.ListenerHandle;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -14,15 +14,18 @@ import java.util.function.Consumer;
  * Calls a listener for each change of a configuration, beginning with the content before the first contact with a
  * server. Confined to {@code calls}, except for closing.
  */
-final class ChangeNotifier implements Subscription {
+final class ChangeNotifier {
     private final KeyPaths keys;
     private final Consumer<ConfigChange> listener;
-    private final SerialExecutor calls;
+    private final ListenerHandle calls;
     private final Subscription changes;
-    private volatile boolean open = true;
+
     private final ConfigSnapshot atFirst;
     private ConfigSnapshot reported;
     private boolean begun;
+    /** Whether the listener's last snapshot was exact. */
+    private boolean wasExact;
+
     private boolean live;
 
     ChangeNotifier(
@@ -34,7 +37,7 @@ final class ChangeNotifier implements Subscription {
         this.keys = keys;
         this.listener = listener;
         this.atFirst = atFirst;
-        this.calls = new SerialExecutor(client.runtime().callbackExecutor());
+        this.calls = new ListenerHandle(client.runtime().callbackExecutor(), this::unsubscribe);
         this.reported = ConfigSnapshot.empty(keys);
         calls.execute(() -> {
             if (!atFirst.entries().isEmpty() && !tree.isKnown()) {
@@ -57,15 +60,18 @@ final class ChangeNotifier implements Subscription {
 
     private void report(ConfigChange change) {
         reported = change.after();
-        if (open && (!change.keys().isEmpty() || !begun)) {
+        if (!change.keys().isEmpty() || !begun || reported.exact() && !wasExact) {
             begun = true;
+            wasExact = reported.exact();
             listener.accept(change);
         }
     }
 
-    @Override
-    public void close() {
-        open = false;
+    Subscription subscription() {
+        return calls;
+    }
+
+    private void unsubscribe() {
         changes.close();
     }
 }

@@ -24,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -172,10 +173,13 @@ public final class ConfigCache implements AutoCloseable {
      */
     public Subscription onChange(Consumer<SortedSet<String>> listener) {
         requireNonNull(listener, "listener");
+        AtomicBoolean isFirst = new AtomicBoolean(true);
         return tree.onChange(step -> {
             SortedSet<String> changed = new TreeSet<>();
             step.changes().stream().map(NodeChange::path).map(keys::key).forEach(changed::add);
-            listener.accept(changed);
+            if (isFirst.getAndSet(false) || !changed.isEmpty()) {
+                listener.accept(changed);
+            }
         });
     }
 

@@ -9,6 +9,7 @@ import io.pinfold.framework.BlockingRead;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Freshness;
+import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
 import java.nio.file.Path;
@@ -120,10 +121,20 @@ public final class ConfigTree implements AutoCloseable {
     /**
      * {@return a future of the first snapshot from the server} It completes on the client's callback executor, however
      * long that takes. It fails if the client or this object is closed, or the client lacks permission to read the
-     * root.
+     * root. When it completes, all {@linkplain #value values} reflect that snapshot or a later one.
      */
     public CompletableFuture<ConfigSnapshot> ready() {
-        return Failures.unwrapped(tree.ready().thenApply(now -> new ConfigSnapshot(keys, now, atFirst)));
+        return Failures.unwrapped(tree.ready()
+                .thenCompose(now -> valuesLoaded().thenApply(loaded -> new ConfigSnapshot(keys, now, atFirst))));
+    }
+
+    private CompletableFuture<Void> valuesLoaded() {
+        CompletableFuture<Void> all =
+                CompletableFuture.allOf(values.stream().map(ConfigValue::loaded).toArray(CompletableFuture<?>[]::new));
+        // The caller's code must not run on the executor of a value, which it would block.
+        return all.isDone()
+                ? all
+                : all.thenRunAsync(() -> {}, new SerialExecutor(client.runtime().callbackExecutor()));
     }
 
     /**
@@ -143,14 +154,15 @@ public final class ConfigTree implements AutoCloseable {
 
     /**
      * Calls a listener with each change of the snapshot, beginning with the current one. Calls are made in order, one
-     * at a time, on the client's callback executor. Exceptions of the listener are logged.
+     * at a time, on the client's callback executor. Exceptions of the listener are logged. A snapshot that is not
+     * {@linkplain ConfigSnapshot#exact() exact} is followed by an exact one, even if no key has changed.
      *
      * @param listener the listener
      * @return the subscription; closing it ends the calls
      */
     public Subscription onChange(Consumer<ConfigChange> listener) {
         requireNonNull(listener, "listener");
-        return new ChangeNotifier(client, keys, tree, atFirst, listener);
+        return new ChangeNotifier(client, keys, tree, atFirst, listener).subscription();
     }
 
     /**
@@ -194,6 +206,16 @@ public final class ConfigTree implements AutoCloseable {
         return value;
     }
 
+    /** {@return whether there is a snapshot from the server} */
+    boolean isKnown() {
+        return tree.isKnown();
+    }
+
+    /** Calls a listener with each snapshot from the server, also with those that change no key. */
+    Subscription onSnapshot(Consumer<ConfigSnapshot> listener) {
+        return tree.onChange(step -> listener.accept(new ConfigSnapshot(keys, step.after(), atFirst)));
+    }
+
     void forget(ConfigValue<?> value) {
         values.remove(value);
     }
@@ -213,7 +235,7 @@ public final class ConfigTree implements AutoCloseable {
 
     /**
      * Computes a new value of a key from the current one. Waits for the server. If the key is deleted and created again
-     * during this call, and has the same version, that is not noticed as a concurrent change.
+     * while the request is in flight, and has the same version, that is not noticed as a concurrent change.
      *
      * @param key the key; created with its parents if it is missing
      * @param codec encodes and decodes the value

@@ -8,11 +8,10 @@ import io.pinfold.client.UserCode;
 import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
-import java.util.List;
+import io.pinfold.internal.Listeners;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +40,10 @@ public final class ConfigValue<T> implements AutoCloseable {
     private final T fallback;
     private final SerialExecutor following;
     private final BackgroundWork asking;
-    private final List<Listening<T>> listeners = new CopyOnWriteArrayList<>();
+    private final Listeners<Change<T>> listeners;
+    /** Completes when the value reflects a snapshot from the server, or is closed. */
+    private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+
     private final Subscription changes;
 
     private volatile T value;
@@ -63,9 +65,17 @@ public final class ConfigValue<T> implements AutoCloseable {
         this.value = fallback;
         this.following = new SerialExecutor(client.runtime().callbackExecutor());
         this.asking = new BackgroundWork(client, tree.root(), following);
+        this.listeners = new Listeners<>(following, client.runtime().callbackExecutor());
+        boolean isKnown = tree.isKnown();
         take(tree.atFirst());
         take(tree.snapshot());
-        this.changes = tree.onChange(change -> following.execute(() -> take(change.after())));
+        if (isKnown) {
+            loaded.complete(null);
+        }
+        this.changes = tree.onSnapshot(snapshot -> following.execute(() -> {
+            take(snapshot);
+            loaded.complete(null);
+        }));
     }
 
     /** {@return the key} */
@@ -93,10 +103,7 @@ public final class ConfigValue<T> implements AutoCloseable {
      */
     public Subscription onChange(BiConsumer<? super T, ? super T> listener) {
         requireNonNull(listener, "listener");
-        Listening<T> listening =
-                new Listening<>(listener, new SerialExecutor(client.runtime().callbackExecutor()));
-        listeners.add(listening);
-        return () -> listeners.remove(listening);
+        return listeners.add(change -> listener.accept(change.before(), change.after()));
     }
 
     /**
@@ -122,6 +129,10 @@ public final class ConfigValue<T> implements AutoCloseable {
         end();
     }
 
+    CompletableFuture<Void> loaded() {
+        return loaded;
+    }
+
     boolean isClosed() {
         return closed;
     }
@@ -130,6 +141,7 @@ public final class ConfigValue<T> implements AutoCloseable {
     void end() {
         following.execute(() -> {
             closed = true;
+            loaded.complete(null);
             asking.close();
             withdrawRefusal();
         });
@@ -189,7 +201,7 @@ public final class ConfigValue<T> implements AutoCloseable {
                 .exceptionally(broken -> false)
                 .join();
         if (!same) {
-            listeners.forEach(listening -> listening.calls.execute(() -> listening.listener.accept(old, next)));
+            listeners.publish(new Change<>(old, next));
         }
     }
 
@@ -240,9 +252,5 @@ public final class ConfigValue<T> implements AutoCloseable {
         }
     }
 
-    /**
-     * A listener with the executor of its calls; a record, so that the same listener can be registered twice.
-     * Immutable.
-     */
-    private record Listening<T>(BiConsumer<? super T, ? super T> listener, SerialExecutor calls) {}
+    private record Change<T>(T before, T after) {}
 }

@@ -20,11 +20,13 @@ import io.pinfold.client.RecipeClient;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
-import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.ConditionalWrite;
+import io.pinfold.internal.SyncedRead;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +34,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -156,20 +159,19 @@ final class ConfigWrites {
      * @param data the published data, which stand in for an unknown {@code life}; otherwise null
      */
     record Undo(Op op, @Nullable Stat life, byte @Nullable [] data) {
-        /** {@return whether the key is the published one} */
-        CompletableFuture<Boolean> applies(AsyncClient async) {
+        /** {@return the metadata of the key, or empty if it is no longer the published znode} */
+        CompletableFuture<Optional<Stat>> published(AsyncClient async) {
             if (life != null) {
-                return async.exists(op.path(), null).thenApply(now -> now.isPresent() && isSameLife(life, now.get()));
+                return CompletableFuture.completedFuture(Optional.of(life));
             }
-            return Failures.ifRefused(
-                    async.get(op.path(), null).thenApply(now -> Arrays.equals(data, now.data())),
-                    ErrorCode.NO_NODE,
-                    false);
+            return find(async, op.path())
+                    .thenApply(now ->
+                            now.filter(node -> Arrays.equals(data, node.data())).map(Node::stat));
         }
     }
 
-    private static boolean isSameLife(Stat one, Stat other) {
-        return one.czxid() == other.czxid() && one.ctime() == other.ctime();
+    private static CompletableFuture<Optional<Node>> find(AsyncClient async, String path) {
+        return Failures.ifRefused(async.get(path, null).thenApply(Optional::of), ErrorCode.NO_NODE, Optional.empty());
     }
 
     /** Undoes a publication; {@code back} expects that the keys have not been changed since. */
@@ -178,19 +180,18 @@ final class ConfigWrites {
             return CompletableFuture.completedFuture(null);
         }
         AsyncClient async = async();
-        async.sync(root());
-        List<CompletableFuture<Boolean>> looks =
-                back.stream().map(undo -> undo.applies(async)).toList();
-        return CompletableFuture.allOf(looks.toArray(new CompletableFuture<?>[0]))
-                .thenCompose(looked -> {
-                    for (int i = 0; i < looks.size(); i++) {
-                        if (!looks.get(i).join()) {
-                            return CompletableFuture.failedFuture(
-                                    changedSince(back.get(i).op().path()));
-                        }
-                    }
-                    return once(async, back.stream().map(Undo::op).toList());
-                })
+        Map<String, Stat> expected = new ConcurrentHashMap<>();
+        Function<Undo, CompletableFuture<Void>> identify = undo -> undo.published(async)
+                .thenAccept(stat -> expected.put(
+                        undo.op().path(),
+                        stat.orElseThrow(() -> changedSince(undo.op().path()))));
+        return SyncedRead.of(
+                        async,
+                        root(),
+                        () -> CompletableFuture.allOf(
+                                back.stream().map(identify).toArray(CompletableFuture<?>[]::new)))
+                .thenCompose(
+                        identified -> once(async, back.stream().map(Undo::op).toList(), expected))
                 .<Void>thenApply(done -> null)
                 .exceptionallyCompose(failure -> {
                     PinfoldException cause = Failures.causeOf(failure);
@@ -209,7 +210,12 @@ final class ConfigWrites {
 
     /** {@return the results of a transaction that takes effect at most once; empty if the results were lost} */
     CompletableFuture<Optional<List<OpResult>>> once(AsyncClient async, List<Op> ops) {
-        return IdempotentWrite.once(async, ops, marks);
+        return once(async, ops, Map.of());
+    }
+
+    /** The same for a transaction that must fail if one of the expected znodes has been replaced. */
+    CompletableFuture<Optional<List<OpResult>>> once(AsyncClient async, List<Op> ops, Map<String, Stat> expected) {
+        return ConditionalWrite.once(async, ops, marks, expected);
     }
 
     /**
@@ -239,29 +245,32 @@ final class ConfigWrites {
 
         CompletableFuture<R> begin() {
             SortedMap<String, CompletableFuture<Optional<Node>>> looks = new TreeMap<>();
-            async.sync(root());
-            paths.forEach(path -> looks.put(path, find(path)));
+            SyncedRead.of(async, root(), () -> read(looks)).whenComplete((looked, failure) -> {
+                if (failure != null) {
+                    again(Failures.causeOf(failure));
+                    return;
+                }
+                SortedMap<String, Optional<Node>> found = new TreeMap<>();
+                looks.forEach((path, look) -> found.put(path, look.join()));
+                if (found.getOrDefault(ZnodePath.ROOT, Optional.empty()).isEmpty()) {
+                    createNamespace();
+                } else {
+                    decide(found);
+                }
+            });
+            return result;
+        }
+
+        /** Reads the keys and their ancestors. */
+        private CompletableFuture<Void> read(Map<String, CompletableFuture<Optional<Node>>> looks) {
+            paths.forEach(path -> looks.put(path, find(async, path)));
             for (String path : paths) {
                 for (String at = path; !at.equals(ZnodePath.ROOT); ) {
                     at = ZnodePath.parent(at);
                     looks.computeIfAbsent(at, this::findWithoutData);
                 }
             }
-            CompletableFuture.allOf(looks.values().toArray(new CompletableFuture<?>[0]))
-                    .whenComplete((looked, failure) -> {
-                        if (failure != null) {
-                            again(Failures.causeOf(failure));
-                            return;
-                        }
-                        SortedMap<String, Optional<Node>> found = new TreeMap<>();
-                        looks.forEach((path, look) -> found.put(path, look.join()));
-                        if (found.getOrDefault(ZnodePath.ROOT, Optional.empty()).isEmpty()) {
-                            createNamespace();
-                        } else {
-                            decide(found);
-                        }
-                    });
-            return result;
+            return CompletableFuture.allOf(looks.values().toArray(new CompletableFuture<?>[0]));
         }
 
         /**
@@ -292,15 +301,17 @@ final class ConfigWrites {
 
         private void write(SortedMap<String, Optional<Node>> found, Decision<R> decision) {
             List<Op> ops = new ArrayList<>();
+            Map<String, Stat> expected = new HashMap<>();
             found.forEach((path, before) -> {
                 byte[] data = decision.values().get(path);
                 if (before.isEmpty()) {
                     ops.add(Op.create(path, data == null ? new byte[0] : data));
                 } else if (data != null) {
                     ops.add(Op.set(path, data, before.get().version()));
+                    expected.put(path, before.get().stat());
                 }
             });
-            once(async, ops).whenComplete((results, failure) -> {
+            once(async, ops, expected).whenComplete((results, failure) -> {
                 if (failure == null) {
                     result.complete(decision.result().apply(wayBack(found, decision, ops, results)));
                 } else {
@@ -350,11 +361,6 @@ final class ConfigWrites {
             } else {
                 result.completeExceptionally(cause);
             }
-        }
-
-        private CompletableFuture<Optional<Node>> find(String path) {
-            return Failures.ifRefused(
-                    async.get(path, null).thenApply(Optional::of), ErrorCode.NO_NODE, Optional.empty());
         }
 
         private CompletableFuture<Optional<Node>> findWithoutData(String path) {

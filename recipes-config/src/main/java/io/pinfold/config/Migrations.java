@@ -17,6 +17,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -133,8 +134,7 @@ public final class Migrations {
 
     /** Steps are made in order, so the first ones exist, unless the program's order has changed. */
     private CompletableFuture<Void> requireOrder(AsyncClient async, Set<String> names) {
-        async.sync(path);
-        return async.children(path, null).thenAccept(made -> {
+        return SyncedRead.children(async, path).thenAccept(made -> {
             Set<String> later = new TreeSet<>(names);
             later.retainAll(made.names());
             String missing = null;
@@ -160,8 +160,7 @@ public final class Migrations {
             if (sent) {
                 return CompletableFuture.completedFuture(true);
             }
-            async.sync(marker);
-            return async.get(marker, null).thenApply(node -> {
+            return SyncedRead.get(async, marker).thenApply(node -> {
                 String found = text(node);
                 if (!found.startsWith(print)) {
                     throw new IllegalStateException(

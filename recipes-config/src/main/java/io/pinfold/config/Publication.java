@@ -27,7 +27,7 @@ public final class Publication {
 
     /**
      * Restores the previous state of the keys in one transaction, and deletes those that did not exist. Waits for the
-     * server. Keys that were created only as parents remain. If a key was deleted and created again during this call,
+     * server. Keys that were created only as parents remain. If a key was deleted and created again while the request is in flight,
      * and has the same version, it is taken for the published one. If the publication created the key and its reply was
      * lost, so is a key that was created again earlier with the same data.
      *

@@ -13,6 +13,7 @@ import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.OwnedNode;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -183,8 +184,8 @@ final class RefusalReports {
 
     private CompletableFuture<List<Report>> reports() {
         AsyncClient async = async();
-        async.sync(directory);
-        CompletableFuture<List<Report>> reports = async.children(directory, null)
+
+        CompletableFuture<List<Report>> reports = SyncedRead.children(async, directory)
                 .thenCompose(children -> {
                     List<CompletableFuture<Optional<Report>>> reads = children.names().stream()
                             .filter(name -> name.startsWith(PREFIX))

@@ -16,7 +16,9 @@ import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.SyncedRead;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -91,10 +93,8 @@ public final class Rollout<T> {
 
     private CompletableFuture<Void> finishAsync() {
         AsyncClient async = async();
-        async.sync(staged);
-        CompletableFuture<Node> found = saying(async.get(staged, null), nothing());
-        CompletableFuture<Optional<Stat>> key = async.exists(path, null);
-        return Failures.unwrapped(found.thenCompose(node -> key.thenCompose(now -> finish(node, now))));
+        return Failures.unwrapped(saying(SyncedRead.get(async, staged), nothing())
+                .thenCompose(node -> async.exists(path, null).thenCompose(key -> finish(node, key))));
     }
 
     /**
@@ -145,17 +145,15 @@ public final class Rollout<T> {
         return Failures.innermost(failure) instanceof TransactionFailedException refused && refused.code() == code;
     }
 
-    /**
-     * If another rollout was finished and begun since, its staged value may have the same version, but the key does
-     * not.
-     */
+    /** A value that was staged after a withdrawal has the same version as the withdrawn one, but is another znode. */
     private CompletableFuture<Void> finish(Node found, Optional<Stat> key) {
         byte[] bytes = found.data();
         byte[] data = StagedValue.decode(bytes == null ? new byte[0] : bytes)
                 .orElseThrow(() -> new NoNodeException(staged, nothing()))
                 .data();
         int version = key.map(Stat::version).orElse(-1);
-        return writes.once(async(), List.of(Op.set(path, data, version), Op.delete(staged, found.version())))
+        List<Op> ops = List.of(Op.set(path, data, version), Op.delete(staged, found.version()));
+        return writes.once(async(), ops, Map.of(staged, found.stat()))
                 .<Void>thenApply(done -> null)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(refusal(Failures.causeOf(failure))));
     }

@@ -2,11 +2,9 @@ package io.pinfold.config;
 
 import io.pinfold.ClientClosedException;
 import io.pinfold.client.RecipeClient;
-import java.lang.ref.WeakReference;
+import io.pinfold.internal.core.WeakValues;
 import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -15,23 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class SharedWriter {
     /** The writers of a client. A writer lives as long as an object uses it. */
-    private static final class Writers {
-        private final Map<Key, WeakReference<ValueWriter>> byKey = new ConcurrentHashMap<>();
-
-        ValueWriter find(RecipeClient client, ValueZnode znode) {
-            byKey.values().removeIf(writer -> writer.refersTo(null));
-            ValueWriter[] found = new ValueWriter[1]; // keeps it alive
-            byKey.compute(new Key(znode.path(), ByteBuffer.wrap(znode.initial())), (key, known) -> {
-                found[0] = known == null ? null : known.get();
-                if (found[0] == null) {
-                    found[0] = new ValueWriter(client, znode);
-                    return new WeakReference<>(found[0]);
-                }
-                return known;
-            });
-            return found[0];
-        }
-    }
+    private record Writers(WeakValues<Key, ValueWriter> byKey) {}
 
     /** Objects with different initial values cannot share a writer, which creates the znode. */
     private record Key(String path, ByteBuffer initial) {}
@@ -44,7 +26,10 @@ final class SharedWriter {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     SharedWriter(RecipeClient client, ValueZnode znode) {
-        this.writer = client.runtime().shared(Writers.class, Writers::new).find(client, znode);
+        this.writer = client.runtime()
+                .shared(Writers.class, () -> new Writers(new WeakValues<>()))
+                .byKey()
+                .get(new Key(znode.path(), ByteBuffer.wrap(znode.initial())), () -> new ValueWriter(client, znode));
         this.path = znode.path();
     }
 

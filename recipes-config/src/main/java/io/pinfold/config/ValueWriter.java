@@ -17,6 +17,7 @@ import io.pinfold.client.RecipeClient;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.SyncedRead;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -213,10 +214,9 @@ final class ValueWriter {
     }
 
     private void refresh() {
-        async.sync(path);
         CompletableFuture<Void> prepared =
                 markerPath == null ? createMarker() : CompletableFuture.completedFuture(null);
-        prepared.thenCombine(async.get(path, null), (made, node) -> node).whenComplete((node, failure) -> {
+        prepared.thenCombine(SyncedRead.get(async, path), (made, node) -> node).whenComplete((node, failure) -> {
             if (node != null) {
                 known = node;
                 fresh = true;
@@ -390,8 +390,7 @@ final class ValueWriter {
 
     /** Determines whether the transaction took effect. */
     private void resolveOutcome(Node from, boolean refused) {
-        async.sync(path);
-        async.get(marker.path(), null).whenComplete((node, failure) -> {
+        SyncedRead.get(async, marker.path()).whenComplete((node, failure) -> {
             PinfoldException cause = failure == null ? null : Failures.causeOf(failure);
             boolean again = attempts < ATTEMPTS && !znode.isLate(begunNanos);
             if (cause != null && Failures.mayPass(cause) && again) {

@@ -11,6 +11,7 @@ import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.SyncedRead;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -55,8 +56,7 @@ final class ValueZnode {
 
     /** A read that fails with its session is repeated in the next one, and so is a creation with a lost reply. */
     private CompletableFuture<Node> read(AsyncClient calls, long sinceNanos) {
-        calls.sync(path);
-        return calls.get(path, null).exceptionallyCompose(failure -> {
+        return SyncedRead.get(calls, path).exceptionallyCompose(failure -> {
             PinfoldException cause = Failures.causeOf(failure);
             if (isLate(sinceNanos) || !(cause instanceof NoNodeException) && !Failures.mayPass(cause)) {
                 return CompletableFuture.failedFuture(cause);

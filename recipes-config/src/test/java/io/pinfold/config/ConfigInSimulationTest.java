@@ -3,6 +3,7 @@ package io.pinfold.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.BadVersionException;
 import io.pinfold.Op;
@@ -167,6 +168,39 @@ class ConfigInSimulationTest {
 
         assertThrows(BadVersionException.class, publication::undo);
         assertEquals("theirs", text(ensemble, "/config/flag"));
+    }
+
+    @SimulatedTest(seeds = 10)
+    void valuesAreCurrentWhenReadyCompletes(SimulatedEnsemble ensemble, PinfoldClient a, PinfoldClient b)
+            throws Exception {
+        ConfigTree.at(a, "/config").publish(Map.of("limit", Codec.INT_TEXT.encode(7)));
+        ensemble.faults().delayCallbacks(b, Duration.ofMillis(30));
+        ConfigTree config = ConfigTree.at(b, "/config");
+        ConfigValue<Integer> limit = config.value("limit", Codec.INT_TEXT, 1);
+        ConfigValue<Integer> twice = limit.map(n -> 2 * n);
+
+        assertEquals(
+                List.of(7, 14), ensemble.await(config.ready().thenApply(ready -> List.of(limit.get(), twice.get()))));
+    }
+
+    @Tag("slow")
+    @SimulatedTest
+    void listenerEndsWithAnExactSnapshot(SimulatedEnsemble ensemble, PinfoldClient a, PinfoldClient slow)
+            throws Exception {
+        List<Boolean> exact = new ArrayList<>();
+        ConfigTree config = ConfigTree.at(slow, "/config");
+        config.onChange(change -> exact.add(change.after().exact()));
+        a.create("/config", null);
+        ensemble.faults().delayCallbacks(slow, Duration.ofSeconds(2));
+
+        for (int i = 0; i < 50; i++) {
+            a.create("/config/key", null);
+            ensemble.advance(Duration.ofSeconds(20));
+            a.delete("/config/key");
+            ensemble.advance(Duration.ofSeconds(20));
+            assertTrue(exact.get(exact.size() - 1));
+        }
+        assertTrue(exact.contains(false));
     }
 
     private static void killLeaders(SimulatedEnsemble ensemble) throws InterruptedException {

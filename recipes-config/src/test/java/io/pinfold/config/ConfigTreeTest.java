@@ -39,6 +39,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -744,6 +745,22 @@ class ConfigTreeTest extends RecipeScene {
         ConfigCache cache = ConfigCache.bounded(client, path, 100);
         cache.close();
         assertThrows(ClientClosedException.class, () -> cache.get("a", Codec.TEXT));
+    }
+
+    @Test
+    @Tag("slow")
+    void keyThatWasCreatedUnreadableIsReportedAndArrivesLater() throws Exception {
+        publish("other", "1");
+        ConfigTree config = open(ConfigTree.at(client, path));
+        ConfigValue<String> token = config.value("token", Codec.TEXT, "none");
+        get(config.ready());
+        List<Acl> unreadable = List.of(new Acl(Acl.ADMIN, "world", "anyone"));
+
+        other.create(path + "/token", Codec.TEXT.encode("new"), CreateOptions.PERSISTENT.withAcl(unreadable));
+        eventually(() -> token.problem().isPresent());
+        other.setAcl(path + "/token", Acl.OPEN);
+
+        eventually(() -> token.get().equals("new") && token.problem().isEmpty());
     }
 
     private void publish(String... keysAndValues) {

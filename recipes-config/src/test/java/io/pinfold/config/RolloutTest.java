@@ -2,6 +2,7 @@ package io.pinfold.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -196,6 +199,72 @@ class RolloutTest extends RecipeScene {
         assertTrue(IntStream.range(0, 1000)
                 .filter(i -> StagedValue.isMeant("worker-" + i, "cart/limit", 10))
                 .allMatch(i -> StagedValue.isMeant("worker-" + i, "cart/limit", 11)));
+    }
+
+    @Test
+    void finishDoesNotPublishAValueThatWasWithdrawnDuringAnOutage() throws Exception {
+        ConfigTree desk = open(ConfigTree.at(other, path));
+        desk.publish(values("limit", "old"));
+        Rollout<String> byHand = desk.rollout("limit", Codec.TEXT);
+        byHand.stage("bad", 10);
+        Rollout<String> pipeline = open(ConfigTree.at(client, path)).rollout("limit", Codec.TEXT);
+
+        CompletableFuture<Void> finish = withLostRequest(
+                () -> CompletableFuture.runAsync(pipeline::finish, task -> new Thread(task).start()), () -> {
+                    byHand.withdraw();
+                    byHand.stage("better", 10);
+                });
+
+        assertInstanceOf(
+                BadVersionException.class,
+                assertThrows(ExecutionException.class, () -> get(finish)).getCause());
+        assertEquals("old", text("limit"));
+        byHand.finish();
+        assertEquals("better", text("limit"));
+    }
+
+    @Test
+    void undoLeavesAKeyThatWasCreatedAgainDuringAnOutage() throws Exception {
+        Publication made = open(ConfigTree.at(client, path)).publish(values("a", "1"));
+
+        CompletableFuture<Void> undo = withLostRequest(made::undoAsync, () -> recreate("a", "new"));
+
+        assertInstanceOf(
+                BadVersionException.class,
+                assertThrows(ExecutionException.class, () -> get(undo)).getCause());
+        assertEquals("new", text("a"));
+    }
+
+    @Test
+    void updateStartsAgainIfItsKeyWasCreatedAgain() {
+        ConfigTree config = open(ConfigTree.at(client, path));
+        config.publish(values("a", "old"));
+
+        config.update("a", Codec.TEXT, "", value -> {
+            if (value.equals("old")) {
+                recreate("a", "new");
+            }
+            return value + "+";
+        });
+
+        assertEquals("new+", text("a"));
+    }
+
+    /** Loses the transaction of a call, and lets something happen before the client reconnects. */
+    private <T> CompletableFuture<T> withLostRequest(Supplier<CompletableFuture<T>> call, Runnable meanwhile)
+            throws Exception {
+        network.refuse(true);
+        CompletableFuture<Void> lost = network.loseRequest(MULTI, 1);
+        CompletableFuture<T> result = call.get();
+        get(lost);
+        meanwhile.run();
+        network.restore();
+        return result;
+    }
+
+    private void recreate(String key, String value) {
+        other.delete(path + '/' + key);
+        other.create(path + '/' + key, value.getBytes(UTF_8));
     }
 
     private ConfigValue<Integer> limit(ConfigTree config) {

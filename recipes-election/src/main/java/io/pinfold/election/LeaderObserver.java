@@ -19,6 +19,8 @@ import io.pinfold.framework.PendingAcquire;
 import io.pinfold.framework.Place;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.SharedFuture;
+import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Listeners;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,13 +47,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: everything except the results is confined to {@code executor}.
  */
 public final class LeaderObserver implements AutoCloseable {
-    private static final Duration PAUSE_FIRST = Duration.ofMillis(50);
-    private static final int PAUSE_DOUBLINGS_MAX = 6;
 
     private final RecipeClient client;
     private final String path;
     private final SerialExecutor executor;
-    private final SerialExecutor callbacks;
+
     private final AsyncClient async;
     private final BackgroundWork work;
     private final LeaderWatcher watcher;
@@ -67,7 +67,7 @@ public final class LeaderObserver implements AutoCloseable {
     private volatile LeaderlessTime leaderlessTime = LeaderlessTime.NONE;
 
     // Confined to {@code executor}.
-    private final List<Listening> listeners = new ArrayList<>();
+    private final Listeners<Optional<Leader>> listeners;
     private final List<PendingAcquire<Leader>> awaiting = new ArrayList<>();
     private volatile boolean known;
     private boolean closed;
@@ -76,7 +76,7 @@ public final class LeaderObserver implements AutoCloseable {
     /** The number of reads so far; a scheduled read is skipped if there was another one in the meantime. */
     private int searches;
 
-    private int setbacks;
+    private final Backoff backoff = Backoff.of(Duration.ofMillis(50), Duration.ofMillis(3200));
     /** Whether the server refuses the read, which is logged once. */
     private boolean refused;
 
@@ -92,7 +92,8 @@ public final class LeaderObserver implements AutoCloseable {
         this.path = path;
         this.layout = layout;
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
-        this.callbacks = new SerialExecutor(client.runtime().callbackExecutor());
+        this.listeners =
+                new Listeners<>(executor, new SerialExecutor(client.runtime().callbackExecutor()));
         this.async = client.async(executor);
         this.work = new BackgroundWork(client, path, executor);
         this.age = new CopyAge(client);
@@ -155,14 +156,7 @@ public final class LeaderObserver implements AutoCloseable {
      */
     public Subscription onChange(Consumer<Optional<Leader>> listener) {
         requireNonNull(listener, "listener");
-        Listening listening = new Listening(listener);
-        executor.execute(() -> {
-            listeners.add(listening);
-            if (known) {
-                tell(listening, leader);
-            }
-        });
-        return listening;
+        return listeners.add(listener, () -> known ? Optional.of(leader) : Optional.empty());
     }
 
     /**
@@ -263,7 +257,7 @@ public final class LeaderObserver implements AutoCloseable {
             bringUpToDate(session);
             return;
         }
-        setbacks = 0;
+        backoff.reset();
         refused = false;
         work.succeeded();
         lastTermSession = now.isPresent() ? session : lastTermSession;
@@ -283,7 +277,7 @@ public final class LeaderObserver implements AutoCloseable {
             awaiting.forEach(caller -> caller.grant(found));
             awaiting.clear();
         });
-        listeners.forEach(listening -> tell(listening, now));
+        listeners.publish(now);
     }
 
     /** In a new session and after a {@code sync}, smaller terms show that the servers were set up anew. */
@@ -311,10 +305,6 @@ public final class LeaderObserver implements AutoCloseable {
         }
     }
 
-    private void tell(Listening listening, Optional<Leader> now) {
-        callbacks.execute(() -> listening.tell(now));
-    }
-
     private void failed(Throwable failure) {
         if (closed) {
             return;
@@ -338,11 +328,9 @@ public final class LeaderObserver implements AutoCloseable {
 
     private void findLeaderLater() {
         int before = searches;
-        Duration pause = PAUSE_FIRST.multipliedBy(1L << Math.min(setbacks, PAUSE_DOUBLINGS_MAX));
-        setbacks++;
         client.runtime()
                 .schedule(
-                        pause,
+                        backoff.next(),
                         () -> executor.execute(() -> {
                             if (before == searches) {
                                 findLeader();
@@ -370,34 +358,12 @@ public final class LeaderObserver implements AutoCloseable {
         work.close();
         awaiting.forEach(PendingAcquire::refuse);
         awaiting.clear();
-        listeners.clear();
+
         if (sessions != null) {
             sessions.close();
         }
         watcher.close();
         end.settle(null);
-    }
-
-    /** One listener. Thread-safe: the thread that calls the listener sees at once that it was closed. */
-    private final class Listening implements Subscription {
-        private final Consumer<Optional<Leader>> listener;
-        private volatile boolean open = true;
-
-        Listening(Consumer<Optional<Leader>> listener) {
-            this.listener = listener;
-        }
-
-        void tell(Optional<Leader> now) {
-            if (open) {
-                listener.accept(now);
-            }
-        }
-
-        @Override
-        public void close() {
-            open = false;
-            executor.execute(() -> listeners.remove(this));
-        }
     }
 
     private final class Reports implements LeaderWatcher.Reports {

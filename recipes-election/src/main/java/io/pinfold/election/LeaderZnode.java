@@ -12,6 +12,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LivePlaces;
 import io.pinfold.framework.PlaceNames;
+import io.pinfold.internal.SyncedRead;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
@@ -131,7 +132,7 @@ final class LeaderZnode {
     }
 
     private void readAndContinue(Change change, CandidateData wanted) {
-        async.get(lease.path(), null).whenComplete((node, failure) -> {
+        SyncedRead.get(async, lease.path()).whenComplete((node, failure) -> {
             if (node != null && node.version() > version && says(node, wanted)) {
                 written(change, wanted, node.version());
             } else if (node != null) {

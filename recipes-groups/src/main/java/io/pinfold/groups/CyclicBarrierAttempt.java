@@ -20,6 +20,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.TreeSnapshot;
 import io.pinfold.framework.WatchedTree;
+import io.pinfold.internal.SyncedRead;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -68,6 +69,7 @@ final class CyclicBarrierAttempt {
     private @Nullable String own;
 
     private long round = -1;
+    private long barrierCzxid;
     private @Nullable Session arrivalSession;
     /** Whether a transaction is under way. */
     private boolean busy;
@@ -147,7 +149,8 @@ final class CyclicBarrierAttempt {
         TreeSnapshot now = watched.snapshot();
         checked = now;
         Optional<Node> barrier = now.get(path);
-        if (barrier.isEmpty()) {
+        // If the barrier was deleted and created again, the own znode is gone.
+        if (barrier.isEmpty() || round >= 0 && barrier.get().stat().czxid() != barrierCzxid) {
             fail(new NoNodeException(path, "Somebody deleted the barrier " + path));
             return;
         }
@@ -159,6 +162,7 @@ final class CyclicBarrierAttempt {
             return;
         }
         int version = barrier.get().version();
+        barrierCzxid = barrier.get().stat().czxid();
         if (round < 0) {
             arrive(now, state, version);
         } else if (state.round() == round) {
@@ -194,7 +198,7 @@ final class CyclicBarrierAttempt {
      */
     private void resolveArrival(String name, long inRound) {
         busy = true;
-        async.sync(path).thenCompose(synced -> async.exists(name, null)).whenComplete((found, failure) -> {
+        SyncedRead.exists(async, name).whenComplete((found, failure) -> {
             if (failure != null && Failures.mayPass(Failures.causeOf(failure))) {
                 client.runtime().schedule(PAUSE, () -> executor.execute(() -> resolveArrival(name, inRound)));
                 return;

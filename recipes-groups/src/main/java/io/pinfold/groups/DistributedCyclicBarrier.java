@@ -25,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
  * transaction lets exactly these processes pass, with the same round number; any others wait for the next round. If a
  * process leaves before that (its session ends or it gives up), and another one saw it waiting, the round is broken for
  * all waiting processes ({@link BrokenRoundException}), and the next one begins. Rounds never mix.
+ * Arrivals have no names, so a process that crashes while it waits counts until its session expires, and a second time
+ * if it restarts and arrives again before that.
  *
  * <p><b>Lost connections.</b> Processes wait through outages while their session lives, and then learn how the round
  * ended. For a process whose session expired the round is broken, whatever its result for the others.

@@ -17,6 +17,7 @@ import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.TreeSnapshot;
 import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
+import io.pinfold.internal.SyncedRead;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -317,8 +318,7 @@ public final class DistributedDoubleBarrier {
                 }
             });
             // A process may have used the sign that a lagging server does not yet know of.
-            RetryingCalls.sync(client.runtime(), async, path)
-                    .thenCompose(synced -> others())
+            RetryingCalls.throughOutages(client.runtime(), () -> SyncedRead.of(async, path, this::others))
                     .thenCompose(now -> goOut(now, othersStay))
                     .whenComplete((done, failure) -> complete(left, failure));
             return left;

@@ -12,6 +12,7 @@ import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.TreeSnapshot;
 import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
+import io.pinfold.internal.SyncedRead;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
@@ -102,8 +103,7 @@ public final class DistributedLatch {
     }
 
     private static CompletableFuture<String> read(AsyncClient async, String path) {
-        return async.sync(path)
-                .thenCompose(synced -> async.get(path, null))
+        return SyncedRead.get(async, path)
                 .thenApply(node -> node.data() == null ? "" : new String(node.data(), StandardCharsets.UTF_8));
     }
 
@@ -150,10 +150,7 @@ public final class DistributedLatch {
     public Set<String> counted() {
         AsyncClient async = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
         return BlockingRead.await(
-                () -> async.sync(path)
-                        .thenCompose(synced -> async.children(path, null))
-                        .thenApply(children -> new TreeSet<>(children.names())),
-                path);
+                () -> SyncedRead.children(async, path).thenApply(children -> new TreeSet<>(children.names())), path);
     }
 
     /**

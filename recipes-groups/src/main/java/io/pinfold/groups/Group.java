@@ -15,11 +15,11 @@ import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Freshness;
 import io.pinfold.framework.NodeChange;
-import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.TreeChange;
 import io.pinfold.framework.TreeSnapshot;
 import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
+import io.pinfold.internal.ListenerHandle;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -221,7 +221,8 @@ public final class Group<T> implements AutoCloseable {
 
     /**
      * Calls a listener with each change; the first call has all members, when the group is ready. Calls are made in
-     * order, one at a time, on the client's callback executor. Exceptions of the listener are logged.
+     * order, one at a time, on the client's callback executor. Exceptions of the listener are logged. A view
+     * that is not {@linkplain Members#exact() exact} is followed by an exact one, even if no member has changed.
      *
      * @param listener the listener
      * @return the subscription; closing it ends the calls
@@ -245,7 +246,7 @@ public final class Group<T> implements AutoCloseable {
     public Subscription onSettled(Duration quiet, Consumer<MembersChange<T>> listener) {
         requireNonNull(quiet, "quiet");
         requireNonNull(listener, "listener");
-        return new Settling(quiet, listener);
+        return new Settling(quiet, listener).calls;
     }
 
     /**
@@ -331,7 +332,7 @@ public final class Group<T> implements AutoCloseable {
                 return;
             }
             MembersChange<T> change = MembersChange.between(last, now);
-            if (!notified || !change.isEmpty()) {
+            if (!notified || !change.isEmpty() || now.exact() && !last.exact()) {
                 notified = true;
                 last = now;
                 listener.accept(change);
@@ -340,13 +341,13 @@ public final class Group<T> implements AutoCloseable {
     }
 
     /** Delays changes until the group is at rest. Confined to {@code calls}, except for closing. */
-    private final class Settling implements Subscription {
+    private final class Settling {
         private final Duration quiet;
         private final Consumer<MembersChange<T>> listener;
-        private final SerialExecutor calls = new SerialExecutor(client.runtime().callbackExecutor());
+        private final ListenerHandle calls = new ListenerHandle(client.runtime().callbackExecutor(), this::unsubscribe);
         private final Views<T> views = new Views<>();
         private final Subscription changes;
-        private volatile boolean open = true;
+
         private int round;
         private ClientRuntime.@Nullable Cancellable timer;
 
@@ -372,16 +373,14 @@ public final class Group<T> implements AutoCloseable {
                     .schedule(
                             quiet,
                             () -> calls.execute(() -> {
-                                if (open && asked == round) {
+                                if (asked == round) {
                                     timer = null;
                                     views.next(members(), listener);
                                 }
                             }));
         }
 
-        @Override
-        public void close() {
-            open = false;
+        private void unsubscribe() {
             changes.close();
         }
     }

@@ -9,6 +9,7 @@ import io.pinfold.client.CreateOptions;
 import io.pinfold.client.Watcher;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
+import io.pinfold.internal.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
 /** Calls that are repeated after a lost reply; most of them also for as long as an outage lasts. Stateless. */
 final class RetryingCalls {
     private static final Duration PAUSE_FIRST = Duration.ofMillis(50);
-    private static final int PAUSE_DOUBLINGS_MAX = 5;
+    private static final Duration PAUSE_MAX = Duration.ofMillis(1600);
 
     private RetryingCalls() {}
 
@@ -55,11 +56,6 @@ final class RetryingCalls {
         return Failures.ifRefused(there, ErrorCode.NO_NODE, false);
     }
 
-    /** Waits until the server has applied all earlier writes, however long an outage lasts. */
-    static CompletableFuture<Void> sync(ClientRuntime runtime, AsyncClient async, String path) {
-        return throughOutages(runtime, () -> async.sync(path));
-    }
-
     /** Repeats a call however long an outage lasts, with pauses, because a server without a quorum refuses changes at once. */
     static <T> CompletableFuture<T> throughOutages(ClientRuntime runtime, Supplier<CompletableFuture<T>> call) {
         return throughOutages(runtime, 0, call);
@@ -73,10 +69,9 @@ final class RetryingCalls {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    private static CompletableFuture<Void> pause(ClientRuntime runtime, int doublings) {
+    private static CompletableFuture<Void> pause(ClientRuntime runtime, int pauses) {
         CompletableFuture<Void> over = new CompletableFuture<>();
-        runtime.schedule(
-                PAUSE_FIRST.multipliedBy(1L << Math.min(doublings, PAUSE_DOUBLINGS_MAX)), () -> over.complete(null));
+        runtime.schedule(Backoff.delay(PAUSE_FIRST, PAUSE_MAX, pauses), () -> over.complete(null));
         return over;
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
+import io.pinfold.framework.Failures;
 import io.pinfold.framework.Freshness;
 import java.time.Duration;
 import java.util.List;
@@ -66,15 +67,7 @@ public final class ServicePool implements AutoCloseable {
 
     /** {@return a future that completes when the instances are known, and fails like {@link Group#ready()}} */
     public CompletableFuture<Void> ready() {
-        CompletableFuture<Void> ready = new CompletableFuture<>();
-        group.ready().whenComplete((members, failure) -> {
-            if (failure == null) {
-                ready.complete(null);
-            } else {
-                ready.completeExceptionally(failure);
-            }
-        });
-        return ready;
+        return Failures.unwrapped(group.ready().thenApply(members -> null));
     }
 
     /** {@return whether the instances are up to date, and if not, their age} Does not block. */

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.NoNodeException;
+import io.pinfold.Op;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 
@@ -86,6 +89,47 @@ class CyclicBarrierInSimulationTest {
 
             assertTrue(first.isDone() && !first.isCompletedExceptionally(), first::toString);
             assertFalse(next.isDone(), next::toString);
+        }
+    }
+
+    @SimulatedTest
+    void waiterNoticesThatTheBarrierWasCreatedAgain(
+            SimulatedEnsemble ensemble, PinfoldClient waiting, PinfoldClient operator) throws Exception {
+        CompletableFuture<Arrival> first =
+                DistributedCyclicBarrier.at(waiting, "/again", 2).arrive();
+        ensemble.advance(Duration.ofSeconds(1));
+        String arrival = "/again/" + operator.children("/again").get(0);
+
+        operator.multi(List.of(Op.delete(arrival), Op.delete("/again"), Op.create("/again", RoundState.FIRST.bytes())));
+
+        assertThrows(NoNodeException.class, () -> ensemble.await(first));
+        assertEquals(0, operator.get("/again").version(), "the round of the new barrier is not broken");
+    }
+
+    @SimulatedTest
+    void restartedProcessCountsTwiceUntilItsOldSessionExpires(
+            SimulatedEnsemble ensemble, PinfoldClient crashed, PinfoldClient restarted) throws Exception {
+        CompletableFuture<Arrival> first = rounds(crashed).arrive();
+        ensemble.advance(Duration.ofSeconds(1));
+        ensemble.faults().kill(crashed);
+
+        assertEquals(0, rounds(restarted).await().round());
+        assertFalse(first.isDone());
+    }
+
+    @Tag("slow")
+    @SimulatedTest(seeds = 5)
+    void slowProcessPassesTheRoundThatTheOtherHasPassed(
+            SimulatedEnsemble ensemble, PinfoldClient slow, PinfoldClient fast) throws Exception {
+        ensemble.faults().delayCallbacks(slow, Duration.ofSeconds(3));
+
+        for (int round = 0; round < 30; round++) {
+            CompletableFuture<Arrival> first = rounds(slow).arrive();
+            ensemble.advance(Duration.ofMinutes(1));
+            assertEquals(round, rounds(fast).await().round());
+            ensemble.advance(Duration.ofMinutes(1));
+
+            assertTrue(first.isDone());
         }
     }
 

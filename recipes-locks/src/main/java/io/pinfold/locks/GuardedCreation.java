@@ -17,6 +17,7 @@ import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
+import io.pinfold.internal.SyncedRead;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,8 +109,7 @@ final class GuardedCreation {
     }
 
     private CompletableFuture<Made> resolveOutcome() {
-        return async.sync(directory)
-                .thenCompose(synced -> names())
+        return SyncedRead.of(async, directory, this::names)
                 .thenCompose(names -> {
                     List<String> found = names.stream()
                             .filter(name -> name.startsWith(guidPrefix))

@@ -3,6 +3,7 @@ package io.pinfold.locks;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Lease;
+import io.pinfold.internal.core.Namespace;
 import io.pinfold.mistakes.LeaseTracker;
 import io.pinfold.mistakes.LeaseTracker.Caller;
 import java.time.Duration;
@@ -23,9 +24,6 @@ import java.util.function.UnaryOperator;
 final class TrackedAcquirable<L extends AutoCloseable> implements Acquirable<L> {
     /** Makes the tracked form of one lease, for the path of its recipe. */
     interface Tracking extends BiFunction<String, Lease, Lease> {}
-
-    /** Each namespace of a client has one. */
-    private static final class Namespace {}
 
     private final Acquirable<L> untracked;
     private final ClientRuntime runtime;
