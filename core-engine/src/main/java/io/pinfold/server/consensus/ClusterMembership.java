@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,10 +146,12 @@ public record ClusterMembership(
         return ids.size() == 2 && (counts.test(ids.get(0)) || counts.test(ids.get(1)));
     }
 
-    /** {@return whether a member may have any directory, as one of two old or new voters} */
-    boolean isInPair(int id, IntPredicate counts) {
-        return contains(voters, id) && isPairThatCounts(voters, counts)
-                || contains(outgoing, id) && isPairThatCounts(outgoing, counts);
+    /** {@return the other one of two voters with this member; during a change, for the old and for the new voters} */
+    List<Integer> partnersOf(int id) {
+        return Stream.of(voters, outgoing)
+                .filter(ids -> ids.size() == 2 && ids.contains(id))
+                .map(ids -> ids.get(1 - ids.indexOf(id)))
+                .toList();
     }
 
     /**

@@ -128,9 +128,9 @@ final class LogReplicator {
 
     // ---- sending ----
 
-    /** Sends what is due at the end of a turn. */
-    void feed() {
-        if (mode == Mode.DOWN || mode == Mode.STREAMING && stream()) {
+    /** Sends what is due at the end of a turn, but no entries after {@code last}. */
+    void feed(long last) {
+        if (mode == Mode.DOWN || mode == Mode.STREAMING && stream(last)) {
             return;
         }
         if (replica.now - sentNanos >= replica.options.heartbeatNanos()) {
@@ -153,8 +153,7 @@ final class LogReplicator {
     }
 
     /** {@return whether any entries were sent} */
-    private boolean stream() {
-        long last = log.lastZxid();
+    private boolean stream(long last) {
         long from = sentZxid;
         while (mode == Mode.STREAMING && sentZxid < last && windowBytes < replica.options.maxWindowBytes()) {
             List<LogEntry> entries = sentZxid < log.sendableZxid()
@@ -295,8 +294,11 @@ final class LogReplicator {
         }
     }
 
-    /** @param slice null if the log begins later */
-    void onLogRead(@Nullable LogSlice slice) {
+    /**
+     * @param slice null if the log begins later
+     * @param last the last entry that may be sent
+     */
+    void onLogRead(@Nullable LogSlice slice, long last) {
         reading = false;
         if (mode != Mode.READING) {
             return;
@@ -308,9 +310,12 @@ final class LogReplicator {
             return;
         }
         probed(slice.previousZxid());
-        send(slice.previousZxid(), slice.previousChain(), slice.entries());
+        List<LogEntry> entries = slice.entries().stream()
+                .takeWhile(entry -> entry.zxid() <= last)
+                .toList();
+        send(slice.previousZxid(), slice.previousChain(), entries);
         // Entries that may not continue the peer's log are sent as a probe.
-        mode = continuesLog && !slice.entries().isEmpty() ? Mode.STREAMING : Mode.PROBING;
+        mode = continuesLog && !entries.isEmpty() ? Mode.STREAMING : Mode.PROBING;
     }
 
     /** Requests a snapshot at each heartbeat until there is one, if the peer needs one. */

@@ -1,5 +1,6 @@
 package io.pinfold.server.consensus;
 
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -90,6 +91,17 @@ final class VoterEligibility {
         return currentIncarnation(id) != 0 && !voteCounts(id);
     }
 
+    /** {@return the voters that may need the vote of a member whose directory no committed membership names} */
+    List<Integer> partnersOfNewDirectory(int id) {
+        long committed = memberships.committedIncarnation(id);
+        if (committed == currentIncarnation(id)
+                || committed != ClusterMember.NO_DIRECTORY && hasRecordedDirectory(id)) {
+            return List.of();
+        }
+        List<Integer> partners = memberships.current().partnersOf(id);
+        return partners.isEmpty() ? memberships.committed().partnersOf(id) : partners;
+    }
+
     /** {@return the incarnation of a member, as it says; 0 while it is not linked} */
     long currentIncarnation(int id) {
         if (id == self) {
@@ -105,8 +117,8 @@ final class VoterEligibility {
      */
     long admittedIncarnation(int id) {
         long current = currentIncarnation(id);
-        boolean votes =
-                memberships.current().isInPair(id, this::hasRecordedDirectory) || memberships.newlyNames(id, current);
+        boolean votes = memberships.current().partnersOf(id).stream().anyMatch(this::hasRecordedDirectory)
+                || memberships.newlyNames(id, current);
         return current != 0 && votes ? current : memberships.committedIncarnation(id);
     }
 }

@@ -50,7 +50,15 @@ final class FaultModel {
 
     /** {@return whether the ensemble must survive that this member gets an empty directory} */
     boolean mayWipe(int id) {
-        return survives(other -> other == id || !isDamaged(other), other -> other == id);
+        return isFoundedWithout(id) && survives(other -> other == id || !isDamaged(other), other -> other == id);
+    }
+
+    /** While no other disk has an entry, a new directory founds the ensemble again, and its epochs begin again. */
+    private boolean isFoundedWithout(int id) {
+        return oracle.inForce().stream()
+                .flatMap(membership -> membership.voters().stream())
+                .map(voter -> voter == id ? null : disks.apply(voter))
+                .anyMatch(disk -> disk != null && disk.lastZxid() != 0);
     }
 
     /** {@return whether the ensemble must survive that this member loses the end of its log} */

@@ -113,10 +113,7 @@ final class RandomSteps {
                 ids.remove(absent);
             }
         }
-        if (!trial.attempt("recover " + join(ids))) {
-            IntStream.rangeClosed(1, MAX_MEMBERS).forEach(this::upgrade);
-            trial.attempt("recover " + join(ids));
-        }
+        trial.attempt("recover " + join(ids));
     }
 
     // ---- progress ----

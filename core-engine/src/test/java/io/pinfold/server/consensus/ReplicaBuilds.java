@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
 
 /** Compiles other builds of the consensus package. The working directory must be that of the module. */
 final class ReplicaBuilds {
@@ -21,11 +22,16 @@ final class ReplicaBuilds {
 
     private static final String RELEASE = "7d469975";
 
+    private static @Nullable ClassLoader releasedLoader;
+
     private ReplicaBuilds() {}
 
     /** {@return the last release, from the history of the repository} */
-    static ReplicaVersion released() {
-        return compile(releasedSources());
+    static synchronized ReplicaVersion released() {
+        if (releasedLoader == null) {
+            releasedLoader = load(releasedSources());
+        }
+        return new ReplicaVersion(releasedLoader);
     }
 
     /** {@return the sources of the last release, by file name} */
@@ -40,6 +46,10 @@ final class ReplicaBuilds {
 
     /** {@return the build in which these files replace those of the current code} */
     static ReplicaVersion compile(Map<String, String> sources) {
+        return new ReplicaVersion(load(sources));
+    }
+
+    private static ClassLoader load(Map<String, String> sources) {
         try {
             Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target")), "consensus");
             List<String> arguments = new ArrayList<>(List.of("-proc:none", "-nowarn", "-d", directory.toString()));
@@ -51,7 +61,7 @@ final class ReplicaBuilds {
             int status =
                     ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments.toArray(new String[0]));
             assertEquals(0, status, () -> errors.toString(UTF_8));
-            return new ReplicaVersion(new PackageLoader(directory));
+            return new PackageLoader(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -80,7 +90,7 @@ final class ReplicaBuilds {
         }
 
         @Override
-        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
             if (!name.startsWith(ReplicaVersion.PACKAGE + ".")) {
                 return super.loadClass(name, resolve);
             }

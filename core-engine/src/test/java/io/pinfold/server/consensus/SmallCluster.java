@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMember.Host {
     private static final long MILLI = 1_000_000;
+    private static final long FIRST_DIRECTORY = 1000;
 
     final SafetyOracle oracle = new SafetyOracle();
     /** The members that run the released version from their next start on. */
@@ -58,7 +59,7 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
 
     private long recentBytes = 1 << 20;
     private long maxCounter = 1L << 30;
-    private long directories = 1000;
+    private long directories = FIRST_DIRECTORY;
     private @Nullable SplittableRandom random;
 
     SmallCluster() {
@@ -232,9 +233,13 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
 
     @Override
     public void turnEnded(SmallMember member) {
+        // What is before the base of a log was checked when it was committed.
         for (SmallMember leader : members.values()) {
             if (leader.ledEpoch != 0) {
-                oracle.requireComplete(leader.id, leader.ledEpoch, leader.log::holds);
+                oracle.requireComplete(
+                        leader.id,
+                        leader.ledEpoch,
+                        (zxid, chain) -> zxid < leader.log.baseZxid() || leader.log.holds(zxid, chain));
             }
         }
     }
@@ -411,6 +416,11 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
     @Nullable
     SmallDisk disk(int id) {
         return disks.get(id);
+    }
+
+    /** {@return whether a directory is one of those with which the configured members began} */
+    boolean isFirstDirectory(SmallDisk disk) {
+        return disk.incarnation <= FIRST_DIRECTORY + configured.members().size();
     }
 
     /** {@return the number of the last directory that was made} */

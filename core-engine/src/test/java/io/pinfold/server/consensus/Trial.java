@@ -72,7 +72,7 @@ final class Trial {
             case "wipe", "damage", "keep", "restore", "replace", "remount" ->
                 mayTouchDisk(verb, Integer.parseInt(first));
             case "unmount" -> mayUnmount(Script.ids(arguments));
-            case "recover" -> mayRecover();
+
             default -> true;
         };
     }
@@ -160,11 +160,6 @@ final class Trial {
                 && cluster.oracle.inForce().stream()
                         .anyMatch(one -> one.members().stream()
                                 .anyMatch(member -> one.isVoter(member.id()) && member.incarnation() == 0));
-    }
-
-    /** A released member does not stand when it is needed, so it can block an election while the membership is in flux. */
-    private boolean mayRecover() {
-        return !hasReleasedMembers() || (!isChangeRequested() && faults().isSettled());
     }
 
     private boolean hasReleasedMembers() {

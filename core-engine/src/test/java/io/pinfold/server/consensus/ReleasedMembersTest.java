@@ -1,0 +1,41 @@
+package io.pinfold.server.consensus;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Scenarios with members of the last release, which {@link ReplicaBuilds} compiles from the history of the repository. */
+@Tag("long")
+class ReleasedMembersTest {
+    private final Script script = new Script();
+
+    @Test
+    void releasedMemberWithANewDiskDoesNotBlockTheOtherOfTwo() {
+        play("members voters 1 2", "released 2", "transport", "led-by-first", "crash 2", "wipe 2", "start 2");
+        play("link all", "slow 1", "run 500", "propose 1 a", "settle", "crash 1", "recover");
+
+        assertTrue(script.cluster.member(2).setup.isReleased(), "member 2 did not have to be upgraded");
+    }
+
+    @Test
+    void founderThatAReleasedLeaderDidNotRecordLosesItsVoteBeforeANewDiskGetsIt() {
+        play("members voters 1 2 3", "released 1 2", "start 1 2 3", "link all", "settle", "crash 3", "time 300 1");
+        play("settle", "crash 1", "upgrade 1", "wipe 3");
+        assertEquals(0, script.cluster.oracle.agreed().incarnationOf(3));
+
+        play("start 1 3", "link all", "time 400 1", "settle", "recover");
+
+        SmallMember leader = script.cluster.leader();
+        assertNotNull(leader);
+        assertEquals(1, leader.id);
+        assertTrue(Told.state(leader).contains("{voters 1,2,3, disk lost of 3}"), () -> Told.state(leader));
+    }
+
+    private void play(String... commands) {
+        List.of(commands).forEach(script::command);
+    }
+}
