@@ -4,9 +4,7 @@ import io.pinfold.Op;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
-import io.pinfold.framework.Lease;
-import io.pinfold.framework.LeaseLost;
-import io.pinfold.framework.LeaseState;
+import io.pinfold.framework.ForwardingLease;
 import io.pinfold.framework.Waiting;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A claim as the consumer's {@link Delivery}. Thread-safe: mutable state is confined to the queue's executor. */
-final class ClaimDelivery<T> implements Delivery<T> {
+final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
     private final ClaimDispatcher.DeadLetterSink deadLetters;
     private final QueueContext context;
     private final Claim claim;
@@ -32,6 +30,7 @@ final class ClaimDelivery<T> implements Delivery<T> {
             Claim claim,
             Codec<T> codec,
             @Nullable Duration handling) {
+        super(claim.lease());
         this.deadLetters = deadLetters;
         this.context = context;
         this.claim = claim;
@@ -175,52 +174,6 @@ final class ClaimDelivery<T> implements Delivery<T> {
 
     private void await(Supplier<CompletableFuture<Void>> end) {
         Waiting.forChange(end, path());
-    }
-
-    // ---- the lease -------------------------------------------------------------------------------------------------
-
-    @Override
-    public long fencingToken() {
-        return lease().fencingToken();
-    }
-
-    @Override
-    public String path() {
-        return claim.path();
-    }
-
-    @Override
-    public LeaseState state() {
-        return lease().state();
-    }
-
-    @Override
-    public Duration remaining() {
-        return lease().remaining();
-    }
-
-    @Override
-    public CompletableFuture<LeaseLost> lost() {
-        return lease().lost();
-    }
-
-    @Override
-    public Op check() {
-        return lease().check();
-    }
-
-    @Override
-    public void close() {
-        lease().close();
-    }
-
-    @Override
-    public CompletableFuture<Void> closeAsync() {
-        return lease().closeAsync();
-    }
-
-    private Lease lease() {
-        return claim.lease();
     }
 
     @Override
