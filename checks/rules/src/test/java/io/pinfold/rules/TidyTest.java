@@ -55,6 +55,7 @@ class TidyTest {
             "Watchdog.java", // a check that fails must not be the last one
             "DiskThread.java", // stops the member when the log cannot be written
             "SnapshotThread.java", // drops a failed snapshot, so that the next one can be taken
+            "LoopThread.java", // hands the failure of a simulation to the thread of the test
             "ProgramThread.java", // runs the tests of users, and reports their failure
             "SimulatedEnsemble.java", // also reports how to reproduce the failure
             "SimulatedRun.java", // between a test and JUnit

@@ -27,8 +27,7 @@ public final class Programs {
 
     private final SimCluster cluster;
     private final List<ProgramThread> threads = new ArrayList<>();
-    private Thread driver = Thread.currentThread();
-    private volatile Thread turnOf = driver;
+    private volatile Thread turnOf = Thread.currentThread();
     private volatile boolean over;
     private volatile @Nullable Throwable failure;
     /** Until when the simulation may go on in the thread of a program that waits; negative for not at all. */
@@ -55,9 +54,18 @@ public final class Programs {
      * @throws Exception if a program failed
      */
     public void run(String name, Code body) throws Exception {
-        driver = Thread.currentThread();
-        turnOf = driver;
         failure = null;
+        try {
+            new LoopThread(() -> loop(name, body), problem -> failure = failure == null ? problem : failure)
+                    .runAndWait();
+        } finally {
+            turnOf = Thread.currentThread();
+        }
+        rethrow(failure);
+    }
+
+    private void loop(String name, Code body) throws InterruptedException {
+        turnOf = Thread.currentThread();
         ProgramThread main = begin(name, task -> cluster.after(0, task), body);
         long waitsSince = cluster.nowNanos();
         while (!main.isOver() && failure == null) {
@@ -71,7 +79,6 @@ public final class Programs {
                 throw waitsInVain(main);
             }
         }
-        rethrow(failure);
     }
 
     private static AssertionError waitsInVain(ProgramThread main) {
