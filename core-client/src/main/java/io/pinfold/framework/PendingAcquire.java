@@ -9,6 +9,7 @@ import io.pinfold.client.ClientObserver;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.SessionState;
+import io.pinfold.internal.GrantFuture;
 import io.pinfold.mistakes.MistakeLog;
 import java.time.Duration;
 import java.util.Optional;
@@ -248,14 +249,14 @@ public final class PendingAcquire<T> {
 
     /**
      * {@return a future of the result; completes on the client's callback executor} Cancelling or completing it
-     * withdraws the attempt.
+     * withdraws the attempt, and so does a timeout or a cancellation of its last dependent stage.
      *
      * @param map converts the result
      * @param <R> the type of the converted result
      */
     public <R> CompletableFuture<R> toFuture(Function<Optional<T>, R> map) {
         requireNonNull(map, "map");
-        CompletableFuture<R> future = new CompletableFuture<>();
+        GrantFuture<R> future = new GrantFuture<>(result -> abandon());
         // A serial executor runs tasks even after the user has shut down the callback executor, so the result is never
         // lost. It is created late because there may be thousands of waiting callers.
         outcome.whenComplete((granted, failure) -> new SerialExecutor(runtime.callbackExecutor()).execute(() -> {
@@ -266,7 +267,7 @@ public final class PendingAcquire<T> {
                 granted.ifPresent(release);
             }
         }));
-        future.whenComplete((result, failure) -> withdraw());
+        future.onDone(this::withdraw);
         return future;
     }
 

@@ -19,6 +19,7 @@ import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.LeasedNodes;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.GrantFuture;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +53,7 @@ final class DowngradableLease extends ForwardingLease implements WriteLease {
 
     @Override
     public CompletableFuture<Lease> downgradeAsync() {
-        CompletableFuture<Lease> answer = new CompletableFuture<>();
+        CompletableFuture<Lease> answer = new GrantFuture<>(Lease::close);
         createReader(answer);
         return answer;
     }

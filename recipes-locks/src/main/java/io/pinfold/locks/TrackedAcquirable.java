@@ -3,6 +3,7 @@ package io.pinfold.locks;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Lease;
+import io.pinfold.internal.GrantFuture;
 import io.pinfold.internal.core.Namespace;
 import io.pinfold.mistakes.LeaseTracker;
 import io.pinfold.mistakes.LeaseTracker.Caller;
@@ -115,7 +116,7 @@ final class TrackedAcquirable<L extends AutoCloseable> implements Acquirable<L> 
     /** Unlike {@code thenApply}, it withdraws the attempt when the caller completes the future, and releases a late result. */
     private static <T> CompletableFuture<T> map(
             CompletableFuture<T> attempt, Function<T, T> tracking, Consumer<T> release) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+        GrantFuture<T> answer = new GrantFuture<>(release);
         attempt.whenComplete((result, failure) -> {
             if (failure != null) {
                 answer.completeExceptionally(failure);
@@ -126,7 +127,7 @@ final class TrackedAcquirable<L extends AutoCloseable> implements Acquirable<L> 
                 release.accept(tracked);
             }
         });
-        answer.whenComplete((result, failure) -> attempt.cancel(false));
+        answer.onDone(() -> attempt.cancel(false));
         return answer;
     }
 }
