@@ -8,7 +8,7 @@ module io.pinfold.client {
     requires java.management;
     requires java.security.jgss;
     requires java.security.sasl;
-    requires jdk.jfr;
+    requires static jdk.jfr;
     requires static micrometer.core;
     requires org.slf4j;
     requires io.netty.buffer;
@@ -48,6 +48,8 @@ module io.pinfold.client {
             io.pinfold.config,
             io.pinfold.locks,
             io.pinfold.queue;
+    exports io.pinfold.internal.jfr to
+            io.pinfold.election;
     exports io.pinfold.internal.lease to
             io.pinfold.election,
             io.pinfold.groups,

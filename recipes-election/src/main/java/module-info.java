@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 module io.pinfold.election {
     requires static org.jspecify;
     requires transitive io.pinfold.client;
-    requires jdk.jfr;
+    requires static jdk.jfr;
     requires static micrometer.core;
     requires org.slf4j;
 

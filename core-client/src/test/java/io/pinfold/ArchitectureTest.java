@@ -50,6 +50,7 @@ class ArchitectureTest {
     private static final String INTERNAL = "io.pinfold.internal";
     private static final String RUNNER = "io.pinfold.internal.lease";
     private static final String SHUTDOWN = "io.pinfold.internal.shutdown";
+    private static final String JFR = "io.pinfold.internal.jfr";
     private static final String EVIDENCE = "io.pinfold.evidence";
     private static final String MISTAKES = "io.pinfold.mistakes";
     private static final String ANNOTATIONS = "org.jspecify.annotations";
@@ -168,6 +169,10 @@ class ArchitectureTest {
                 .withOptionalLayers(true)
                 .layer("runner")
                 .definedBy(RUNNER)
+                .layer("jfr")
+                .definedBy(JFR)
+                .whereLayer("jfr")
+                .mayNotAccessAnyLayer()
                 .layer("shutdown")
                 .definedBy(SHUTDOWN)
                 .layer("framework")
@@ -237,7 +242,7 @@ class ArchitectureTest {
                 .should()
                 .resideInAnyPackage(
                         VALUES, WIRE, SESSION, NET, NETTY, TLS, LIVE_TLS, CLIENT, KERBEROS, METERS, JMX, FRAMEWORK,
-                        INTERNAL, CORE, RUNNER, SHUTDOWN, EVIDENCE, MISTAKES)
+                        INTERNAL, CORE, RUNNER, SHUTDOWN, JFR, EVIDENCE, MISTAKES)
                 .because("a new package needs a layer in this test")
                 .check(classes);
     }

@@ -1,9 +1,9 @@
 package io.pinfold.client;
 
+import io.pinfold.internal.jfr.FlightRecording;
 import jdk.jfr.Category;
 import jdk.jfr.Description;
 import jdk.jfr.Event;
-import jdk.jfr.FlightRecorder;
 import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
@@ -15,14 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class FlightEvents {
     private FlightEvents() {}
 
-    /** {@return whether the recorder was ever started: otherwise the first event would do that, which takes a tenth of a second} */
-    static boolean areRecorded() {
-        return FlightRecorder.isInitialized();
-    }
-
     /** {@return an event with its start time, or null if no recording is active} */
     static @Nullable CallEvent beginCall() {
-        if (!areRecorded()) {
+        if (!FlightRecording.isActive()) {
             return null;
         }
         CallEvent event = new CallEvent();

@@ -1,5 +1,6 @@
 package io.pinfold.client;
 
+import io.pinfold.internal.jfr.FlightRecording;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -80,7 +81,7 @@ final class ObserverNotifier implements ClientObserver {
     }
 
     private void notifyObservers(Consumer<ClientObserver> notification) {
-        if (FlightEvents.areRecorded()) {
+        if (FlightRecording.isActive()) {
             notification.accept(recorder);
         }
         for (ClientObserver observer : observers) {

@@ -15,6 +15,7 @@ import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.jfr.FlightRecording;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -104,7 +105,9 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
         if (end.compareAndSet(null, now)) {
             watches.forEach(Subscription::close);
             recorder.ended(now);
-            TermEvent.tell(lease.path(), now);
+            if (FlightRecording.isActive()) {
+                TermEvent.tell(lease.path(), now);
+            }
             callbacks.execute(() -> ended.settle(now));
             callbacks.execute(() -> settings.termListener().accept(now));
             if (reason == Reason.UNHEALTHY || reason == Reason.UNCERTAIN) { // the lease goes on, and would not tell

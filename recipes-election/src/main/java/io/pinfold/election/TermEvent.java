@@ -3,7 +3,6 @@ package io.pinfold.election;
 import jdk.jfr.Category;
 import jdk.jfr.Description;
 import jdk.jfr.Event;
-import jdk.jfr.FlightRecorder;
 import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
@@ -35,9 +34,6 @@ final class TermEvent extends Event {
     long lasted;
 
     static void tell(String path, TermEnd end) {
-        if (!FlightRecorder.isInitialized()) {
-            return; // the event would start it, which takes a tenth of a second
-        }
         TermEvent event = new TermEvent();
         if (event.shouldCommit()) {
             event.path = path;

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -58,7 +59,7 @@ public sealed class NettyEnvironment implements ClientEnvironment permits LocalE
     /** The first address of the last attempt to reach each host; confined to the loop. */
     private final Map<String, InetAddress> beganWith = new HashMap<>();
 
-    private final SecureRandom random = new SecureRandom();
+    private final SecureRandom random = seededRandom();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Uses the JVM's shared loop; callbacks run on the given executor, or on shared threads if it is null. */
@@ -76,6 +77,17 @@ public sealed class NettyEnvironment implements ClientEnvironment permits LocalE
         this.tlsConfig = tls;
         this.loop = SharedThreads.ofThisJvm().acquire().next();
         this.callbacks = callbacks == null ? sharedCallbacks() : callbacks;
+    }
+
+    /** The default generator reads {@code /dev/urandom} for its numbers, which would block the callers of asynchronous methods. */
+    private static SecureRandom seededRandom() {
+        try {
+            SecureRandom random = SecureRandom.getInstance("DRBG");
+            random.nextLong(); // reads the seed
+            return random;
+        } catch (NoSuchAlgorithmException e) {
+            return new SecureRandom(); // restricted security providers, as in FIPS mode
+        }
     }
 
     /** {@return the callback threads that all clients of the JVM share; they refuse no task} */
