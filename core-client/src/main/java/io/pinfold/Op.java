@@ -73,7 +73,7 @@ public sealed interface Op {
      * @param path the znode
      * @param data the data
      */
-    static Op create(String path, byte[] data) {
+    static Op create(String path, byte @Nullable [] data) {
         return create(path, data, CreateMode.PERSISTENT);
     }
 
@@ -84,7 +84,7 @@ public sealed interface Op {
      * @param data the data
      * @param mode the kind of znode, not one with TTL
      */
-    static Op create(String path, byte[] data, CreateMode mode) {
+    static Op create(String path, byte @Nullable [] data, CreateMode mode) {
         return new Create(path, data, Acl.OPEN, mode, -1);
     }
 
@@ -113,7 +113,7 @@ public sealed interface Op {
      * @param path the znode
      * @param data the new data
      */
-    static Op set(String path, byte[] data) {
+    static Op set(String path, byte @Nullable [] data) {
         return new SetData(path, data, -1);
     }
 
@@ -124,7 +124,7 @@ public sealed interface Op {
      * @param data the new data
      * @param version the expected version
      */
-    static Op set(String path, byte[] data, int version) {
+    static Op set(String path, byte @Nullable [] data, int version) {
         return new SetData(path, data, version);
     }
 

@@ -13,4 +13,7 @@
  * <p>The jar has the metadata that a GraalVM native image needs beside Netty's own. {@code ConfigCache} also needs
  * Caffeine's, from GraalVM's metadata repository. Native images are untested.
  */
+@NullMarked
 package io.pinfold.client;
+
+import org.jspecify.annotations.NullMarked;

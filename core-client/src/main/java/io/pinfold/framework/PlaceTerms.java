@@ -44,9 +44,25 @@ public record PlaceTerms(
      * @param onPredecessorRead called with the data of the znode before the contender's own
      * @param isObserved whether the client counts the place among its leases
      */
-    public PlaceTerms {
+    // With a compact constructor, javac 17 would drop @Nullable from the class file.
+    public PlaceTerms(
+            String directory,
+            PlaceNames names,
+            Ranking ranking,
+            byte @Nullable [] data,
+            List<Acl> acl,
+            BiConsumer<Lease, byte[]> onDataChanged,
+            Consumer<byte[]> onPredecessorRead,
+            boolean isObserved) {
         ZnodePath.check(directory);
-        acl = List.copyOf(acl);
+        this.directory = directory;
+        this.names = names;
+        this.ranking = ranking;
+        this.data = data;
+        this.acl = List.copyOf(acl);
+        this.onDataChanged = onDataChanged;
+        this.onPredecessorRead = onPredecessorRead;
+        this.isObserved = isObserved;
     }
 
     /**

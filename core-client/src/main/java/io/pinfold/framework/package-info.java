@@ -5,4 +5,7 @@
  * znodes. The state machine {@code Contender} decides each step, and {@code ContenderCalls} sends its requests and passes the replies back.
  * The caller waits in {@link io.pinfold.framework.PendingAcquire}, which hands it the lease.
  */
+@NullMarked
 package io.pinfold.framework;
+
+import org.jspecify.annotations.NullMarked;

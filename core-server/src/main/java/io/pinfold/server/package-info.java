@@ -1,1 +1,5 @@
+/** Starts and configures servers inside an application: {@link io.pinfold.server.PinfoldServer} is the entry point. */
+@NullMarked
+package io.pinfold.server;
 
+import org.jspecify.annotations.NullMarked;

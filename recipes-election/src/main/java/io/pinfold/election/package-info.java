@@ -1,2 +1,5 @@
 /** Leader election with terms, and observers of leaders. */
+@NullMarked
 package io.pinfold.election;
+
+import org.jspecify.annotations.NullMarked;

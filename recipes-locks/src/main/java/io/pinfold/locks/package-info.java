@@ -1,2 +1,5 @@
 /** Distributed locks, semaphores and periodic jobs, with fencing tokens and reports of lost leases. */
+@NullMarked
 package io.pinfold.locks;
+
+import org.jspecify.annotations.NullMarked;

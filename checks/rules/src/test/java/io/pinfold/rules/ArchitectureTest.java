@@ -189,6 +189,17 @@ class ArchitectureTest {
         assertEquals(new TreeSet<>(EXPORTED), exported);
     }
 
+    /** On the class path, Kotlin and IDEs do not read the annotation of a module. */
+    @Test
+    void exportedPackagesAreNullMarked() {
+        assertEquals(
+                List.of(),
+                EXPORTED.stream()
+                        .filter(name ->
+                                !classes.getPackage(name).isAnnotatedWith("org.jspecify.annotations.NullMarked"))
+                        .toList());
+    }
+
     @Test
     void exportedSignaturesShowNoTypesOfThirdParties() {
         classes()
