@@ -49,6 +49,17 @@ public interface AsyncClient {
     CompletableFuture<Created> create(String path, byte @Nullable [] data, CreateOptions options);
 
     /**
+     * Creates a persistent znode.
+     *
+     * @param path the znode
+     * @param data the data, or {@code null} for none
+     * @return the created znode
+     */
+    default CompletableFuture<Created> create(String path, byte @Nullable [] data) {
+        return create(path, data, CreateOptions.PERSISTENT);
+    }
+
+    /**
      * Deletes a znode without children.
      *
      * @param path the znode
@@ -56,6 +67,16 @@ public interface AsyncClient {
      * @return completes when it is deleted; fails with NoNode, NotEmpty, BadVersion, NoAuth
      */
     CompletableFuture<Void> delete(String path, int version);
+
+    /**
+     * Deletes a znode without children, whatever its version.
+     *
+     * @param path the znode
+     * @return completes when the znode is deleted
+     */
+    default CompletableFuture<Void> delete(String path) {
+        return delete(path, -1);
+    }
 
     /**
      * Deletes a znode and repeats the deletion in the background, through connection losses, until the znode is
@@ -88,6 +109,16 @@ public interface AsyncClient {
     CompletableFuture<Optional<Stat>> exists(String path, @Nullable Watcher watcher);
 
     /**
+     * Reads the metadata of a znode without setting a watch.
+     *
+     * @param path the znode
+     * @return the metadata, or empty if there is no such znode
+     */
+    default CompletableFuture<Optional<Stat>> exists(String path) {
+        return exists(path, null);
+    }
+
+    /**
      * Reads a znode.
      *
      * @param path the znode
@@ -96,6 +127,16 @@ public interface AsyncClient {
      * @return data and metadata; fails with NoNode, NoAuth
      */
     CompletableFuture<Node> get(String path, @Nullable Watcher watcher);
+
+    /**
+     * Reads a znode without setting a watch.
+     *
+     * @param path the znode
+     * @return its data and metadata
+     */
+    default CompletableFuture<Node> get(String path) {
+        return get(path, null);
+    }
 
     /**
      * Sets the data of a znode.
@@ -108,6 +149,17 @@ public interface AsyncClient {
     CompletableFuture<Stat> set(String path, byte @Nullable [] data, int version);
 
     /**
+     * Replaces the data of a znode, whatever its version.
+     *
+     * @param path the znode
+     * @param data the data, or {@code null} for none
+     * @return the new metadata
+     */
+    default CompletableFuture<Stat> set(String path, byte @Nullable [] data) {
+        return set(path, data, -1);
+    }
+
+    /**
      * Lists the children of a znode.
      *
      * @param path the znode
@@ -116,6 +168,16 @@ public interface AsyncClient {
      * @return names in no particular order, and metadata; fails with NoNode, NoAuth
      */
     CompletableFuture<Children> children(String path, @Nullable Watcher watcher);
+
+    /**
+     * Lists the children of a znode without setting a watch.
+     *
+     * @param path the znode
+     * @return the children, and the metadata of the znode
+     */
+    default CompletableFuture<Children> children(String path) {
+        return children(path, null);
+    }
 
     /**
      * Counts all descendants of a znode.

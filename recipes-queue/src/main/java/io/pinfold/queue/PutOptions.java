@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options of a put. Immutable: each method returns a changed copy.
+ * Options of a put. Immutable: start with {@link #DEFAULT}, and chain the methods that return a changed copy.
  *
  * <p>After a change of the ensemble's leader, a delayed item may be up to a minute late, or early by the difference of
  * the clocks. An item with its keys has at most 1,020,000 bytes.
@@ -38,20 +38,27 @@ public record PutOptions(
      * @param dedupKey the key that prevents duplicates
      * @throws IllegalArgumentException if a value is out of range
      */
-    public PutOptions {
+    // With a compact constructor, javac 17 would drop @Nullable from the class file.
+    public PutOptions(int priority, Duration delay, @Nullable String key, @Nullable String dedupKey) {
         if (priority < 0 || priority > LAST_PRIORITY) {
             throw new IllegalArgumentException("The priority must be from 0 to 999, not " + priority);
         }
         if (delay.isNegative() || delay.compareTo(LONGEST_DELAY) > 0) {
             throw new IllegalArgumentException("The delay must be from 0 to 36,500 days, not " + delay);
         }
+        this.priority = priority;
+        this.delay = delay;
+        this.key = key;
+        this.dedupKey = dedupKey;
     }
 
     /**
      * {@return options with a priority}
      *
      * @param priority from 0 to 999; smaller numbers come first
+     * @deprecated This method is static, so in a chain it discards the options before it. Use {@code DEFAULT.withPriority(...)}.
      */
+    @Deprecated
     public static PutOptions priority(int priority) {
         return DEFAULT.withPriority(priority);
     }
@@ -60,7 +67,9 @@ public record PutOptions(
      * {@return options with a delay}
      *
      * @param delay how long no consumer gets the item
+     * @deprecated This method is static, so in a chain it discards the options before it. Use {@code DEFAULT.withDelay(...)}.
      */
+    @Deprecated
     public static PutOptions delay(Duration delay) {
         return DEFAULT.withDelay(delay);
     }
@@ -69,7 +78,9 @@ public record PutOptions(
      * {@return options with a key that keeps items in order}
      *
      * @param key the key
+     * @deprecated This method is static, so in a chain it discards the options before it. Use {@code DEFAULT.withKey(...)}.
      */
+    @Deprecated
     public static PutOptions key(String key) {
         return DEFAULT.withKey(key);
     }
@@ -78,7 +89,9 @@ public record PutOptions(
      * {@return options with a key that prevents duplicates}
      *
      * @param dedupKey the key
+     * @deprecated This method is static, so in a chain it discards the options before it. Use {@code DEFAULT.withDedupKey(...)}.
      */
+    @Deprecated
     public static PutOptions dedupKey(String dedupKey) {
         return DEFAULT.withDedupKey(dedupKey);
     }

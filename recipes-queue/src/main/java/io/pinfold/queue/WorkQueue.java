@@ -154,6 +154,17 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /**
+     * Puts an item with the default options, unless the queue is full.
+     *
+     * @param item the item
+     * @return like {@link #offer(Object, PutOptions)}
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public Optional<Receipt> offer(T item) throws InterruptedException {
+        return offer(item, PutOptions.DEFAULT);
+    }
+
+    /**
      * Puts an item without blocking. Items are put in the order of the calls to one object. Pending puts take memory,
      * so limit their number.
      *
@@ -164,6 +175,16 @@ public final class WorkQueue<T> implements AutoCloseable {
      */
     public CompletableFuture<Receipt> putAsync(T item, PutOptions options) {
         return submitter.putAsync(item, options);
+    }
+
+    /**
+     * Puts an item with the default options, without blocking.
+     *
+     * @param item the item
+     * @return like {@link #putAsync(Object, PutOptions)}
+     */
+    public CompletableFuture<Receipt> putAsync(T item) {
+        return putAsync(item, PutOptions.DEFAULT);
     }
 
     /**
@@ -181,6 +202,17 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /**
+     * Puts several items with the default options.
+     *
+     * @param items the items
+     * @return like {@link #putAll(List, PutOptions)}
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public List<Receipt> putAll(List<T> items) throws InterruptedException {
+        return putAll(items, PutOptions.DEFAULT);
+    }
+
+    /**
      * Puts several items in one transaction, without blocking.
      *
      * @param items the items; not more than the queue may hold
@@ -190,6 +222,16 @@ public final class WorkQueue<T> implements AutoCloseable {
      */
     public CompletableFuture<List<Receipt>> putAllAsync(List<T> items, PutOptions options) {
         return submitter.putAllAsync(items, options);
+    }
+
+    /**
+     * Puts several items with the default options, without blocking.
+     *
+     * @param items the items
+     * @return like {@link #putAllAsync(List, PutOptions)}
+     */
+    public CompletableFuture<List<Receipt>> putAllAsync(List<T> items) {
+        return putAllAsync(items, PutOptions.DEFAULT);
     }
 
     /**
@@ -274,6 +316,9 @@ public final class WorkQueue<T> implements AutoCloseable {
      * example because a permission is missing, it tries again until that passes. Signals arrive one at a time, on the client's callback executor. The subscriber must end each
      * delivery, like after {@link #take()}. Cancelling releases items that it has not received. An exception of the
      * subscriber cancels the subscription.
+     *
+     * <p>An operator that prefetches, such as Reactor's {@code publishOn}, has received the items in its buffer. They stay claimed
+     * after a cancellation, unless it closes them: with Reactor, end the chain with {@code doOnDiscard(Delivery.class, Delivery::close)}.
      */
     public Flow.Publisher<Delivery<T>> deliveries() {
         return subscriber -> DeliveryStream.begin(this, context.runtime().callbackExecutor(), subscriber);
@@ -382,7 +427,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Takes over a claimed item of another queue. */
     CompletableFuture<Void> take(Claim claim) {
         Envelope envelope = claim.content().envelope();
-        PutOptions options = PutOptions.priority(claim.priority()).withKey(envelope.key());
+        PutOptions options = PutOptions.DEFAULT.withPriority(claim.priority()).withKey(envelope.key());
         context.layout().check(options);
         Envelope moved = Envelope.of(options, envelope.payload());
         int bytes = context.layout().write(moved).length;
@@ -396,7 +441,7 @@ public final class WorkQueue<T> implements AutoCloseable {
 
     /** Takes over a claimed item as a dead letter, even if this queue is closed. */
     CompletableFuture<Void> moveToDeadLetters(Claim claim, Envelope envelope) {
-        return claim.move(producer, context, envelope, PutOptions.priority(claim.priority()));
+        return claim.move(producer, context, envelope, PutOptions.DEFAULT.withPriority(claim.priority()));
     }
 
     // ---- from outside ----------------------------------------------------------------------------------------------

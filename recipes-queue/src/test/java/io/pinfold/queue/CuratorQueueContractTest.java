@@ -64,8 +64,8 @@ class CuratorQueueContractTest extends QueueContract {
 
     @Test
     void curatorTakesItemsOfPinfoldWithAnId() throws Exception {
-        ours(CuratorQueueKind.ID).put("a", PutOptions.key("order|1"));
-        ours(CuratorQueueKind.ID).put("b", PutOptions.key("order-2"));
+        ours(CuratorQueueKind.ID).put("a", PutOptions.DEFAULT.withKey("order|1"));
+        ours(CuratorQueueKind.ID).put("b", PutOptions.DEFAULT.withKey("order-2"));
         Handled handled = new Handled();
         DistributedIdQueue<String> theirs = open(curator.builder(null).buildIdQueue());
         theirs.start();
@@ -79,8 +79,8 @@ class CuratorQueueContractTest extends QueueContract {
     @Test
     void curatorTakesItemsOfPinfoldByPriority() throws Exception {
         WorkQueue<String> ours = ours(CuratorQueueKind.PRIORITY);
-        ours.put("second", PutOptions.priority(10));
-        ours.put("first", PutOptions.priority(9));
+        ours.put("second", PutOptions.DEFAULT.withPriority(10));
+        ours.put("first", PutOptions.DEFAULT.withPriority(9));
         Handled handled = new Handled();
         open(curator.builder(handled).buildPriorityQueue(1)).start();
 
@@ -92,7 +92,7 @@ class CuratorQueueContractTest extends QueueContract {
     void curatorTakesItemsOfPinfoldWhenTheyAreDue() throws Exception {
         WorkQueue<String> ours = ours(CuratorQueueKind.DELAY);
         long start = System.nanoTime();
-        ours.put("later", PutOptions.delay(Duration.ofMillis(700)));
+        ours.put("later", PutOptions.DEFAULT.withDelay(Duration.ofMillis(700)));
         ours.put("soon");
         Handled handled = new Handled();
         open(curator.builder(handled).buildDelayQueue()).start();
@@ -166,7 +166,7 @@ class CuratorQueueContractTest extends QueueContract {
             awaitPutBack();
         }
         awaitNoLocks();
-        ours(CuratorQueueKind.PRIORITY).put("b", PutOptions.priority(0));
+        ours(CuratorQueueKind.PRIORITY).put("b", PutOptions.DEFAULT.withPriority(0));
         assertEquals(List.of("a", "b"), drain(ours(CuratorQueueKind.PRIORITY)));
 
         try (CuratorScene failing = new CuratorScene("127.0.0.1:" + port, path)) {

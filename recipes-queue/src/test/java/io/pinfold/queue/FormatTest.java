@@ -71,9 +71,9 @@ class FormatTest {
 
     @Test
     void optionsOutOfRangeAreRefused() {
-        assertThrows(IllegalArgumentException.class, () -> PutOptions.priority(1000));
-        assertThrows(IllegalArgumentException.class, () -> PutOptions.priority(-1));
-        assertThrows(IllegalArgumentException.class, () -> PutOptions.delay(Duration.ofMillis(-1)));
+        assertThrows(IllegalArgumentException.class, () -> PutOptions.DEFAULT.withPriority(1000));
+        assertThrows(IllegalArgumentException.class, () -> PutOptions.DEFAULT.withPriority(-1));
+        assertThrows(IllegalArgumentException.class, () -> PutOptions.DEFAULT.withDelay(Duration.ofMillis(-1)));
     }
 
     @Test
@@ -94,8 +94,8 @@ class FormatTest {
 
         assertEquals("00010001010000000568656c6c6f02", HexFormat.of().formatHex(bytes));
         assertEquals("queue-", CuratorQueueKind.PLAIN.request(PutOptions.DEFAULT, 0));
-        assertEquals("queue-|my_id|", CuratorQueueKind.ID.request(PutOptions.key("my/id"), 0));
-        assertEquals("queue-100000005", CuratorQueueKind.PRIORITY.request(PutOptions.priority(5), 0));
+        assertEquals("queue-|my_id|", CuratorQueueKind.ID.request(PutOptions.DEFAULT.withKey("my/id"), 0));
+        assertEquals("queue-100000005", CuratorQueueKind.PRIORITY.request(PutOptions.DEFAULT.withPriority(5), 0));
         assertEquals("queue-|18BCFE5687B|", CuratorQueueKind.DELAY.request(PutOptions.DEFAULT, 0x18BCFE5687BL));
         assertEquals("qn-", CuratorQueueKind.SIMPLE.request(PutOptions.DEFAULT, 0));
     }
@@ -133,9 +133,13 @@ class FormatTest {
 
     @Test
     void optionsUnknownToCuratorAreRefused() {
-        assertThrows(IllegalArgumentException.class, () -> CuratorQueueKind.PLAIN.check(PutOptions.dedupKey("once")));
-        assertThrows(IllegalArgumentException.class, () -> CuratorQueueKind.DELAY.check(PutOptions.priority(1)));
-        assertThrows(IllegalArgumentException.class, () -> CuratorQueueKind.PRIORITY.check(PutOptions.key("k")));
-        CuratorQueueKind.ID.check(PutOptions.key("id"));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> CuratorQueueKind.PLAIN.check(PutOptions.DEFAULT.withDedupKey("once")));
+        assertThrows(
+                IllegalArgumentException.class, () -> CuratorQueueKind.DELAY.check(PutOptions.DEFAULT.withPriority(1)));
+        assertThrows(
+                IllegalArgumentException.class, () -> CuratorQueueKind.PRIORITY.check(PutOptions.DEFAULT.withKey("k")));
+        CuratorQueueKind.ID.check(PutOptions.DEFAULT.withKey("id"));
     }
 }

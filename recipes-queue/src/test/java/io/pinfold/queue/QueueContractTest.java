@@ -197,8 +197,8 @@ class QueueContractTest extends QueueContract {
     @Test
     void smallerPrioritiesAreDeliveredFirst() throws Exception {
         queue.put("normal");
-        queue.put("urgent", PutOptions.priority(1));
-        queue.put("idle", PutOptions.priority(999));
+        queue.put("urgent", PutOptions.DEFAULT.withPriority(1));
+        queue.put("idle", PutOptions.DEFAULT.withPriority(999));
 
         assertEquals(List.of("urgent", "normal", "idle"), drain(theirs));
     }
@@ -207,7 +207,7 @@ class QueueContractTest extends QueueContract {
     @Test
     void itemIsNotDeliveredBeforeItIsDue() throws Exception {
         long start = System.nanoTime();
-        queue.put("later", PutOptions.delay(Duration.ofMillis(600)));
+        queue.put("later", PutOptions.DEFAULT.withDelay(Duration.ofMillis(600)));
         queue.put("now");
 
         assertEquals("now", next(theirs).item());
@@ -221,7 +221,7 @@ class QueueContractTest extends QueueContract {
 
     @Test
     void dueItemDoesNotWaitForAllOthers() throws Exception {
-        queue.put("due", PutOptions.delay(Duration.ofMillis(1)).withPriority(0));
+        queue.put("due", PutOptions.DEFAULT.withDelay(Duration.ofMillis(1)).withPriority(0));
         queue.putAll(Collections.nCopies(40, "ordinary"), PutOptions.DEFAULT);
 
         int rank = drain(theirs).indexOf("due");
@@ -231,9 +231,9 @@ class QueueContractTest extends QueueContract {
 
     @Test
     void itemsOfAKeyAreDeliveredOneAtATime() throws Exception {
-        queue.put("a1", PutOptions.key("customer/a"));
-        queue.put("a2", PutOptions.key("customer/a").withPriority(0));
-        queue.put("b1", PutOptions.key("customer/b"));
+        queue.put("a1", PutOptions.DEFAULT.withKey("customer/a"));
+        queue.put("a2", PutOptions.DEFAULT.withKey("customer/a").withPriority(0));
+        queue.put("b1", PutOptions.DEFAULT.withKey("customer/b"));
 
         Delivery<String> a1 = next(theirs);
         Delivery<String> b1 = next(queue);
@@ -251,7 +251,7 @@ class QueueContractTest extends QueueContract {
 
     @Test
     void dedupKeyPreventsASecondItemUntilTheFirstIsDone() throws Exception {
-        PutOptions once = PutOptions.dedupKey("order/42");
+        PutOptions once = PutOptions.DEFAULT.withDedupKey("order/42");
         Receipt first = queue.put("a", once);
 
         assertEquals(new Receipt(first.id(), true), theirs.put("a", once));
@@ -323,7 +323,7 @@ class QueueContractTest extends QueueContract {
 
     @Test
     void rejectedItemMovesToTheDeadLettersAndBack() throws Exception {
-        queue.put("a", PutOptions.key("k").withPriority(7));
+        queue.put("a", PutOptions.DEFAULT.withKey("k").withPriority(7));
         next(queue).reject("no such customer");
 
         Delivery<String> dead = next(theirs.deadLetters());
@@ -400,8 +400,8 @@ class QueueContractTest extends QueueContract {
     void inspectShowsItemsAndClaims() throws Exception {
         WorkQueue<String> alice = on(client, builder -> builder.consumer("alice"));
         alice.put("a");
-        alice.put("b", PutOptions.key("k"));
-        alice.put("c", PutOptions.delay(Duration.ofHours(1)));
+        alice.put("b", PutOptions.DEFAULT.withKey("k"));
+        alice.put("c", PutOptions.DEFAULT.withDelay(Duration.ofHours(1)));
         Delivery<String> a = next(alice);
         Delivery<String> b = next(alice);
 

@@ -276,11 +276,11 @@ class QueueFaultContractTest extends QueueContract {
     void putWithADedupKeyAndALostReplyIsNotItsOwnDuplicate() throws Exception {
         CompletableFuture<Void> happened = network.loseReply(MULTI, 1);
 
-        Receipt receipt = queue.put("a", PutOptions.dedupKey("once"));
+        Receipt receipt = queue.put("a", PutOptions.DEFAULT.withDedupKey("once"));
 
         happened.get(60, TimeUnit.SECONDS);
         assertFalse(receipt.duplicate());
-        assertTrue(theirs.put("b", PutOptions.dedupKey("once")).duplicate());
+        assertTrue(theirs.put("b", PutOptions.DEFAULT.withDedupKey("once")).duplicate());
         assertEquals(List.of("a"), drain(theirs));
     }
 
@@ -395,7 +395,7 @@ class QueueFaultContractTest extends QueueContract {
         assertTrue(theirs.inspect().isPaused());
         network.loseReply(OpType.DELETE, 1);
         queue.resume();
-        theirs.put("a", PutOptions.delay(Duration.ofHours(1)));
+        theirs.put("a", PutOptions.DEFAULT.withDelay(Duration.ofHours(1)));
         network.loseReply(OpType.SET, 1);
         assertEquals(1, queue.inspect().delayed());
         assertFalse(theirs.inspect().isPaused());
@@ -415,7 +415,7 @@ class QueueFaultContractTest extends QueueContract {
             WorkQueue<String> own = on(mine, builder -> builder.bucketSize(10).redeliveryPause(Duration.ofMillis(20)));
             consumptions.add(own.consume(2, delivery -> handle(delivery, unsure)));
             for (int n = 0; n < each; n++) {
-                puts.add(own.putAsync(i + "-" + n, PutOptions.key("k" + n % 7)));
+                puts.add(own.putAsync(i + "-" + n, PutOptions.DEFAULT.withKey("k" + n % 7)));
             }
         }
         for (int cut = 0; cut < 12; cut++) {

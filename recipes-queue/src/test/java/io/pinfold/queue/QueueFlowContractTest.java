@@ -69,7 +69,7 @@ class QueueFlowContractTest extends QueueContract {
 
     @Test
     void asynchronousCallsPutRejectAndMoveItems() throws Exception {
-        queue.putAllAsync(List.of("a", "b"), PutOptions.priority(7)).get(60, TimeUnit.SECONDS);
+        queue.putAllAsync(List.of("a", "b"), PutOptions.DEFAULT.withPriority(7)).get(60, TimeUnit.SECONDS);
         next(theirs).rejectAsync("not now").get(60, TimeUnit.SECONDS);
         Delivery<String> letter = next(queue.deadLetters());
 
@@ -113,7 +113,9 @@ class QueueFlowContractTest extends QueueContract {
 
         assertThrows(BadArgumentsException.class, () -> queue.putAll(List.of(large, large), PutOptions.DEFAULT));
         assertThrows(IllegalArgumentException.class, () -> queue.putAll(List.of(), PutOptions.DEFAULT));
-        assertThrows(IllegalArgumentException.class, () -> queue.putAll(List.of("a"), PutOptions.dedupKey("only one")));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> queue.putAll(List.of("a"), PutOptions.DEFAULT.withDedupKey("only one")));
         assertThrows(IllegalArgumentException.class, () -> queue.take(0, SOON));
     }
 

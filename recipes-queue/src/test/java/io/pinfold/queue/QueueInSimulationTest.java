@@ -37,7 +37,7 @@ class QueueInSimulationTest {
 
         queue.put("a");
         assertTrue(queue.offer("b", PutOptions.DEFAULT).isPresent());
-        queue.putAll(List.of("c", "d"), PutOptions.delay(Duration.ofSeconds(2)));
+        queue.putAll(List.of("c", "d"), PutOptions.DEFAULT.withDelay(Duration.ofSeconds(2)));
         queue.take().ack();
         queue.take(Duration.ofSeconds(1)).orElseThrow().reject("why");
         Delivery<String> letter = queue.deadLetters().tryTake().orElseThrow();

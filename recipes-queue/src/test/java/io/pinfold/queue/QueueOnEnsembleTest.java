@@ -54,7 +54,7 @@ class QueueOnEnsembleTest {
         }
         List<CompletableFuture<Receipt>> puts = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            puts.add(producer.putAsync(String.valueOf(i), PutOptions.key("k" + i % KEYS)));
+            puts.add(producer.putAsync(String.valueOf(i), PutOptions.DEFAULT.withKey("k" + i % KEYS)));
         }
         await().atMost(PATIENCE).until(() -> onlooker.children("/effects").size() > count / 10);
 

@@ -30,7 +30,7 @@ class QueueRepairContractTest extends QueueContract {
 
     @Test
     void missingDirectoriesAreRestored() throws Exception {
-        PutOptions everything = PutOptions.dedupKey("once").withDelay(Duration.ofMillis(1));
+        PutOptions everything = PutOptions.DEFAULT.withDedupKey("once").withDelay(Duration.ofMillis(1));
         queue.put("first", everything);
         next(queue).ack();
 
@@ -77,7 +77,7 @@ class QueueRepairContractTest extends QueueContract {
 
     @Test
     void keyIsFreeAfterItsDelayedItemWasDeleted() throws Exception {
-        PutOptions key = PutOptions.key("customer-7");
+        PutOptions key = PutOptions.DEFAULT.withKey("customer-7");
         queue.put("broken", key);
         next(queue).nack(Duration.ofHours(1));
         awaitSize(1);
@@ -106,7 +106,7 @@ class QueueRepairContractTest extends QueueContract {
 
     @Test
     void itemWithAMissingDedupEntryCanBeRemoved() throws Exception {
-        PutOptions once = PutOptions.dedupKey("once");
+        PutOptions once = PutOptions.DEFAULT.withDedupKey("once");
         for (String item : List.of("acknowledged", "rejected")) {
             queue.put(item, once);
             deleteAll(path + "/dedup");
@@ -123,7 +123,7 @@ class QueueRepairContractTest extends QueueContract {
 
     @Test
     void dedupKeyIsFreeAfterItsItemWasDeleted() throws Exception {
-        PutOptions once = PutOptions.dedupKey("once");
+        PutOptions once = PutOptions.DEFAULT.withDedupKey("once");
         queue.put("deleted", once);
         other.delete(itemPath());
 
@@ -140,7 +140,7 @@ class QueueRepairContractTest extends QueueContract {
     @Test
     @Tag("slow")
     void oneOfTwoPutsReplacesAnOrphanedDedupKey() throws Exception {
-        PutOptions once = PutOptions.dedupKey("once");
+        PutOptions once = PutOptions.DEFAULT.withDedupKey("once");
         for (int i = 0; i < 10; i++) {
             queue.put("deleted", once);
             other.delete(itemPath());
@@ -161,7 +161,7 @@ class QueueRepairContractTest extends QueueContract {
 
     @Test
     void duplicateInTheSameBatchHasTheIdOfTheFirstItem() throws Exception {
-        PutOptions once = PutOptions.dedupKey("once");
+        PutOptions once = PutOptions.DEFAULT.withDedupKey("once");
         List<CompletableFuture<Receipt>> puts = new ArrayList<>();
         for (String item : List.of("makes the directories", "a", "b", "c")) {
             puts.add(queue.putAsync(item, item.length() > 1 ? PutOptions.DEFAULT : once));
@@ -241,7 +241,7 @@ class QueueRepairContractTest extends QueueContract {
     @Test
     void largestItemWithKeysFitsIntoTheDeadLetters() throws Exception {
         int keys = 19_980;
-        PutOptions options = PutOptions.key("k".repeat(keys / 2)).withDedupKey("d".repeat(keys / 2));
+        PutOptions options = PutOptions.DEFAULT.withKey("k".repeat(keys / 2)).withDedupKey("d".repeat(keys / 2));
         String largest = "x".repeat(1_000_000);
         assertThrows(BadArgumentsException.class, () -> queue.put(largest, options.withKey("k".repeat(keys))));
         queue.put(largest, options);
@@ -255,7 +255,7 @@ class QueueRepairContractTest extends QueueContract {
     void queueMayBeTheRootOfANamespace() throws Exception {
         PinfoldClient inside = connect("127.0.0.1:" + port + path + "/name/space");
         WorkQueue<String> top = open(WorkQueue.at(inside, "/", Codec.TEXT));
-        top.putAll(List.of("a", "b"), PutOptions.key("k"));
+        top.putAll(List.of("a", "b"), PutOptions.DEFAULT.withKey("k"));
 
         next(top).reject("why");
         next(top).ack();

@@ -52,8 +52,8 @@ public final class DelayQueueSample {
             ada.awaitConnected(Duration.ofSeconds(5)); // put() would wait for a server without a limit
             long start = System.nanoTime();
             adas.put("water the plants");
-            adas.put("the house is on fire", PutOptions.priority(0));
-            PutOptions once = PutOptions.dedupKey("dentist");
+            adas.put("the house is on fire", PutOptions.DEFAULT.withPriority(0));
+            PutOptions once = PutOptions.DEFAULT.withDedupKey("dentist");
             Receipt first = adas.put("call the dentist", once);
             Receipt second = adas.put("call the dentist", once);
             say.accept(
@@ -61,8 +61,8 @@ public final class DelayQueueSample {
                     "sets reminders, one of them twice: the second one is "
                             + (second.duplicate() ? "refused" : "there"));
             check(second.id().equals(first.id()), "a key allows only one reminder");
-            adas.put("the tea is ready", PutOptions.delay(TEA));
-            adas.put("the toast is ready", PutOptions.delay(TOAST));
+            adas.put("the tea is ready", PutOptions.DEFAULT.withDelay(TEA));
+            adas.put("the toast is ready", PutOptions.DEFAULT.withDelay(TOAST));
             say.accept("ada", "sets two more for later");
 
             say.accept("fault", "ada's session ends");

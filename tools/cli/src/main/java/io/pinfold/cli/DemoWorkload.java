@@ -103,7 +103,8 @@ final class DemoWorkload implements AutoCloseable {
 
     private static void put(WorkQueue<String> orders) {
         int number = ThreadLocalRandom.current().nextInt(1_000);
-        PutOptions options = number % 10 == 1 ? PutOptions.delay(Duration.ofSeconds(20)) : PutOptions.DEFAULT;
+        PutOptions options =
+                number % 10 == 1 ? PutOptions.DEFAULT.withDelay(Duration.ofSeconds(20)) : PutOptions.DEFAULT;
         var unused = orders.putAsync("order " + number, options);
     }
 

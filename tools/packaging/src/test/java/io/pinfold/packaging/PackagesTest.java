@@ -104,7 +104,8 @@ class PackagesTest {
                     List.of(),
                     files.map(Path::toString)
                             .filter(name -> name.endsWith(".class") && !name.startsWith("/io/pinfold/"))
-                            .filter(name -> name.contains("telnet") || listed.stream().noneMatch(name::contains))
+                            .filter(name ->
+                                    name.contains("telnet") || listed.stream().noneMatch(name::contains))
                             .toList());
             Pattern.compile("\\S+\\.txt")
                     .matcher(index)

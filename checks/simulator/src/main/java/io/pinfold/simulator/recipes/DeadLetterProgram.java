@@ -59,7 +59,7 @@ final class DeadLetterProgram implements Program.Script {
         sharedQueue.settling(letter);
         CompletableFuture<Void> move;
         if (sharedQueue.context().has(Mistake.MOVED_IN_TWO_STEPS)) {
-            PutOptions options = PutOptions.priority(letter.priority());
+            PutOptions options = PutOptions.DEFAULT.withPriority(letter.priority());
             move = queue.putAsync(letter.item(), options).thenCompose(receipt -> letter.ackAsync());
         } else {
             move = letter.moveAsync(queue);

@@ -102,10 +102,10 @@ final class SharedQueue {
     PutOptions options(ProgramRun run) {
         if (kind != null) {
             return kind == CuratorQueueKind.PRIORITY
-                    ? PutOptions.priority(run.below("priority", 3))
+                    ? PutOptions.DEFAULT.withPriority(run.below("priority", 3))
                     : PutOptions.DEFAULT;
         }
-        PutOptions options = PutOptions.priority(run.below("priority", 3));
+        PutOptions options = PutOptions.DEFAULT.withPriority(run.below("priority", 3));
         return switch (run.below("kind", 8)) {
             case 0 -> options.withDelay(Duration.ofMillis(run.below("delay", 500)));
             case 1, 2 -> options.withKey("key" + run.below("key", KEYS));

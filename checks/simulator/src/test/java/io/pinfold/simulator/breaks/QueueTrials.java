@@ -53,10 +53,10 @@ final class QueueTrials {
                 () -> Use.changing(other -> null, List.of(), List.of("a"), QueueTrials::drain, (client, other) -> {
                     try (WorkQueue<String> queue = queue(client)) {
                         try {
-                            return queue.put("a", PutOptions.dedupKey("k"));
+                            return queue.put("a", PutOptions.DEFAULT.withDedupKey("k"));
                         } catch (OutcomeUnknownException unknown) {
                             try {
-                                return queue.put("a", PutOptions.dedupKey("k"));
+                                return queue.put("a", PutOptions.DEFAULT.withDedupKey("k"));
                             } catch (PinfoldException failure) {
                                 throw unknown;
                             }

@@ -107,7 +107,7 @@ class CheckersTest {
     @Test
     void itemThatOvertakesAnotherWithItsKeyIsDetectedWithManyConsumers() {
         QueueChecker checker = ledger(false);
-        PutOptions options = PutOptions.key("key");
+        PutOptions options = PutOptions.DEFAULT.withKey("key");
         checker.putBegun(List.of("one"), "producer", options.withDelay(Duration.ofSeconds(1)));
         checker.putEnded("one", Outcome.DONE);
         checker.putBegun(List.of("two"), "producer", options.withPriority(1));
@@ -140,7 +140,7 @@ class CheckersTest {
     private QueueChecker twoOfAKey() {
         QueueChecker checker = ledger(false);
         for (String item : List.of("one", "two")) {
-            checker.putBegun(List.of(item), "producer", PutOptions.key("key"));
+            checker.putBegun(List.of(item), "producer", PutOptions.DEFAULT.withKey("key"));
             checker.putEnded(item, Outcome.DONE);
         }
         return checker;
@@ -149,9 +149,9 @@ class CheckersTest {
     @Test
     void secondItemWithADedupKeyIsDetected() {
         QueueChecker checker = ledger(false);
-        checker.putBegun(List.of("one"), "producer", PutOptions.dedupKey("key"));
+        checker.putBegun(List.of("one"), "producer", PutOptions.DEFAULT.withDedupKey("key"));
         checker.putEnded("one", Outcome.DONE);
-        checker.putBegun(List.of("two"), "producer", PutOptions.dedupKey("key"));
+        checker.putBegun(List.of("two"), "producer", PutOptions.DEFAULT.withDedupKey("key"));
         checker.putEnded("two", Outcome.DONE);
         sees(QueueChecker.DEDUP);
     }
@@ -159,10 +159,10 @@ class CheckersTest {
     @Test
     void refusalWithoutADuplicateIsDetected() {
         QueueChecker checker = ledger(false);
-        checker.putBegun(List.of("one"), "producer", PutOptions.dedupKey("key"));
+        checker.putBegun(List.of("one"), "producer", PutOptions.DEFAULT.withDedupKey("key"));
         checker.putEnded("one", Outcome.DONE);
         acknowledge(checker, "one", Outcome.DONE);
-        checker.putBegun(List.of("two"), "producer", PutOptions.dedupKey("key"));
+        checker.putBegun(List.of("two"), "producer", PutOptions.DEFAULT.withDedupKey("key"));
         checker.wasDuplicate("two");
         sees(QueueChecker.DEDUP);
     }
@@ -170,8 +170,8 @@ class CheckersTest {
     @Test
     void refusalBecauseOfAPossibleDuplicateIsAccepted() {
         QueueChecker checker = ledger(false);
-        checker.putBegun(List.of("one"), "producer", PutOptions.dedupKey("key"));
-        checker.putBegun(List.of("two"), "producer", PutOptions.dedupKey("key"));
+        checker.putBegun(List.of("one"), "producer", PutOptions.DEFAULT.withDedupKey("key"));
+        checker.putBegun(List.of("two"), "producer", PutOptions.DEFAULT.withDedupKey("key"));
         checker.wasDuplicate("two");
         sees();
         checker.delivered("two", "consumer", 1);

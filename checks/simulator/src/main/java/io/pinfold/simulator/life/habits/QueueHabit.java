@@ -103,7 +103,7 @@ final class QueueHabit implements Habit {
     public void requireWork(List<LifeProcess> processes) throws InterruptedException {
         WorkQueue<String> queue = queue(processes.get(0));
         for (int key = 0; key < KEYS; key++) {
-            queue.put(items.create(false), PutOptions.key("key-" + key));
+            queue.put(items.create(false), PutOptions.DEFAULT.withKey("key-" + key));
         }
         WorkQueue<String> letters = queue.deadLetters();
         boolean all = world.eventually(DONE_WITHIN, () -> {
