@@ -78,7 +78,7 @@ class DocsTest {
     void compatibilityKnowsEveryOperation() throws IOException {
         Set<Integer> told = Files.readAllLines(ROOT.resolve("docs/compatibility.md")).stream()
                 .filter(line -> line.matches("\\| -?\\d.*"))
-                .flatMap(line -> Arrays.stream(line.split("\\|")[1].trim().split(", ")))
+                .flatMap(line -> Arrays.stream(line.split("\\|", -1)[1].trim().split(", ")))
                 .map(Integer::valueOf)
                 .collect(Collectors.toSet());
 
