@@ -7,14 +7,16 @@ import io.pinfold.simulator.Holders.Claim;
 final class LeaseClaims {
     private LeaseClaims() {}
 
-    /** {@return the claim of a program whose lease is in this state} */
+    /**
+     * {@return the claim of a program whose lease is in this state} An uncertain lease still excludes others: its holder goes on working
+     * until the lease reports its loss.
+     */
     static Claim of(ProgramRun run, LeaseState state) {
         if (run.isOver()) {
             return Claim.OVER;
         }
         return switch (state) {
-            case HELD -> Claim.HELD;
-            case UNCERTAIN -> Claim.UNCERTAIN;
+            case HELD, UNCERTAIN -> Claim.HELD;
             case LOST, RELEASED -> Claim.OVER;
         };
     }

@@ -20,6 +20,9 @@ final class MemberReporter {
     /** The longest time that a leader may lead without answers from a majority, by its own clock. */
     private static final long ALONE_LIMIT_MILLIS = 800;
 
+    /** The longest time that a member without a leader may keep its clients: twice what its timer needs after a pause. */
+    private static final long LEADERLESS_LIMIT_MILLIS = 1000;
+
     private static final long SECOND_LOOK_NANOS = 100 * SimCluster.MILLI;
 
     private static final int COUNTER_MARGIN = 200;
@@ -43,6 +46,7 @@ final class MemberReporter {
     private long reportedServing = -1;
     private Role reportedRole = Role.FOLLOWER;
     private long ledSinceNanos;
+    private long leaderlessSinceNanos = Long.MAX_VALUE;
 
     MemberReporter(SimMachine machine, SimMember member, MemberDisk disk, long snapshotZxid, List<LogEntry> tail) {
         this.id = machine.id;
@@ -99,6 +103,8 @@ final class MemberReporter {
 
     void state() {
         MemberStatus status = member.engine().status();
+        leaderlessSinceNanos =
+                status.serving() ? Long.MAX_VALUE : Math.min(leaderlessSinceNanos, simCluster.nowNanos());
         if (status.appliedZxid() > reportedZxid) {
             reportCommitted(status.appliedZxid());
         }
@@ -168,8 +174,22 @@ final class MemberReporter {
         lastContactNanos.put(peer, simCluster.nowNanos());
     }
 
-    /** A client of this member sent a request. */
-    void requestReceived(byte[] frame) {
+    /**
+     * A client of this member sent a request.
+     *
+     * @param hasSession whether the member has answered the handshake of the connection
+     */
+    void requestReceived(byte[] frame, boolean hasSession) {
+        long leaderlessMillis =
+                (simCluster.nowNanos() - Math.max(leaderlessSinceNanos, member.pausedUntil())) / SimCluster.MILLI;
+        if (hasSession && leaderlessMillis > LEADERLESS_LIMIT_MILLIS) {
+            simCluster.report(new SimEvent.ResourceUsed(
+                    simCluster.nowNanos(),
+                    id,
+                    "milliseconds of serving a client without a leader",
+                    leaderlessMillis,
+                    LEADERLESS_LIMIT_MILLIS));
+        }
         if (reportedRole == Role.LEADER && frame.length > 8 && (frame[7] == 9 || frame[7] == 11)) {
             long since = simCluster.nowNanos() - SimMember.ELECTION_NANOS;
             boolean heard = member.engine()

@@ -18,6 +18,7 @@ final class SimClientConnection implements SimConnection {
     private @Nullable Connection connection;
     private boolean clientGone;
     private boolean memberGone;
+    private boolean wasAnswered;
     private boolean reading = true;
     private long arrivesAtMember;
     private long arrivesAtClient;
@@ -108,7 +109,7 @@ final class SimClientConnection implements SimConnection {
 
     private void enter(byte[] frame) {
         if (member != null && connection != null) {
-            member.reporter().requestReceived(frame);
+            member.reporter().requestReceived(frame, wasAnswered);
             member.engine().onFrame(connection, frame, 0, frame.length);
         }
     }
@@ -140,6 +141,7 @@ final class SimClientConnection implements SimConnection {
     private final class MemberEnd implements ClientLink {
         @Override
         public void send(byte[] bytes, int length) {
+            wasAnswered = true;
             byte[] copy = Arrays.copyOf(bytes, length);
             toClient(() -> {
                 if (reading) {
