@@ -31,6 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class GrowingTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    /** A member that ignored the other ensemble would begin a new one after three seconds. */
+    private static final Duration FOUNDING_TIME = Duration.ofSeconds(5);
+
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     private final HttpClient http = HttpClient.newHttpClient();
@@ -85,7 +88,7 @@ class GrowingTest {
 
         await().atMost(PATIENCE)
                 .until(() -> alone.notReadyReason().contains("is not in its configuration: list all members there"));
-        assertFalse(alone.isServing());
+        assertFalse(alone.awaitServing(FOUNDING_TIME));
     }
 
     @Test
@@ -121,8 +124,9 @@ class GrowingTest {
             await().atMost(PATIENCE)
                     .until(() -> server.notReadyReason()
                             .contains("member 3 belongs to an ensemble that does not know this member"));
-            assertFalse(server.isServing());
         }
+        assertFalse(former.get(0).awaitServing(FOUNDING_TIME));
+        assertFalse(former.get(1).isServing());
     }
 
     private List<PinfoldServer> startAll(List<MemberAddress> members) throws Exception {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -40,6 +41,7 @@ class WrongNumberTest {
     @BeforeEach
     void record() {
         log.start();
+        logger.setLevel(Level.INFO);
         logger.addAppender(log);
     }
 
@@ -47,6 +49,7 @@ class WrongNumberTest {
     void stop() {
         servers.forEach(PinfoldServer::close);
         logger.detachAppender(log);
+        logger.setLevel(null);
     }
 
     @Test
@@ -59,6 +62,7 @@ class WrongNumberTest {
             assertTrue(server.awaitReady(PATIENCE));
         }
         servers.get(2).close(); // both others are needed from now on
+        long links = linksDialledTo(members.get(0));
 
         PinfoldServer second = start(2, List.of(members.get(0), member(2), members.get(2)), "second");
 
@@ -67,7 +71,7 @@ class WrongNumberTest {
             client.create("/still-served", "data".getBytes(UTF_8));
         }
         assertFalse(second.isServing());
-        assertEquals(0, linesWith("there is a newer connection"), "the member keeps its links");
+        assertEquals(links, linksDialledTo(members.get(0)), "the member keeps its links");
     }
 
     @Test
@@ -92,6 +96,7 @@ class WrongNumberTest {
         await().atMost(PATIENCE).until(() -> linesWith("two servers have this number") > 0);
         PinfoldServer second = start(2, List.of(members.get(0), moved, members.get(2)), "member-2");
         assertTrue(second.awaitReady(PATIENCE));
+        assertEquals(0, linksDialledTo(moved), "the copy has no link, not even for a moment");
         servers.get(0).close();
 
         assertTrue(original.awaitServing(PATIENCE));
@@ -108,6 +113,13 @@ class WrongNumberTest {
                 Files.copy(file, dir.resolve(to).resolve(file.getFileName()));
             }
         }
+    }
+
+    private long linksDialledTo(MemberAddress member) {
+        String event = "peer-linked peer=" + member.id() + " address=.*:" + member.peerPort();
+        return List.copyOf(log.list).stream()
+                .filter(line -> line.getFormattedMessage().matches(event))
+                .count();
     }
 
     private long linesWith(String text) {

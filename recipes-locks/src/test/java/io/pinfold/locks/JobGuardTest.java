@@ -62,6 +62,30 @@ class JobGuardTest extends RecipeScene {
     }
 
     @Test
+    void slotThatAnotherProcessCompletesJustBeforeTheLockIsNotRunAgain() throws Exception {
+        JobRun first = there.tryBegin().orElseThrow();
+        CompletableFuture<Void> foundDue = new CompletableFuture<>();
+        CompletableFuture<Void> completed = new CompletableFuture<>();
+        InstantSource clock = () -> { // asked between the first read of the record and the attempt to lock
+            foundDue.complete(null);
+            completed.join();
+            return Instant.EPOCH.plus(Duration.ofHours(10));
+        };
+        JobGuard late = hourly(client).clock(clock).build();
+        CompletableFuture<Optional<JobRun>> second =
+                CompletableFuture.supplyAsync(late::tryBeginAsync).thenCompose(attempt -> attempt);
+        try {
+            get(foundDue);
+            first.complete();
+            get(first.closeAsync());
+        } finally {
+            completed.complete(null);
+        }
+
+        assertEquals(Optional.empty(), get(second));
+    }
+
+    @Test
     void finishedJobIsRecordedWhenThePermissionIsBack() throws Exception {
         List<Acl> withoutWriting = List.of(new Acl(Acl.ALL & ~Acl.WRITE, "world", "anyone"));
         CompletableFuture<Boolean> ran = UserCode.callOn(

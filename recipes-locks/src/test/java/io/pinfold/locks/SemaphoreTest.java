@@ -51,6 +51,7 @@ class SemaphoreTest extends RecipeScene {
         assertEquals(LeaseState.HELD, second.state());
         first.closeAsync().get();
 
+        assertEquals(Optional.empty(), here.permits(2).tryAcquire(), "only one permit is free");
         assertTrue(there.tryAcquire().orElseThrow().fencingToken() > second.fencingToken());
     }
 

@@ -305,6 +305,9 @@ class EngineTest {
 
         assertEquals(List.of("1 0"), client.received());
         assertEquals(0, harness.tree.get("/").stat().version());
+        client.send(new Request.SetData("/", new byte[] {2}, 0)); // the leader checks it against its pending changes
+        harness.settle();
+        assertEquals(List.of("2 0"), client.received());
     }
 
     @Test
