@@ -216,7 +216,10 @@ final class ClientCore {
         ActiveWork active = runtime.activeWork();
         active.clientCloses();
         BoundedWait wait = new BoundedWait(environment::nanoTime, Blocking::get);
-        wait.until(active.ended(ActiveWork.Work::isFinishing), finishTimeout.toNanos());
+        boolean inTime = true;
+        while (inTime && active.has(ActiveWork.Work::isFinishing)) { // some may have begun just as closing did
+            inTime = wait.until(active.ended(ActiveWork.Work::isFinishing), finishTimeout.toNanos());
+        }
 
         Duration timeout = sessionNotifier.current().timeout();
         Duration limit = timeout.compareTo(LONGEST_CLOSE) < 0 ? timeout : LONGEST_CLOSE;
@@ -234,7 +237,7 @@ final class ClientCore {
         });
         if (!wait.until(active.ended(work -> true), STOP_TIMEOUT.toNanos())) {
             active.giveUp(work -> true, "the session ends, so another process may get the lease");
-            submit(endSession);
+            active.remove(work -> true);
         }
         try {
             Blocking.get(ended, limit.plus(CLOSE_GRACE).toNanos());

@@ -4,6 +4,7 @@ import io.pinfold.client.Blocking;
 import io.pinfold.client.UserCode;
 import io.pinfold.election.TermEnd.Reason;
 import io.pinfold.framework.SharedFuture;
+import io.pinfold.internal.lease.InterruptOrigin;
 import io.pinfold.internal.lease.LeasedWork;
 import java.util.Optional;
 import java.util.Queue;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * The thread that called {@link LeaderElection#run}, which runs the body of each term. Thread-safe.
@@ -20,7 +22,6 @@ final class BodyThread {
     private record Term(ElectedLeadership leadership, LeasedWork work, CompletableFuture<Void> stopped) {}
 
     private final LeaderBody body;
-    private final InterruptOrigin interrupts = new InterruptOrigin();
     /** The next terms; empty after the last one. */
     private final Queue<Optional<Term>> terms = new ConcurrentLinkedQueue<>();
 
@@ -98,7 +99,7 @@ final class BodyThread {
 
     private void perform(ElectionRun run, Term term) throws InterruptedException {
         AtomicBoolean interruptedByOthers = new AtomicBoolean();
-        interrupts.start();
+        BooleanSupplier otherInterrupts = InterruptOrigin.watch();
         CompletableFuture<Boolean> done = UserCode.call(() -> term.work().tryRun(() -> {
             try {
                 body.lead(term.leadership());
@@ -112,7 +113,7 @@ final class BodyThread {
             }
         }));
         boolean isPending = Thread.interrupted();
-        boolean endsRun = interrupts.stop() || isPending || interruptedByOthers.get();
+        boolean endsRun = otherInterrupts.getAsBoolean() || isPending || interruptedByOthers.get();
         if (endsRun) {
             run.stop(Reason.INTERRUPTED);
         }

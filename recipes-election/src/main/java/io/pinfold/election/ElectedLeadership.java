@@ -16,6 +16,7 @@ import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.framework.Waiting;
 import io.pinfold.internal.jfr.FlightRecording;
+import io.pinfold.internal.lease.LeasedWork;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -44,6 +45,7 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
     private final SharedFuture<TermEnd> ended = new SharedFuture<>();
     private final SharedFuture<LeaseLost> lost = new SharedFuture<>();
     private final List<Subscription> watches = new CopyOnWriteArrayList<>();
+    private volatile Executor endedStages = Runnable::run;
 
     private ElectedLeadership(RecipeClient client, ElectionSettings settings, TermStatsRecorder recorder, Lease lease) {
         super(lease);
@@ -108,13 +110,18 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
             if (FlightRecording.isActive()) {
                 TermEvent.tell(lease.path(), now);
             }
-            callbacks.execute(() -> ended.settle(now));
+            callbacks.execute(() -> endedStages.execute(() -> ended.settle(now)));
             callbacks.execute(() -> settings.termListener().accept(now));
             if (reason == Reason.UNHEALTHY || reason == Reason.UNCERTAIN) { // the lease goes on, and would not tell
                 LeaseLost why = new LeaseLost(path(), term(), LeaseLost.Reason.TIME_RAN_OUT);
                 callbacks.execute(() -> lost.settle(why));
             }
         }
+    }
+
+    /** The stages that depend on {@link #ended()} count as code of this work, because its end depends on them. */
+    void runEndedStagesIn(LeasedWork work) {
+        endedStages = work::runCleanup;
     }
 
     /** {@return whether the term has ended although the leader did not resign} */

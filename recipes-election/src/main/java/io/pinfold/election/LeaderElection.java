@@ -244,8 +244,10 @@ public final class LeaderElection implements AutoCloseable {
      */
     public CompletableFuture<Void> runAsync(LeaderTask task) {
         requireNonNull(task, "task");
-        return runInBackground(
-                (leader, work) -> work.callAsync(() -> task.lead(leader).thenApply(result -> true)));
+        return runInBackground((leader, work) -> {
+            leader.runEndedStagesIn(work);
+            return work.callAsync(() -> task.lead(leader).thenApply(result -> true));
+        });
     }
 
     private CompletableFuture<Void> runInBackground(ElectionRun.Task task) {
@@ -279,7 +281,10 @@ public final class LeaderElection implements AutoCloseable {
      * @throws IllegalStateException if this election is running already, or is closed
      */
     public CompletableFuture<Void> start() {
-        return runAsync(Leadership::ended);
+        return runInBackground((leader, work) -> {
+            work.close(); // there is no code to wait for
+            return leader.ended();
+        });
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import io.pinfold.ClientClosedException;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Contention;
@@ -8,6 +9,7 @@ import io.pinfold.framework.Lease;
 import io.pinfold.framework.PendingAcquire;
 import io.pinfold.framework.PlaceTerms;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.mistakes.MistakeLog;
 import java.time.Instant;
 import java.util.Optional;
@@ -115,6 +117,11 @@ final class JobAttempt {
     }
 
     private void give(Lease lease, long slot) {
+        if (LeaseRunner.activeWork(client.runtime()).isClientClosing()) { // the run could not finish
+            lease.close();
+            fail(new ClientClosedException(options.path(), "Cannot run " + options.path() + ": its client was closed"));
+            return;
+        }
         if (!options.atMostOnce()) {
             over = true;
             pending.grant(new JobRun(client, options, slot, lease, recording));

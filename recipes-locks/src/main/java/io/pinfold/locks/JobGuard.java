@@ -133,10 +133,13 @@ public final class JobGuard {
         JobRun run = due.get();
         try (LeasedWork work = runner.begin(run.lease());
                 run) {
-            work.call(() -> {
+            work.start(() -> {
                 job.run(run);
                 return run;
             });
+            if (!run.wasCompletedByJob()) {
+                work.ensureNotLost();
+            }
             run.completeDespiteInterrupt(); // the job may have left the flag set, and must not run again for that
         }
         return true;

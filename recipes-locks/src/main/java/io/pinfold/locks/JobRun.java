@@ -76,6 +76,11 @@ public final class JobRun implements AutoCloseable {
         Waiting.forChange(this::completeAsync, options.path());
     }
 
+    /** {@return whether the job has called {@link #complete} itself, whose outcome then counts} */
+    boolean wasCompletedByJob() {
+        return !options.atMostOnce() && recorded.get() != null;
+    }
+
     /** Like {@link #complete}, also in an interrupted thread. */
     void completeDespiteInterrupt() {
         try {

@@ -1,6 +1,7 @@
 package io.pinfold.locks;
 
 import io.pinfold.client.ClientRuntime;
+import io.pinfold.client.UserCode;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Acquirable#withLock} and its variants. Stateless. */
@@ -28,9 +30,12 @@ final class LockedWork {
     static <L, T, E extends Exception> T call(Acquirable<L> lock, L granted, Computation<? super L, T, E> code)
             throws E {
         List<Lease> leases = leasesOf(granted);
-        try (LeasedWork work =
-                new LeaseRunner(runtimeOf(lock)).interruptOnLoss(true).begin(leases)) {
-            return work.call(() -> code.call(granted));
+        LeaseRunner runner = new LeaseRunner(runtimeOf(lock)).interruptOnLoss(true);
+        try {
+            runner.ensureClientOpen(leases.get(0).path());
+            try (LeasedWork work = runner.begin(leases)) {
+                return work.call(() -> code.call(granted));
+            }
         } finally {
             LeaseSet.closeAll(leases);
         }
@@ -63,7 +68,9 @@ final class LockedWork {
             CompletableFuture<T> result) {
         List<Lease> leases = leasesOf(granted);
         LeasedWork work = runner.begin(leases);
-        return work.<T>callAsync(() -> result.isDone() ? result : code.call(granted))
+        return UserCode.call(Executors.callable(
+                        () -> runner.ensureClientOpen(leases.get(0).path())))
+                .thenCompose(open -> work.<T>callAsync(() -> result.isDone() ? result : code.call(granted)))
                 .whenComplete((value, failure) -> {
                     LeaseSet.closeAll(leases);
                     work.close();

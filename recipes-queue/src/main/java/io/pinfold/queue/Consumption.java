@@ -5,6 +5,7 @@ import io.pinfold.PinfoldException;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Failures;
+import io.pinfold.internal.Backoff;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.mistakes.MistakeLog;
@@ -104,7 +105,7 @@ public final class Consumption implements AutoCloseable {
 
     /** {@return the first pause, doubled for each earlier failure} */
     private Duration pause(int failures) {
-        return io.pinfold.internal.Backoff.delay(firstPause, LONGEST_PAUSE, failures - 1);
+        return Backoff.delay(firstPause, LONGEST_PAUSE, failures - 1);
     }
 
     /** Handles items one after the other. Confined to one step at a time. */

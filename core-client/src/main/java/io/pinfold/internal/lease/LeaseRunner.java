@@ -1,5 +1,6 @@
 package io.pinfold.internal.lease;
 
+import io.pinfold.ClientClosedException;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.framework.Lease;
@@ -96,6 +97,18 @@ public final class LeaseRunner {
     /** {@return whether the client is closing, so that the recipe should not start more work by itself} */
     public boolean isClientClosing() {
         return active.isClientClosing();
+    }
+
+    /**
+     * Refuses new work while the client is closing, unless it is a part of work that is finishing in the calling thread.
+     *
+     * @param path the znode, for the message
+     * @throws ClientClosedException if the work must not start
+     */
+    public void ensureClientOpen(String path) {
+        if (active.isClientClosing() && !active.has(active.ofCallingThread())) {
+            throw new ClientClosedException(path, "Cannot use " + path + ": its client was closed");
+        }
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
     /** The calls of all leases that were interrupted and still run. Calls can be nested in one thread. */
     private static final Queue<Call> INTERRUPTED = new ConcurrentLinkedQueue<>();
-
-    private static final ThreadLocal<@Nullable Boolean> INTERRUPTING = new ThreadLocal<>();
 
     /**
      * The application's code, without a result.
@@ -80,7 +79,7 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
      * @param <T> the type of its result
      * @param <E> the type of its exceptions
      * @return its result
-     * @throws LeaseLostException if the code did not start, outlived the lease, or threw the interrupt for its loss
+     * @throws LeaseLostException if the code did not start, outlived the lease, or failed after the interrupt for its loss
      * @throws E if the code fails
      */
     public <T, E extends Exception> T call(Code<T, E> code) throws E {
@@ -89,14 +88,23 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
         return result;
     }
 
-    private <T, E extends Exception> T start(Code<T, E> code) throws E {
+    /**
+     * Like {@link #call}, but leaves the second check to the caller.
+     *
+     * @param code the code
+     * @param <T> the type of its result
+     * @param <E> the type of its exceptions
+     * @return its result
+     * @throws E if the code fails
+     */
+    public <T, E extends Exception> T start(Code<T, E> code) throws E {
         try (Call call = new Call(true)) {
             if (isOver()) {
                 throw lost("before the code started");
             }
             return code.call();
         } catch (Exception failure) {
-            if (failure instanceof InterruptedException && wasInterrupted()) {
+            if (interrupted && !(failure instanceof LeaseLostException)) { // an interrupt takes many forms
                 LeaseLostException lost = lost("while the code ran");
                 lost.addSuppressed(failure);
                 throw lost;
@@ -196,26 +204,12 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
             for (Call call : calls) {
                 if (call.interruptible) {
                     INTERRUPTED.add(call);
-                    interrupt(call.thread);
+                    InterruptOrigin.interrupt(call.thread);
                 }
             }
         } finally {
             lock.unlock();
         }
-    }
-
-    private static void interrupt(Thread thread) {
-        INTERRUPTING.set(true);
-        try {
-            thread.interrupt();
-        } finally {
-            INTERRUPTING.remove();
-        }
-    }
-
-    /** {@return whether the calling thread is inside {@link Thread#interrupt()} because some lease has ended} */
-    public static boolean isInterrupting() {
-        return INTERRUPTING.get() != null;
     }
 
     /** {@return whether {@link #interrupt()} was called} */
@@ -275,16 +269,18 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
         private final Thread thread = Thread.currentThread();
         private final @Nullable ClassLoader previousLoader = thread.getContextClassLoader();
         private final boolean interruptible;
+        private final BooleanSupplier otherInterrupts;
 
         private Call(boolean interruptible) {
             this.interruptible = interruptible;
+            this.otherInterrupts = interruptible ? InterruptOrigin.watch() : () -> false;
             if (runner.classLoader() != null) {
                 thread.setContextClassLoader(runner.classLoader());
             }
             calls.add(this);
         }
 
-        /** Ends the call. Clears the interrupt that it received, unless an enclosing call was interrupted too. */
+        /** Ends the call, once. Clears its interrupt, unless the application or an enclosing call sent one too. */
         @Override
         public void close() {
             lock.lock();
@@ -293,10 +289,11 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
             } finally {
                 lock.unlock();
             }
+            boolean interruptedByOthers = otherInterrupts.getAsBoolean();
             if (INTERRUPTED.remove(this) && thread.equals(Thread.currentThread())) {
                 var unused = Thread.interrupted();
-                if (INTERRUPTED.stream().anyMatch(call -> call.thread.equals(thread))) {
-                    interrupt(thread);
+                if (interruptedByOthers || INTERRUPTED.stream().anyMatch(call -> call.thread.equals(thread))) {
+                    InterruptOrigin.interrupt(thread);
                 }
             }
             if (runner.classLoader() != null) {

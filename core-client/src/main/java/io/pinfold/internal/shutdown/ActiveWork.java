@@ -81,10 +81,19 @@ public final class ActiveWork {
     /** The client begins to close. It will not wait for the work of the calling thread. */
     public void clientCloses() {
         clientClosing = true;
-        select(ofCallingThread()).forEach(Entry::remove);
+        remove(ofCallingThread());
     }
 
-    /** {@return whether the client is closing, so that recipes should not start more work by themselves} */
+    /**
+     * Ends all waiting for the selected work.
+     *
+     * @param which selects the work
+     */
+    public void remove(Predicate<Work> which) {
+        select(which).forEach(Entry::remove);
+    }
+
+    /** {@return whether the client is closing, so that recipes should not start more work} */
     public boolean isClientClosing() {
         return clientClosing;
     }

@@ -5,6 +5,7 @@ import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.ActiveWork;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 
@@ -32,13 +33,19 @@ final class ClientCloser implements DisposableBean {
         PinfoldClient owned = client;
         if (owned != null) {
             new LeaseRunner(owned.runtime()).awaitFinishingWork(timeout); // destroyed beans may have closed recipes
-            CompletableFuture<Void> finished =
-                    LeaseRunner.activeWork(owned.runtime()).ended(ActiveWork.Work::isFinishing);
-            if (finished.isDone()) {
-                owned.close();
-            } else {
-                var unused = finished.thenRun(() -> new Thread(owned::close, "pinfold-client-close").start());
-            }
+            closeAfterWork(owned, Runnable::run);
+        }
+    }
+
+    /** More work may begin meanwhile, for example in a thread that was waiting for a lock. */
+    private static void closeAfterWork(PinfoldClient owned, Executor closer) {
+        CompletableFuture<Void> finished =
+                LeaseRunner.activeWork(owned.runtime()).ended(ActiveWork.Work::isFinishing);
+        if (finished.isDone()) {
+            closer.execute(owned::close);
+        } else {
+            var unused = finished.thenRun(
+                    () -> closeAfterWork(owned, task -> new Thread(task, "pinfold-client-close").start()));
         }
     }
 }

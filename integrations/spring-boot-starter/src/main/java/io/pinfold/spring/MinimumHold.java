@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
+import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.Node;
@@ -72,7 +73,12 @@ final class MinimumHold {
                 Op.set(path, configuration.getLockAtLeastUntil().toString().getBytes(UTF_8)));
         return Failures.onRefusal(
                         async.multi(write), ErrorCode.NO_NODE, () -> create().thenCompose(exists -> async.multi(write)))
-                .thenApply(results -> true);
+                .thenApply(results -> true)
+                // Otherwise the time might be stored for a task that never runs. Writing it twice is harmless.
+                .exceptionallyCompose(
+                        failure -> Failures.innermost(failure) instanceof OutcomeUnknownException && !lease.isOver()
+                                ? record(configuration)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     private CompletableFuture<Boolean> create() {

@@ -5,9 +5,11 @@ import io.pinfold.framework.Lease;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.locks.DistributedLock;
+import java.lang.StackWalker.Option;
 import java.lang.ref.Cleaner;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -52,6 +54,10 @@ public final class PinfoldLockProvider implements LockProvider {
     }
 
     private Optional<SimpleLock> begin(LockConfiguration configuration, Lease lease) {
+        if (runner.isClientClosing()) {
+            lease.close(); // the task could not finish, and would still count for lockAtLeastFor
+            return Optional.empty();
+        }
         LeasedWork work = runner.begin(lease);
         MinimumHold minimum = new MinimumHold(client, recipePaths.minimumHold(configuration.getName()), lease);
         Task task = new Task(lease, work, work.enter(isCalledByShedLock()), minimum);
@@ -66,11 +72,14 @@ public final class PinfoldLockProvider implements LockProvider {
         }
     }
 
-    /** ShedLock's executor runs the task in the thread that took the lock. */
+    /** ShedLock's executor runs the task in the thread that asks for the lock. A task may also ask for a lock itself. */
     private static boolean isCalledByShedLock() {
-        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-                .walk(frames -> frames.anyMatch(
-                        frame -> LockingTaskExecutor.class.isAssignableFrom(frame.getDeclaringClass())));
+        return StackWalker.getInstance(Set.of(Option.RETAIN_CLASS_REFERENCE, Option.SHOW_HIDDEN_FRAMES))
+                .walk(frames -> frames.map(StackWalker.StackFrame::getDeclaringClass)
+                        .takeWhile(type -> !LockingTaskExecutor.class.isAssignableFrom(type))
+                        .reduce((callee, caller) -> caller) // what the executor called, if there is one
+                        .filter(LockProvider.class::isAssignableFrom)
+                        .isPresent());
     }
 
     /** One run of a task, through all extensions of its lock. */

@@ -2,6 +2,7 @@ package io.pinfold.spring;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.pinfold.ClientClosedException;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
@@ -81,6 +82,12 @@ public final class PinfoldLockRegistry implements LockRegistry {
         /** The lock stays when the application is closed, until its holder has finished. */
         private void begin() {
             if (lock.holdCount() == 1) {
+                try {
+                    runner.ensureClientOpen(lock.lease().path());
+                } catch (ClientClosedException closing) {
+                    lock.unlock();
+                    throw closing;
+                }
                 LeasedWork work = runner.begin(lock.lease());
                 LeasedWork.Call call = work.enter(false);
                 work.close(); // it ends with the call

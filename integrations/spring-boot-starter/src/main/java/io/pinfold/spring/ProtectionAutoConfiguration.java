@@ -1,5 +1,6 @@
 package io.pinfold.spring;
 
+import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;
@@ -11,6 +12,6 @@ class ProtectionAutoConfiguration {
     @Bean
     static ProtectionCheck pinfoldProtectionCheck(
             ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment) {
-        return new ProtectionCheck(beans, environment);
+        return new ProtectionCheck(beans, environment, AotDetector.useGeneratedArtifacts());
     }
 }

@@ -15,7 +15,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -40,10 +39,10 @@ final class ProtectionCheck implements InstantiationAwareBeanPostProcessor, Smar
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private volatile boolean started;
 
-    ProtectionCheck(ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment) {
+    ProtectionCheck(ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment, boolean aheadOfTime) {
         this.beans = beans;
         this.environment = environment;
-        if (AotDetector.useGeneratedArtifacts() && !hasServers()) {
+        if (aheadOfTime && !hasServers()) {
             refuseIgnoredServers();
         }
     }

@@ -1,11 +1,15 @@
 package io.pinfold.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pinfold.ClientClosedException;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.locks.DistributedLock;
 import io.pinfold.testing.junit.EnsembleExtension;
 import io.pinfold.testing.junit.PinfoldTest;
 import java.time.Duration;
@@ -24,7 +28,10 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Work that goes on when its instance of the application has been closed. No other instance may do it meanwhile. */
@@ -170,6 +177,46 @@ class ClosingTest {
     }
 
     @Test
+    void minimumTimeOfShedLockOutlivesTheInstance(PinfoldClient operator) {
+        ApplicationContextRunner reminding = instance.withPropertyValues("spring.application.name=reminding");
+        reminding.run(first -> first.getBean(LockProvider.class)
+                .lock(new LockConfiguration(Instant.now(), "job", Duration.ofDays(1), Duration.ofDays(1)))
+                .orElseThrow()
+                .unlock());
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> DistributedLock.at(operator, "/reminding/locks/job")
+                        .inspect()
+                        .holder()
+                        .isEmpty());
+
+        reminding.run(second -> {
+            assertThat(lock(second.getBean(LockProvider.class))).isEmpty();
+
+            operator.set("/reminding/locked-until/job", Instant.EPOCH.toString().getBytes(UTF_8));
+            lock(second.getBean(LockProvider.class)).orElseThrow().unlock();
+        });
+    }
+
+    /** Spring publishes no event for the end of such a context. */
+    @Test
+    void applicationThatFailsAfterItsLeaderBeganStopsTheLeadersBeans() {
+        Listener listener = new Listener();
+        ApplicationListener<ApplicationEvent> failing = event -> {
+            if (event instanceof ContextRefreshedEvent) {
+                await().atMost(Duration.ofMinutes(1)).until(listener::isRunning);
+                throw new IllegalStateException("The start fails");
+            }
+        };
+
+        instance.withPropertyValues("spring.application.name=failing", "spring.lifecycle.timeout-per-shutdown-phase=1m")
+                .withBean(Listener.class, () -> listener)
+                .withInitializer(context -> context.addApplicationListener(failing))
+                .run(failed -> assertThat(failed).hasFailed());
+
+        assertThat(listener.stops).hasValue(1);
+    }
+
+    @Test
     void lockOfSpringIntegrationIsNotFreeBeforeItsHolderUnlocks() {
         instance.withPropertyValues("spring.application.name=integrating").run(second -> {
             Lock[] lock = new Lock[1];
@@ -183,6 +230,26 @@ class ClosingTest {
 
             lock[0].unlock();
             await().atMost(Duration.ofMinutes(1)).until(next::tryLock);
+        });
+    }
+
+    @Test
+    void lockThatIsTakenWhileOlderWorkKeepsTheClientOpenKeepsItOpenToo() {
+        instance.withPropertyValues("spring.application.name=lingering").run(context -> {
+            LockRegistry locks = context.getBean(LockRegistry.class);
+            ActiveWork work =
+                    LeaseRunner.activeWork(context.getBean(PinfoldClient.class).runtime());
+            Lock older = locks.obtain("older");
+            older.lock();
+            context.close();
+            Lock newer = locks.obtain("newer");
+            newer.lock();
+
+            older.unlock();
+
+            await().during(Duration.ofMillis(300)).atMost(Duration.ofMinutes(1)).until(() -> !work.isClientClosing());
+            newer.unlock();
+            await().atMost(Duration.ofMinutes(1)).until(work::isClientClosing);
         });
     }
 

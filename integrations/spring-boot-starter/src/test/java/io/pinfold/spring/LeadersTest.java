@@ -12,6 +12,7 @@ import io.pinfold.testing.junit.PinfoldTest;
 import io.pinfold.testing.kit.TestEnsemble;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -27,6 +28,8 @@ import org.springframework.context.Lifecycle;
 @Timeout(180)
 class LeadersTest {
     private final AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
+    /** Not shared with other tests, whose isolated clients keep their places until their sessions expire. */
+    private final RecipePaths paths = new RecipePaths("/app-" + UUID.randomUUID());
 
     /** A failure of long ago says neither that the bean works nor that nobody does its work. */
     @Test
@@ -125,7 +128,7 @@ class LeadersTest {
     }
 
     private Leaders leaders(PinfoldClient client, Lifecycle bean) {
-        Leaders leaders = new Leaders(client, new RecipePaths("/app"), now::get, Duration.ofMinutes(1));
+        Leaders leaders = new Leaders(client, paths, now::get, Duration.ofMinutes(1));
         leaders.candidate("leader").beans().add("importer", bean);
         leaders.start();
         return leaders;

@@ -14,11 +14,17 @@ import java.util.concurrent.atomic.AtomicLong;
 final class PausableEnvironment implements ClientEnvironment {
     private final ClientEnvironment real = new NettyEnvironment(null);
     private final AtomicLong skippedNanos = new AtomicLong();
+    private final AtomicLong wallOffsetMillis = new AtomicLong();
     private final Map<Object, Runnable> timers = new ConcurrentHashMap<>();
 
     /** An hour passes. The leases are lost, but nothing has noticed that yet. */
     void pause() {
         skippedNanos.addAndGet(Duration.ofHours(1).toNanos());
+    }
+
+    /** Sets only the wall clock forward, so that the leases count as lost until a server confirms the session. */
+    void setClockForward() {
+        wallOffsetMillis.addAndGet(Duration.ofHours(1).toMillis());
     }
 
     /** Runs the timers that became due during the pause. */
@@ -51,7 +57,9 @@ final class PausableEnvironment implements ClientEnvironment {
 
     @Override
     public long wallMillis() {
-        return real.wallMillis() + Duration.ofNanos(skippedNanos.get()).toMillis();
+        return real.wallMillis()
+                + wallOffsetMillis.get()
+                + Duration.ofNanos(skippedNanos.get()).toMillis();
     }
 
     @Override

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pinfold.LeaseLostException;
+import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.SessionState;
+import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.PinfoldTest;
 import io.pinfold.testing.kit.TestEnsemble;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -49,6 +53,39 @@ class PinfoldLockProviderTest {
         await().atMost(Duration.ofMinutes(1)).until(() -> locks.lock(lasting(Duration.ofDays(1))), Optional::isPresent);
 
         assertThatThrownBy(lock::unlock).isInstanceOf(LeaseLostException.class);
+    }
+
+    @Test
+    void lostReplyDoesNotUseUpTheMinimumTimeWithoutARun(TestEnsemble ensemble) {
+        PinfoldClient client = ensemble.client("unlucky");
+        client.create("/unlucky/locked-until/job", null, CreateOptions.PERSISTENT.withParents());
+        LockProvider locks = new PinfoldLockProvider(client, new RecipePaths("/unlucky"));
+        CompletableFuture<Void> lost =
+                ensemble.faults().dropReplyOf(client, OpType.MULTI).once();
+
+        locks.lock(new LockConfiguration(Instant.now(), "job", Duration.ofDays(1), Duration.ofDays(1)))
+                .orElseThrow()
+                .unlock();
+
+        assertThat(lost).isDone();
+    }
+
+    /** The thread may be doing something else when that lock is lost. */
+    @Test
+    void lockThatATaskTakesItselfInterruptsNobody(TestEnsemble ensemble) throws Throwable {
+        PinfoldClient client = ensemble.client("nested");
+        LockProvider locks = new PinfoldLockProvider(client, new RecipePaths("/nested"));
+        SimpleLock kept = new DefaultLockingTaskExecutor(locks)
+                .executeWithLock(
+                        () -> locks.lock(lasting(Duration.ofDays(1))).orElseThrow(),
+                        new LockConfiguration(Instant.now(), "outer", Duration.ofDays(1), Duration.ZERO))
+                .getResult();
+
+        ensemble.faults().expire(client);
+        await().atMost(Duration.ofMinutes(1)).until(() -> locks.lock(lasting(Duration.ofDays(1))), Optional::isPresent);
+
+        assertThat(Thread.interrupted()).isFalse();
+        assertThatThrownBy(kept::unlock).isInstanceOf(LeaseLostException.class);
     }
 
     private static LockConfiguration lasting(Duration atMost) {

@@ -2,12 +2,16 @@ package io.pinfold.spring;
 
 import static io.pinfold.spring.RunnerUser.inThread;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pinfold.LeaseLostException;
 import io.pinfold.client.ClientObserver;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.election.LeaderElection;
 import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.JobGuard;
 import io.pinfold.spring.RunnerUser.Code;
 import io.pinfold.spring.RunnerUser.Started;
 import io.pinfold.testing.junit.EnsembleExtension;
@@ -40,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class RunnerContractTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration SHORTEST_TIMEOUT = Duration.ofSeconds(10);
     /** How long a test watches that something does not happen. */
     private static final Duration A_WHILE = Duration.ofMillis(150);
 
@@ -58,6 +63,10 @@ class RunnerContractTest {
         final CompletableFuture<Void> returned = new CompletableFuture<>();
 
         Run(RunnerUser user, Code code) throws Exception {
+            this(user, client, code);
+        }
+
+        Run(RunnerUser user, PinfoldClient view, Code code) throws Exception {
             runs.add(this);
             Code once = () -> {
                 if (!began.complete(null)) {
@@ -69,7 +78,7 @@ class RunnerContractTest {
                     returned.complete(null);
                 }
             };
-            user.start(client, operator, "/" + UUID.randomUUID(), once, this);
+            user.start(view, operator, "/" + UUID.randomUUID(), once, this);
         }
 
         void closeRecipe() throws Exception {
@@ -196,8 +205,7 @@ class RunnerContractTest {
             await().atMost(LIMIT).until(() -> leases.stream().noneMatch(this::exists));
         }
         run.closeRecipe();
-        await().atMost(LIMIT)
-                .until(() -> !LeaseRunner.activeWork(client.runtime()).has(work -> true));
+        await().atMost(LIMIT).until(() -> !hasWork());
         assertNotRecorded(run);
     }
 
@@ -258,13 +266,13 @@ class RunnerContractTest {
         CompletableFuture<Duration> took = new CompletableFuture<>();
         self.complete(new Run(user, () -> {
             Run run = self.get();
-            long startNanos = System.nanoTime();
-            run.closeRecipe();
-            client.close();
-            took.complete(Duration.ofNanos(System.nanoTime() - startNanos));
+            took.complete(timeOf(() -> {
+                run.closeRecipe();
+                client.close();
+            }));
         }));
 
-        assertThat(took.get()).as("less than the shortest timeout").isLessThan(Duration.ofSeconds(10));
+        assertThat(took.get()).isLessThan(SHORTEST_TIMEOUT);
     }
 
     @ParameterizedTest
@@ -283,6 +291,34 @@ class RunnerContractTest {
         run.closeRecipe();
 
         assertThat(seen).succeedsWithin(LIMIT).isSameAs(application);
+    }
+
+    /** The job stops halfway, and its lease has recovered when it returns. */
+    @Test
+    void lossThatWasNotFinalIsNotForgotten() {
+        JobGuard job = JobGuard.builder(client, "/doubted")
+                .period(Duration.ofDays(365_000))
+                .build();
+
+        assertThatThrownBy(() -> job.runIfDue(run -> {
+                    do {
+                        process.setClockForward();
+                    } while (!run.lease().isOver());
+                    await().atMost(LIMIT).until(() -> run.lease().isHeld() || leaseEnded.isDone());
+                }))
+                .isInstanceOf(LeaseLostException.class);
+
+        assertThat(job.inspect().lastSlot()).isEmpty();
+    }
+
+    @Test
+    void closingWaitsForCodeInANamespace() throws Exception {
+        Run run = new Run(RunnerUser.WITH_LOCK, client.namespace("/"), this::ignoreInterrupts);
+
+        assertWaits(run, inThread(() -> {
+            run.began.get();
+            client.close();
+        }));
     }
 
     /** All at once, because it takes the whole timeout. */
@@ -309,6 +345,99 @@ class RunnerContractTest {
         assertThat(runs).noneMatch(run -> run.returned.isDone());
         assertThat(toBeInterrupted).allMatch(AtomicBoolean::get);
         await().atMost(LIMIT).until(() -> leases.stream().noneMatch(this::exists));
+        assertThat(hasWork()).as("work that a second close would wait for").isFalse();
+    }
+
+    /** It would lose its lease as soon as the earlier work has finished. */
+    @ParameterizedTest
+    @EnumSource(names = {"WITH_LOCK", "WITH_LOCK_ASYNC", "JOB", "HANDLER", "SPRING_SHEDLOCK", "SPRING_LOCK_REGISTRY"})
+    void noWorkStartsWhileTheClientCloses(RunnerUser user) throws Exception {
+        DistributedLock nested = DistributedLock.at(client, "/nested");
+        Run earlier = begin(RunnerUser.JOB, () -> {
+            mayReturn.await();
+            nested.withLock(lease -> {});
+        });
+        CompletableFuture<?> closing = inThread(client::close);
+        await().atMost(LIMIT).until(LeaseRunner.activeWork(client.runtime())::isClientClosing);
+
+        Run late = new Run(user, () -> {});
+
+        if (late.result != null) {
+            await().atMost(LIMIT).until(late.result::isDone);
+        }
+        staysTrue(() -> !late.began.isDone());
+        mayReturn.countDown();
+        assertThat(closing).succeedsWithin(LIMIT);
+        assertThat(earlier.result).succeedsWithin(LIMIT);
+    }
+
+    /** As when an executor is shut down while the work cleans up after the loss. */
+    @Test
+    void interruptOfTheApplicationSurvivesTheLoss() throws Exception {
+        CompletableFuture<Thread> worker = new CompletableFuture<>();
+        CompletableFuture<?> checked = inThread(() -> {
+            assertThatThrownBy(() -> DistributedLock.at(client, "/interrupted").withLock(lease -> {
+                        worker.complete(Thread.currentThread());
+                        assertThatThrownBy(mayReturn::await).isInstanceOf(InterruptedException.class);
+                        assertThat(inThread(worker.get()::interrupt).join()).isNull();
+                        client.exists("/"); // fails, because the thread is interrupted
+                    }))
+                    .isInstanceOf(LeaseLostException.class);
+            assertThat(Thread.interrupted()).isTrue();
+        });
+        assertThat(worker).succeedsWithin(LIMIT);
+
+        loseLeases();
+
+        assertThat(checked).succeedsWithin(LIMIT);
+    }
+
+    @Test
+    void jobThatRecordedItselfIsCompleteDespiteALaterLoss() throws Exception {
+        JobGuard job = JobGuard.builder(client, "/early")
+                .period(Duration.ofDays(365_000))
+                .build();
+
+        assertThat(job.runIfDue(run -> {
+                    run.complete();
+                    process.pause();
+                }))
+                .isTrue();
+    }
+
+    @Test
+    void lastStageOfALeaderTaskMayCloseTheClient() throws Exception {
+        LeaderElection election = LeaderElection.at(client, "/last-stage");
+        CompletableFuture<Void> leads = new CompletableFuture<>();
+        CompletableFuture<Duration> took = new CompletableFuture<>();
+        var unused = election.runAsync(leadership -> {
+            CompletableFuture<Void> stage = leadership.ended().thenRun(() -> took.complete(timeOf(client::close)));
+            leads.complete(null);
+            return stage;
+        });
+        leads.get();
+
+        election.close();
+
+        assertThat(took.get()).isLessThan(SHORTEST_TIMEOUT);
+    }
+
+    @Test
+    void leaderWithoutCodeIsNotWaitedFor() {
+        LeaderElection election = LeaderElection.at(client, "/no-code");
+        var unused = election.start();
+
+        await().atMost(LIMIT).until(() -> election.hasLeadership() && !hasWork());
+    }
+
+    private static Duration timeOf(Code code) {
+        long startNanos = System.nanoTime();
+        code.runUnchecked();
+        return Duration.ofNanos(System.nanoTime() - startNanos);
+    }
+
+    private boolean hasWork() {
+        return LeaseRunner.activeWork(client.runtime()).has(work -> true);
     }
 
     /** {@return a run whose code has begun, or will begin when its recipe stops} */

@@ -300,7 +300,7 @@ enum RunnerUser {
         }
     }
 
-    /** Like Spring's message listeners, it answers a second stop at once. */
+    /** Like Spring's message listeners, it stops in the background, and answers a second stop at once. */
     @LeaderOnly
     static class LeaderBean extends StartableBean implements SmartLifecycle {
         private final Code onStart;
@@ -318,11 +318,10 @@ enum RunnerUser {
         }
 
         @Override
-        public void stop() {
-            if (isRunning()) {
-                super.stop();
-                onStop.runUnchecked();
-            }
+        public void stop(Runnable callback) {
+            boolean wasRunning = isRunning();
+            stop();
+            var unused = inThread(wasRunning ? onStop : () -> {}).whenComplete((stopped, failure) -> callback.run());
         }
 
         @Override

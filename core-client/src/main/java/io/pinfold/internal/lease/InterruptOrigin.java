@@ -1,0 +1,111 @@
+package io.pinfold.internal.lease;
+
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.spi.AbstractSelectableChannel;
+import java.nio.channels.spi.AbstractSelector;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices the interrupts that a thread gets from other threads, except those for the end of a lease. The interrupt flag cannot tell them
+ * from the thread's own {@code Thread.currentThread().interrupt()}, and forgets them when code catches an {@link
+ * InterruptedException}.
+ *
+ * <p>The JDK wakes the selector for which a thread waits at each interrupt by another thread; here the thread runs other
+ * code instead of waiting. Code that uses an interruptible channel, such as a {@code FileChannel}, takes the place of the
+ * selector; later interrupts go unnoticed.
+ *
+ * <p>Thread-safe.
+ */
+public final class InterruptOrigin extends AbstractSelector {
+    /** A thread has room for one selector, which nested watches share. */
+    private static final ThreadLocal<@Nullable InterruptOrigin> WATCHING = new ThreadLocal<>();
+
+    private static final ThreadLocal<@Nullable Boolean> SENDING = new ThreadLocal<>();
+
+    private final AtomicInteger noticed = new AtomicInteger();
+    private final AtomicInteger watches = new AtomicInteger();
+
+    private InterruptOrigin() {
+        super(null);
+    }
+
+    /**
+     * Notices interrupts of the calling thread from now on; one that is pending counts as well.
+     *
+     * @return ends the watch, and tells whether there was an interrupt; false if that is unknown. Call it once
+     */
+    public static BooleanSupplier watch() {
+        Thread thread = Thread.currentThread();
+        InterruptOrigin existing = WATCHING.get();
+        InterruptOrigin origin = existing == null ? new InterruptOrigin() : existing;
+        int before = origin.noticed.get();
+        if (origin.watches.getAndIncrement() == 0) {
+            WATCHING.set(origin);
+            origin.begin();
+        }
+        boolean pending = thread.isInterrupted();
+        return () -> {
+            if (origin.watches.decrementAndGet() == 0 && thread.equals(Thread.currentThread())) {
+                WATCHING.remove();
+                origin.end();
+            }
+            return pending || origin.noticed.get() != before;
+        };
+    }
+
+    /** Interrupts a thread because a lease has ended, which no watch notices. */
+    static void interrupt(Thread thread) {
+        SENDING.set(true);
+        try {
+            thread.interrupt();
+        } finally {
+            SENDING.remove();
+        }
+    }
+
+    /** Called in the thread that interrupts, before its call returns. */
+    @Override
+    public Selector wakeup() {
+        if (SENDING.get() == null) {
+            noticed.incrementAndGet();
+        }
+        return this;
+    }
+
+    @Override
+    protected void implCloseSelector() {}
+
+    @Override
+    protected SelectionKey register(AbstractSelectableChannel channel, int operations, Object attachment) {
+        throw new UnsupportedOperationException(channel + " cannot be registered here");
+    }
+
+    @Override
+    public Set<SelectionKey> keys() {
+        return Set.of();
+    }
+
+    @Override
+    public Set<SelectionKey> selectedKeys() {
+        return Set.of();
+    }
+
+    @Override
+    public int selectNow() {
+        return 0;
+    }
+
+    @Override
+    public int select(long timeout) {
+        return 0;
+    }
+
+    @Override
+    public int select() {
+        return 0;
+    }
+}
