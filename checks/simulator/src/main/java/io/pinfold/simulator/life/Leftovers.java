@@ -22,7 +22,7 @@ final class Leftovers {
     private static final String IDS = "[0-9a-f]{8}-[0-9a-f-]{27}|[0-9]+";
     /** The number and class of objects of the client and the recipes. The checkers of the simulation remember requests and replies. */
     private static final Pattern OBJECTS = Pattern.compile(
-            ":\\s+([0-9]+)\\s+[0-9]+\\s+(io[.]pinfold[.](?:client|framework|locks|election|queue|groups|config)[.]\\S+)");
+            ":\\s+([0-9]+)\\s+[0-9]+\\s+(io[.]pinfold[.](?:client|framework|internal|locks|election|queue|groups|config)[.]\\S+)");
 
     private final LifeWorld world;
     private @Nullable Map<String, Integer> firstObjects;

@@ -8,6 +8,7 @@ import io.pinfold.testing.sim.SimClientEnvironment;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,7 +16,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process of a program: its wall clock can be set, and servers refuse some of its requests for a while. Confined to the simulation
+ * The process of a program: its wall clock can be set, its link can be slow, and servers refuse some of its requests for a while. Confined to the simulation
  * thread.
  */
 public final class LifeEnvironment implements ClientEnvironment {
@@ -58,6 +59,7 @@ public final class LifeEnvironment implements ClientEnvironment {
     private final @Nullable Executor callbacks;
     private Refusal refusal = Refusal.NOTHING;
     private long clockOffMillis;
+    private Duration replyDelay = Duration.ZERO;
 
     /** @param callbacks runs callbacks, which may block; null if they do not */
     public LifeEnvironment(SimClientEnvironment process, @Nullable Executor callbacks) {
@@ -67,6 +69,11 @@ public final class LifeEnvironment implements ClientEnvironment {
 
     public void refuse(Refusal now) {
         refusal = now;
+    }
+
+    /** Delays what the servers send from now on, without changing its order. */
+    void delayReplies(Duration delay) {
+        replyDelay = delay;
     }
 
     /** Sets the wall clock forward, or back if the time is negative. */
@@ -151,6 +158,7 @@ public final class LifeEnvironment implements ClientEnvironment {
         private final Stream requests = new Stream();
         private final Stream replies = new Stream();
         private final Map<Integer, ErrorCode> refused = new HashMap<>();
+        private final ArrayDeque<byte[]> delayed = new ArrayDeque<>();
         private boolean greeted;
         private boolean welcomed;
 
@@ -196,6 +204,7 @@ public final class LifeEnvironment implements ClientEnvironment {
 
         @Override
         public void close() {
+            delayed.clear();
             below().close();
         }
 
@@ -215,7 +224,20 @@ public final class LifeEnvironment implements ClientEnvironment {
                     ByteBuffer.wrap(frame).putInt(LENGTH_BYTES + Long.BYTES, error.number());
                 }
                 byte[] whole = whole(frame);
-                listener.received(whole, 0, whole.length);
+                if (replyDelay.isZero() && delayed.isEmpty()) {
+                    listener.received(whole, 0, whole.length);
+                } else {
+                    delayed.add(whole);
+                    process.schedule(replyDelay.toNanos(), this::deliverOldest);
+                }
+            }
+        }
+
+        private void deliverOldest() {
+            byte[] frame = delayed.poll();
+            if (frame != null) {
+                listener.received(frame, 0, frame.length);
+                listener.turnEnded();
             }
         }
 
@@ -226,6 +248,7 @@ public final class LifeEnvironment implements ClientEnvironment {
 
         @Override
         public void disconnected(String reason) {
+            delayed.clear();
             listener.disconnected(reason);
         }
     }

@@ -32,6 +32,7 @@ final class Troubles {
     private enum Kind {
         CONNECTION_LOST(true),
         OUTAGE(true),
+        SLOW_LINK(true),
         REPLY_LOST(true),
         REQUEST_LOST(true),
         QUOTA_FULL(false),
@@ -120,6 +121,13 @@ final class Troubles {
                 victim.network().isolate(true);
                 world.pauseUpTo("outage", Duration.ofSeconds(35));
                 victim.network().isolate(false);
+                victim.disturbed();
+            }
+            case SLOW_LINK -> {
+                world.outage(); // the session may not survive it
+                victim.environment().delayReplies(Duration.ofMillis(1 + world.below("slow.delay", 12_000)));
+                world.pauseUpTo("slow", Duration.ofSeconds(35));
+                victim.environment().delayReplies(Duration.ZERO);
                 victim.disturbed();
             }
             case REPLY_LOST, REQUEST_LOST -> {

@@ -11,8 +11,10 @@
  * <p>With even seeds, some processes use the client and the recipes of a released commit, as during a rolling
  * deployment. The first such run builds them from the project's history, so it needs a full clone and a JDK.
  *
- * <p>Handlers are slow or throw, and share small pools. Each day has five minutes of troubles: lost connections,
- * requests and replies; a full quota, refused watches and missing permissions; wall clocks that are set by hours; and
+ * <p>Handlers are slow or throw, and share small pools. Jobs and handlers stop halfway when their lease is lost, recipes
+ * use separate namespace views, and short-lived processes shut down in any order while their code runs.
+ * Each day has five minutes of troubles: lost connections,
+ * requests and replies; slow links; a full quota, refused watches and missing permissions; wall clocks that are set by hours; and
  * operators who delete znodes, release a lock by force, or restore the place of a process that is gone.
  */
 @NullMarked

@@ -26,7 +26,8 @@ public final class AllHabits implements Application {
                 new ReadWriteHabit(world),
                 new GateHabit(world),
                 new MeetingHabit(world),
-                new RoundHabit(world));
+                new RoundHabit(world),
+                new ShutdownHabit(this, world));
         this.habits = all.stream()
                 .filter(habit -> world.isPeculiar(habit.getClass().getSimpleName(), 2))
                 .toList();

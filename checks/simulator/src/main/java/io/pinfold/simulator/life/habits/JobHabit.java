@@ -36,11 +36,14 @@ final class JobHabit implements Habit {
         JobGuard guard = guard(process);
         process.repeat("job", () -> {
             long[] slot = {-1};
+            boolean[] finished = {false};
             boolean ran = guard.runIfDue(run -> {
                 slot[0] = run.slot();
-                run(process, run);
+                finished[0] = run(process, run);
             });
             if (ran) {
+                Promises.require(
+                        world, "A job that stopped early is not completed", finished[0], () -> "period " + slot[0]);
                 Promises.require(
                         world, "A job is completed once per period", completed.add(slot[0]), () -> "period " + slot[0]);
             }
@@ -48,7 +51,8 @@ final class JobHabit implements Habit {
         });
     }
 
-    private void run(LifeProcess process, JobRun run) throws InterruptedException {
+    /** {@return whether the job did all its work} */
+    private boolean run(LifeProcess process, JobRun run) throws InterruptedException {
         Promises.require(
                 world,
                 "A job begins while its process has the right to run it",
@@ -56,11 +60,15 @@ final class JobHabit implements Habit {
                 run::lease);
         try (Exclusive.Stay stay =
                 running.enter(process.name(), () -> run.lease().isHeld())) {
-            for (int i = world.below("job.time", 15); i >= 0 && !run.lease().isOver(); i--) {
+            for (int i = world.below("job.time", 40); i >= 0; i--) {
+                if (run.lease().isOver()) {
+                    return false;
+                }
                 world.pause(Duration.ofSeconds(1));
                 stay.look();
             }
         }
+        return true;
     }
 
     @Override

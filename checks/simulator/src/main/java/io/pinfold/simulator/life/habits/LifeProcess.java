@@ -87,8 +87,13 @@ final class LifeProcess implements Application.Instance {
         }
     }
 
+    /** {@return whether each recipe has its own view of the client; the released version needed a single one} */
+    boolean usesNamespaces() {
+        return !Promises.IS_RELEASED && world.isPeculiar("namespaces", 2);
+    }
+
     PinfoldClient client() {
-        return client;
+        return usesNamespaces() ? client.namespace("/") : client;
     }
 
     @Override

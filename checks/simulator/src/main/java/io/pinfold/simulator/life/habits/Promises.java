@@ -11,6 +11,8 @@ final class Promises {
 
     /** What the released version did not keep yet. Only processes with the current one check it. */
     private static final Set<String> LATER = Set.of(
+            // It did not check the lease when the job returned.
+            "A job that stopped early is not completed",
             // It did not know of maxHold.
             "remaining() is no longer than maxHold",
             // It waited for a time without any change of the members' data.

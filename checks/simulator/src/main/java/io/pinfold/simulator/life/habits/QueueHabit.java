@@ -41,6 +41,13 @@ final class QueueHabit implements Habit {
 
     @Override
     public void begin(LifeProcess process) {
+        consumeAndPut(process);
+        if (process.usesNamespaces()) {
+            consumeAndPut(process); // through another view of the same session
+        }
+    }
+
+    private void consumeAndPut(LifeProcess process) {
         WorkQueue<String> queue = queue(process);
         Pool pool = new Pool(world, process.name() + "-handlers", 1 + world.below("queue.pool", 2));
         Handler<String> handler = delivery -> handle(process, delivery); // the type that the released library has too
@@ -89,6 +96,9 @@ final class QueueHabit implements Habit {
             for (int i = world.below("queue.time", 6); i > 0; i--) {
                 world.pause(Duration.ofSeconds(1));
                 stay.look();
+                if (!Promises.IS_RELEASED && delivery.isOver()) {
+                    return; // the item is not finished, so it has to be delivered again
+                }
             }
             if (items.isBroken(delivery.item()) || world.oneIn("queue.fails", 12)) {
                 throw new IllegalStateException("the handler fails");
