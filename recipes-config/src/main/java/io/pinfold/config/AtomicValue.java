@@ -80,7 +80,7 @@ public final class AtomicValue<T> implements AutoCloseable {
     }
 
     /**
-     * {@return the value, which includes all changes committed before this call; takes two round trips, sent together}
+     * {@return the value, which includes all changes committed before this call; takes two round trips}
      *
      * @throws io.pinfold.PinfoldException if the read fails
      * @throws RuntimeException if the codec cannot decode the data
