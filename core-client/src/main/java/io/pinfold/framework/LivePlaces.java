@@ -4,13 +4,12 @@ import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
+import io.pinfold.internal.Futures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /**
  * Tells the places of processes from persistent znodes with such names. These hold nothing: they are left when a tree is
@@ -50,7 +49,7 @@ public final class LivePlaces {
      * @param names the names of the children
      */
     public CompletableFuture<List<String>> among(AsyncClient async, String directory, List<String> names) {
-        return filter(names, name -> ask(async, ZnodePath.child(directory, name)));
+        return Futures.filter(names, name -> ask(async, ZnodePath.child(directory, name)));
     }
 
     /**
@@ -63,23 +62,13 @@ public final class LivePlaces {
      * @param names the names of the children
      */
     public CompletableFuture<List<String>> lately(AsyncClient async, String directory, List<String> names) {
-        return filter(names, name -> {
+        return Futures.filter(names, name -> {
             String path = ZnodePath.child(directory, name);
             Long since = known.get(path);
             return since != null && runtime.nanoTime() - since < VALID_NANOS
                     ? CompletableFuture.completedFuture(true)
                     : ask(async, path);
         });
-    }
-
-    private static CompletableFuture<List<String>> filter(
-            List<String> names, Function<String, CompletableFuture<Boolean>> isPlace) {
-        List<CompletableFuture<Boolean>> checks = names.stream().map(isPlace).toList();
-        return CompletableFuture.allOf(checks.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> IntStream.range(0, names.size())
-                        .filter(i -> checks.get(i).join())
-                        .mapToObj(names::get)
-                        .toList());
     }
 
     private CompletableFuture<Boolean> ask(AsyncClient async, String path) {

@@ -6,8 +6,8 @@ import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
+import io.pinfold.internal.Futures;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,13 +47,8 @@ public record Place(String path, int sequence, byte[] data, Stat stat) {
         CompletableFuture<List<String>> listing =
                 async.children(directory, null).thenApply(children -> names.inOrder(children.names()));
         return Failures.unwrapped(Failures.ifRefused(listing, ErrorCode.NO_NODE, List.of())
-                .thenCompose(queue -> {
-                    List<CompletableFuture<Optional<Place>>> reads = new ArrayList<>(queue.size());
-                    for (String name : queue) {
-                        reads.add(read(async, ZnodePath.child(directory, name), names));
-                    }
-                    return allOf(reads);
-                }));
+                .thenCompose(queue -> Futures.map(queue, name -> read(async, ZnodePath.child(directory, name), names)))
+                .thenApply(places -> places.stream().flatMap(Optional::stream).toList()));
     }
 
     private static CompletableFuture<Optional<Place>> read(AsyncClient async, String path, PlaceNames names) {
@@ -75,13 +70,5 @@ public record Place(String path, int sequence, byte[] data, Stat stat) {
         byte[] data = node.data();
         int sequence = names.sequence(ZnodePath.name(node.path())).orElseThrow();
         return new Place(node.path(), sequence, data == null ? new byte[0] : data, node.stat());
-    }
-
-    private static CompletableFuture<List<Place>> allOf(List<CompletableFuture<Optional<Place>>> reads) {
-        return CompletableFuture.allOf(reads.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> reads.stream()
-                        .map(CompletableFuture::join)
-                        .flatMap(Optional::stream)
-                        .toList());
     }
 }

@@ -22,6 +22,7 @@ import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.ConditionalWrite;
+import io.pinfold.internal.Futures;
 import io.pinfold.internal.SyncedRead;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -185,11 +186,7 @@ final class ConfigWrites {
                 .thenAccept(stat -> expected.put(
                         undo.op().path(),
                         stat.orElseThrow(() -> changedSince(undo.op().path()))));
-        return SyncedRead.of(
-                        async,
-                        root(),
-                        () -> CompletableFuture.allOf(
-                                back.stream().map(identify).toArray(CompletableFuture<?>[]::new)))
+        return SyncedRead.of(async, root(), () -> Futures.map(back, identify))
                 .thenCompose(
                         identified -> once(async, back.stream().map(Undo::op).toList(), expected))
                 .<Void>thenApply(done -> null)

@@ -13,6 +13,7 @@ import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.OwnedNode;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.Futures;
 import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -186,17 +187,14 @@ final class RefusalReports {
         AsyncClient async = async();
 
         CompletableFuture<List<Report>> reports = SyncedRead.children(async, directory)
-                .thenCompose(children -> {
-                    List<CompletableFuture<Optional<Report>>> reads = children.names().stream()
-                            .filter(name -> name.startsWith(PREFIX))
-                            .map(name -> read(async, ZnodePath.child(directory, name)))
-                            .toList();
-                    return CompletableFuture.allOf(reads.toArray(new CompletableFuture<?>[0]))
-                            .thenApply(read -> reads.stream()
-                                    .flatMap(each -> each.join().stream())
-                                    .filter(report -> report.root().equals(keys.root()))
-                                    .toList());
-                });
+                .thenApply(children -> children.names().stream()
+                        .filter(name -> name.startsWith(PREFIX))
+                        .toList())
+                .thenCompose(names -> Futures.map(names, name -> read(async, ZnodePath.child(directory, name))))
+                .thenApply(found -> found.stream()
+                        .flatMap(Optional::stream)
+                        .filter(report -> report.root().equals(keys.root()))
+                        .toList());
         return Failures.ifRefused(reports, ErrorCode.NO_NODE, List.of());
     }
 

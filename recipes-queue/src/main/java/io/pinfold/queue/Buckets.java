@@ -1,20 +1,16 @@
 package io.pinfold.queue;
 
 import io.pinfold.CreateMode;
-import io.pinfold.ErrorCode;
 import io.pinfold.Op;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
-import io.pinfold.client.Children;
-import io.pinfold.framework.Failures;
+import io.pinfold.internal.Futures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /**
  * The directories of a queue's items. New items go into the latest bucket. When it is full, one transaction closes it
@@ -66,20 +62,9 @@ final class Buckets {
      */
     CompletableFuture<Boolean> holds(String id, long zxid) {
         return numbers()
-                .thenCompose(all -> select(all, number -> wasOpen(number, zxid)))
-                .thenCompose(buckets -> select(buckets, number -> holds(number, id)))
+                .thenCompose(all -> Futures.filter(all, number -> wasOpen(number, zxid)))
+                .thenCompose(buckets -> Futures.filter(buckets, number -> holds(number, id)))
                 .thenApply(buckets -> !buckets.isEmpty());
-    }
-
-    private static CompletableFuture<List<Integer>> select(
-            List<Integer> buckets, Function<Integer, CompletableFuture<Boolean>> condition) {
-        List<CompletableFuture<Boolean>> answers =
-                buckets.stream().map(condition).toList();
-        return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> IntStream.range(0, buckets.size())
-                        .filter(i -> answers.get(i).join())
-                        .mapToObj(buckets::get)
-                        .toList());
     }
 
     private CompletableFuture<Boolean> wasOpen(int number, long zxid) {
@@ -90,7 +75,7 @@ final class Buckets {
     }
 
     private CompletableFuture<Boolean> holds(int number, String id) {
-        return namesIn(number)
+        return context.children(context.layout().bucket(number))
                 .thenApply(names -> names.stream()
                         .flatMap(name -> context.layout().parse(number, name).stream())
                         .anyMatch(item -> item.id().equals(id)));
@@ -112,16 +97,13 @@ final class Buckets {
 
     /** {@return the number of items; the buckets are read one after the other} */
     CompletableFuture<Integer> count() {
-        return numbers().thenCompose(all -> {
-            List<CompletableFuture<Optional<Stat>>> stats = new ArrayList<>(all.size());
-            for (int number : all) {
-                stats.add(async.exists(context.layout().bucket(number), null));
-            }
-            return CompletableFuture.allOf(stats.toArray(new CompletableFuture<?>[0]))
-                    .thenApply(done -> stats.stream()
-                            .mapToInt(stat -> stat.join().map(Stat::numChildren).orElse(0))
-                            .sum());
-        });
+        return numbers()
+                .thenCompose(all ->
+                        Futures.map(all, number -> async.exists(context.layout().bucket(number), null)))
+                .thenApply(stats -> stats.stream()
+                        .flatMap(Optional::stream)
+                        .mapToInt(Stat::numChildren)
+                        .sum());
     }
 
     /**
@@ -129,42 +111,31 @@ final class Buckets {
      * all buckets is extrapolated.
      */
     CompletableFuture<Long> bytes() {
-        return numbers().thenCompose(all -> {
-            List<CompletableFuture<List<String>>> listings = new ArrayList<>(all.size());
-            for (int number : all) {
-                String bucket = context.layout().bucket(number);
-                listings.add(namesIn(number)
-                        .thenApply(names -> names.stream()
-                                .map(name -> ZnodePath.child(bucket, name))
-                                .toList()));
-            }
-            return CompletableFuture.allOf(listings.toArray(new CompletableFuture<?>[0]))
-                    .thenCompose(listed -> bytes(listings.stream()
-                            .flatMap(names -> names.join().stream())
-                            .toList()));
-        });
+        return numbers()
+                .thenCompose(all -> Futures.map(all, this::itemPaths))
+                .thenCompose(paths -> bytes(paths.stream().flatMap(List::stream).toList()));
+    }
+
+    private CompletableFuture<List<String>> itemPaths(int number) {
+        String bucket = context.layout().bucket(number);
+        return context.children(bucket)
+                .thenApply(names -> names.stream()
+                        .map(name -> ZnodePath.child(bucket, name))
+                        .toList());
     }
 
     private CompletableFuture<Long> bytes(List<String> items) {
         int step = 1 + items.size() / MOST_WEIGHED;
-        List<CompletableFuture<Optional<Stat>>> weighed = new ArrayList<>();
+        List<String> sample = new ArrayList<>();
         for (int i = 0; i < items.size(); i += step) {
-            weighed.add(async.exists(items.get(i), null));
+            sample.add(items.get(i));
         }
-        return CompletableFuture.allOf(weighed.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> weighed.stream()
-                                .flatMap(stat -> stat.join().stream())
-                                .mapToLong(Stat::dataLength)
-                                .sum()
-                        * items.size()
-                        / Math.max(1, weighed.size()));
-    }
-
-    /** {@return the names in a bucket; none if it was deleted after it was listed} */
-    private CompletableFuture<List<String>> namesIn(int number) {
-        CompletableFuture<List<String>> names =
-                async.children(context.layout().bucket(number), null).thenApply(Children::names);
-        return Failures.ifRefused(names, ErrorCode.NO_NODE, List.of());
+        return Futures.map(sample, item -> async.exists(item, null))
+                .thenApply(stats -> stats.stream()
+                        .flatMap(Optional::stream)
+                        .mapToLong(Stat::dataLength)
+                        .sum())
+                .thenApply(bytes -> bytes * items.size() / Math.max(1, sample.size()));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.pinfold.Op;
 import io.pinfold.PinfoldException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
+import io.pinfold.client.Children;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.RecipeClient;
@@ -191,5 +192,11 @@ final class QueueContext {
         long sent = now();
         return IdempotentWrite.repeat(() -> async.set(layout.clock(), NOTHING, -1))
                 .thenAccept(stat -> clock.learn(sent, now(), stat.mtime()));
+    }
+
+    /** {@return the names of a znode's children; none if the znode is missing} */
+    CompletableFuture<List<String>> children(String path) {
+        return Failures.ifRefused(
+                async().children(path, null).thenApply(Children::names), ErrorCode.NO_NODE, List.of());
     }
 }

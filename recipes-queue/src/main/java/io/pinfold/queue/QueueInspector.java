@@ -4,12 +4,11 @@ import io.pinfold.ErrorCode;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
-import io.pinfold.client.Children;
 import io.pinfold.client.Node;
 import io.pinfold.framework.Failures;
+import io.pinfold.internal.Futures;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +27,8 @@ final class QueueInspector {
         CompletableFuture<List<Item>> items = Failures.ifRefused(
                         new Buckets(context, 1).numbers(), ErrorCode.NO_NODE, List.of())
                 .thenCompose(this::items);
-        CompletableFuture<List<String>> markers = children(context.layout().claims());
+        CompletableFuture<List<String>> markers =
+                context.children(context.layout().claims());
         CompletableFuture<List<QueueClaim>> claims = markers.thenCompose(this::claims);
         QueueContext queueContext = new QueueContext(
                 context.client(), new OwnLayout(context.layout().dead()), List.of());
@@ -70,18 +70,17 @@ final class QueueInspector {
     }
 
     private CompletableFuture<List<Item>> items(List<Integer> buckets) {
-        List<CompletableFuture<List<Item>>> listings = new ArrayList<>();
-        for (int bucket : buckets) {
-            listings.add(children(context.layout().bucket(bucket))
-                    .thenApply(names -> names.stream()
-                            .map(name -> context.layout().parse(bucket, name))
-                            .flatMap(Optional::stream)
-                            .toList()));
-        }
-        return all(listings)
+        return Futures.map(buckets, this::itemsIn)
                 .thenApply(lists -> lists.stream()
                         .flatMap(List::stream)
                         .sorted(Item.BY_ARRIVAL)
+                        .toList());
+    }
+
+    private CompletableFuture<List<Item>> itemsIn(int bucket) {
+        return context.children(context.layout().bucket(bucket))
+                .thenApply(names -> names.stream()
+                        .flatMap(name -> context.layout().parse(bucket, name).stream())
                         .toList());
     }
 
@@ -98,19 +97,19 @@ final class QueueInspector {
                 : CompletableFuture.completedFuture(0L);
     }
 
-    private CompletableFuture<List<QueueClaim>> claims(List<String> markers) {
-        List<CompletableFuture<Optional<QueueClaim>>> reads = new ArrayList<>();
-        for (String marker : markers) {
-            if (!context.layout().isMarker(marker) || marker.equals(DeliverySwitch.PAUSED)) {
-                continue;
-            }
-            CompletableFuture<Optional<QueueClaim>> read = async.get(
-                            ZnodePath.child(context.layout().claims(), marker), null)
-                    .thenApply(node -> Optional.of(claim(marker, node)));
-            reads.add(Failures.ifRefused(read, ErrorCode.NO_NODE, Optional.empty()));
-        }
-        return all(reads)
+    private CompletableFuture<List<QueueClaim>> claims(List<String> names) {
+        List<String> markers = names.stream()
+                .filter(name -> context.layout().isMarker(name) && !name.equals(DeliverySwitch.PAUSED))
+                .toList();
+        return Futures.map(markers, this::readClaim)
                 .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
+    }
+
+    private CompletableFuture<Optional<QueueClaim>> readClaim(String marker) {
+        String path = ZnodePath.child(context.layout().claims(), marker);
+        CompletableFuture<Optional<QueueClaim>> read =
+                async.get(path, null).thenApply(node -> Optional.of(claim(marker, node)));
+        return Failures.ifRefused(read, ErrorCode.NO_NODE, Optional.empty());
     }
 
     private static QueueClaim claim(String marker, Node node) {
@@ -121,14 +120,5 @@ final class QueueInspector {
                 node.stat().ephemeralOwner(),
                 node.stat().czxid(),
                 Instant.ofEpochMilli(node.stat().ctime()));
-    }
-
-    private CompletableFuture<List<String>> children(String path) {
-        return Failures.ifRefused(async.children(path, null).thenApply(Children::names), ErrorCode.NO_NODE, List.of());
-    }
-
-    private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
-        return CompletableFuture.allOf(futures.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
     }
 }

@@ -6,7 +6,6 @@ import io.pinfold.WatchEvent;
 import io.pinfold.WatchMode;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
-import io.pinfold.client.Children;
 import io.pinfold.client.Subscription;
 import io.pinfold.framework.Failures;
 import io.pinfold.internal.Backoff;
@@ -198,7 +197,7 @@ final class QueueWatcher {
     // ---- listings --------------------------------------------------------------------------------------------------
 
     private void listClaims() {
-        childrenOf(claims).whenComplete((names, failure) -> {
+        context.children(claims).whenComplete((names, failure) -> {
             if (failure != null) {
                 again(failure, this::listClaims);
                 return;
@@ -239,16 +238,12 @@ final class QueueWatcher {
     }
 
     private CompletableFuture<Void> listItems(int bucket) {
-        return childrenOf(layout.bucket(bucket)).thenAccept(names -> claimable.itemsListed(bucket, names));
+        return context.children(layout.bucket(bucket)).thenAccept(names -> claimable.itemsListed(bucket, names));
     }
 
     private void listed() {
         backoff.reset();
         listener.changed();
-    }
-
-    private CompletableFuture<List<String>> childrenOf(String path) {
-        return Failures.ifRefused(async.children(path, null).thenApply(Children::names), ErrorCode.NO_NODE, List.of());
     }
 
     private void again(@Nullable Throwable failure, Runnable step) {
