@@ -1,6 +1,7 @@
 package io.pinfold.locks;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
 
 import io.pinfold.Acl;
 import io.pinfold.ZnodePath;
@@ -8,7 +9,6 @@ import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.BlockingRead;
 import io.pinfold.framework.Lease;
-import io.pinfold.framework.Place;
 import io.pinfold.framework.PlaceNames;
 import io.pinfold.framework.PlaceTerms;
 import java.nio.charset.StandardCharsets;
@@ -62,9 +62,10 @@ public final class DistributedLock implements Acquirable<Lease> {
 
     private DistributedLock(Builder builder) {
         this.client = builder.client;
+        String owner = requireNonNullElseGet(builder.owner, client.runtime()::processName);
         this.options = PlaceTerms.exclusive(builder.path, NAMES)
                 .withAcl(builder.acl)
-                .withData(builder.ownerOrDefault().getBytes(StandardCharsets.UTF_8))
+                .withData(owner.getBytes(StandardCharsets.UTF_8))
                 .withOnDataChanged(LockRevocation.revocations(builder.client, builder.revokeListener));
         HoldLimits limits = builder.limits;
         this.untracked = builder.localHandOvers > 0
@@ -146,7 +147,7 @@ public final class DistributedLock implements Acquirable<Lease> {
 
     /** {@return a future of the holder and the waiters, in order; completes on the client's callback executor} */
     public CompletableFuture<LockView> inspectAsync() {
-        return Place.readAll(client, path(), NAMES).thenApply(DistributedLock::view);
+        return LockPlace.readAll(client, path(), NAMES).thenApply(DistributedLock::view);
     }
 
     /**
@@ -188,8 +189,7 @@ public final class DistributedLock implements Acquirable<Lease> {
         return untracked;
     }
 
-    private static LockView view(List<Place> places) {
-        List<LockPlace> queue = places.stream().map(LockPlace::of).toList();
+    private static LockView view(List<LockPlace> queue) {
         return queue.isEmpty()
                 ? new LockView(Optional.empty(), List.of())
                 : new LockView(Optional.of(queue.get(0)), queue.subList(1, queue.size()));
@@ -305,11 +305,6 @@ public final class DistributedLock implements Acquirable<Lease> {
         /** {@return the lock} */
         public DistributedLock build() {
             return new DistributedLock(this);
-        }
-
-        private String ownerOrDefault() {
-            String text = owner;
-            return text == null ? client.runtime().processName() : text;
         }
     }
 }

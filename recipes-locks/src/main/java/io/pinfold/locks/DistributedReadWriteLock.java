@@ -1,13 +1,13 @@
 package io.pinfold.locks;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
 
 import io.pinfold.Acl;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.BlockingRead;
 import io.pinfold.framework.Lease;
-import io.pinfold.framework.Place;
 import io.pinfold.framework.PlaceNames;
 import io.pinfold.framework.PlaceTerms;
 import io.pinfold.framework.Ranking;
@@ -57,7 +57,8 @@ public final class DistributedReadWriteLock {
         this.client = builder.client;
         this.path = builder.path;
         this.revocation = new LockRevocation(client, path);
-        byte[] owner = builder.ownerOrDefault().getBytes(StandardCharsets.UTF_8);
+        byte[] owner = requireNonNullElseGet(builder.owner, client.runtime()::processName)
+                .getBytes(StandardCharsets.UTF_8);
         List<Acl> acl = builder.acl;
         ReadLockThreads holds = new ReadLockThreads();
         this.untrackedRead = new ContentionLock<>(
@@ -160,7 +161,8 @@ public final class DistributedReadWriteLock {
 
     /** {@return a future of the holders and the waiters, in order; completes on the client's callback executor} */
     public CompletableFuture<ReadWriteLockView> inspectAsync() {
-        return places(ReadWriteQueue.READERS).thenCombine(places(ReadWriteQueue.WRITERS), ReadWriteLockView::of);
+        return LockPlace.readAll(client, path, ReadWriteQueue.READERS)
+                .thenCombine(LockPlace.readAll(client, path, ReadWriteQueue.WRITERS), ReadWriteLockView::of);
     }
 
     /**
@@ -188,11 +190,6 @@ public final class DistributedReadWriteLock {
     @Override
     public String toString() {
         return "DistributedReadWriteLock[" + path + ']';
-    }
-
-    private CompletableFuture<List<LockPlace>> places(PlaceNames names) {
-        return Place.readAll(client, path, names)
-                .thenApply(places -> places.stream().map(LockPlace::of).toList());
     }
 
     /** Options of a read-write lock. Not thread-safe. */
@@ -252,11 +249,6 @@ public final class DistributedReadWriteLock {
                     .withData(data)
                     .withAcl(acl)
                     .withOnDataChanged(LockRevocation.revocations(client, revokeListener));
-        }
-
-        private String ownerOrDefault() {
-            String text = owner;
-            return text == null ? client.runtime().processName() : text;
         }
     }
 }

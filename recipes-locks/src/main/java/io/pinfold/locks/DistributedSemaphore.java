@@ -10,8 +10,6 @@ import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.BlockingRead;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
-import io.pinfold.framework.Place;
-import io.pinfold.framework.PlaceNames;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
 import java.nio.charset.StandardCharsets;
@@ -201,8 +199,10 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
                     SemaphoreSize.Stored stored = options.size().read(node.data());
                     return stored == null ? options.size().declared().orElse(0) : stored.now();
                 });
-        CompletableFuture<List<LockPlace>> given = places(options.leases(), SemaphoreOptions.LEASE_NAMES);
-        CompletableFuture<List<LockPlace>> waiting = places(options.locks(), SemaphoreOptions.QUEUE_NAMES);
+        CompletableFuture<List<LockPlace>> given =
+                LockPlace.readAll(client, options.leases(), SemaphoreOptions.LEASE_NAMES);
+        CompletableFuture<List<LockPlace>> waiting =
+                LockPlace.readAll(client, options.locks(), SemaphoreOptions.QUEUE_NAMES);
         return Failures.unwrapped(size.thenCombine(
                         given, (many, permits) -> new SemaphoreView(many, permits, List.of()))
                 .thenCombine(waiting, (view, waiters) -> new SemaphoreView(view.size(), view.permits(), waiters)));
@@ -233,11 +233,6 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
 
     private AsyncClient async() {
         return client.async(new SerialExecutor(client.runtime().callbackExecutor()));
-    }
-
-    private CompletableFuture<List<LockPlace>> places(String directory, PlaceNames names) {
-        return Place.readAll(client, directory, names)
-                .thenApply(places -> places.stream().map(LockPlace::of).toList());
     }
 
     /** Options of a semaphore. Not thread-safe. */

@@ -1,7 +1,11 @@
 package io.pinfold.locks;
 
+import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Place;
+import io.pinfold.framework.PlaceNames;
 import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A place in the queue of a lock. Immutable.
@@ -24,6 +28,12 @@ public record LockPlace(
         long fencingToken,
         Instant since,
         boolean revocationRequested) {
+
+    /** {@return the places in a directory, in the order of the queue} */
+    static CompletableFuture<List<LockPlace>> readAll(RecipeClient client, String directory, PlaceNames names) {
+        return Place.readAll(client, directory, names)
+                .thenApply(places -> places.stream().map(LockPlace::of).toList());
+    }
 
     static LockPlace of(Place place) {
         boolean revoked = LockRevocation.isRevocation(place.data());

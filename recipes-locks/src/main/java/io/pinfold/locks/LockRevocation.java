@@ -1,9 +1,10 @@
 package io.pinfold.locks;
 
-import io.pinfold.NoNodeException;
+import io.pinfold.ErrorCode;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.RecipeClient;
+import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
 import java.nio.charset.StandardCharsets;
@@ -52,14 +53,6 @@ record LockRevocation(RecipeClient client, String directory) {
     }
 
     private static CompletableFuture<Boolean> found(CompletableFuture<?> call) {
-        CompletableFuture<Boolean> found = new CompletableFuture<>();
-        call.whenComplete((result, failure) -> {
-            if (failure == null || failure instanceof NoNodeException) {
-                found.complete(failure == null);
-            } else {
-                found.completeExceptionally(failure);
-            }
-        });
-        return found;
+        return Failures.unwrapped(Failures.ifRefused(call.thenApply(done -> true), ErrorCode.NO_NODE, false));
     }
 }
