@@ -6,6 +6,7 @@ import io.pinfold.server.tree.Txn;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
+import io.pinfold.wire.ReplyFieldCodec;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -74,11 +75,12 @@ public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors)
         return switch (type) {
             case CREATE, CREATE2 -> create(type, in);
             case CREATE_CONTAINER ->
-                new Txn.Create(in.readText(), in.readBuffer(), acl(in), NodeKind.CONTAINER, created(in));
+                new Txn.Create(
+                        in.readText(), in.readBuffer(), ReplyFieldCodec.readAcls(in), NodeKind.CONTAINER, created(in));
             case CREATE_TTL -> createTtl(in);
             case DELETE, DELETE_CONTAINER -> new Txn.Delete(in.readText());
             case SET_DATA, RECONFIG -> new Txn.SetData(in.readText(), in.readBuffer(), in.readInt());
-            case SET_ACL -> new Txn.SetAcl(in.readText(), acl(in), in.readInt());
+            case SET_ACL -> new Txn.SetAcl(in.readText(), ReplyFieldCodec.readAcls(in), in.readInt());
             case CHECK -> {
                 Txn.Body check = new Txn.Check(in.readText());
                 in.readInt();
@@ -99,7 +101,7 @@ public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors)
     private static Txn.Body create(int type, JuteReader in) throws MalformedFrameException {
         String path = in.readText();
         byte[] data = in.readBuffer();
-        List<Acl> acl = acl(in);
+        List<Acl> acl = ReplyFieldCodec.readAcls(in);
         NodeKind kind = in.readBool() ? NodeKind.EPHEMERAL : NodeKind.PERSISTENT;
         boolean counted = in.remaining() >= 4 && (type == CREATE2 || in.remaining() != DIGEST_BYTES);
         return new Txn.Create(path, data, acl, kind, counted ? created(in) : UNKNOWN_COUNT);
@@ -108,7 +110,7 @@ public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors)
     private static Txn.Body createTtl(JuteReader in) throws MalformedFrameException {
         String path = in.readText();
         byte[] data = in.readBuffer();
-        List<Acl> acl = acl(in);
+        List<Acl> acl = ReplyFieldCodec.readAcls(in);
         long created = created(in);
         return new Txn.Create(path, data, acl, NodeKind.TTL, created, in.readLong());
     }
@@ -210,7 +212,7 @@ public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors)
             out.writeInt(set.version());
         } else if (body instanceof Txn.SetAcl set) {
             out.writeString(set.path());
-            writeAcl(set.acl(), out);
+            ReplyFieldCodec.writeAcls(out, set.acl());
             out.writeInt(set.aversion());
         } else if (body instanceof Txn.Check check) {
             out.writeString(check.path());
@@ -226,15 +228,14 @@ public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors)
         } else if (body instanceof Txn.CreateSession create) {
             out.writeInt(create.timeoutMillis());
         } else if (body instanceof Txn.CloseSession close) {
-            out.writeInt(close.ephemerals().size());
-            close.ephemerals().forEach(out::writeString);
+            ReplyFieldCodec.writeStrings(out, close.ephemerals());
         }
     }
 
     private static void writeCreate(Txn.Create create, JuteWriter out) {
         out.writeString(create.path());
         out.writeBuffer(create.data());
-        writeAcl(create.acl(), out);
+        ReplyFieldCodec.writeAcls(out, create.acl());
         if (create.kind() == NodeKind.PERSISTENT || create.kind() == NodeKind.EPHEMERAL) {
             out.writeBool(create.kind() == NodeKind.EPHEMERAL);
         }
@@ -242,25 +243,5 @@ public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors)
         if (create.kind() == NodeKind.TTL) {
             out.writeLong(create.ttlMillis());
         }
-    }
-
-    private static void writeAcl(List<Acl> acl, JuteWriter out) {
-        out.writeInt(acl.size());
-        for (Acl entry : acl) {
-            out.writeInt(entry.permissions());
-            out.writeString(entry.scheme());
-            out.writeString(entry.id());
-        }
-    }
-
-    // ---- reading ----
-
-    static List<Acl> acl(JuteReader in) throws MalformedFrameException {
-        List<Acl> acl = new ArrayList<>();
-        for (int count = in.readCount(12); count > 0; count--) {
-            int permissions = in.readInt();
-            acl.add(new Acl(permissions, in.readText(), in.readText()));
-        }
-        return acl;
     }
 }
