@@ -192,7 +192,8 @@ final class ServerConfigMapper {
                 budget.watches(),
                 config.snapCount(),
                 config.policy().values(),
-                budget.sessions());
+                budget.sessions(),
+                EngineOptions.EPHEMERALS_AT_ONCE);
     }
 
     /** {@return the longest transaction, which must be well above the longest request} */

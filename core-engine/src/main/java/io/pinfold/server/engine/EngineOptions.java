@@ -34,39 +34,7 @@ public record EngineOptions(
         int maxSessions,
         int ephemeralsAtOnce) {
     /** This many take a few milliseconds. */
-    private static final int EPHEMERALS_AT_ONCE = 2_000;
-
-    /** Creates options with the default number of ephemeral znodes that are deleted at once. */
-    public EngineOptions(
-            int memberId,
-            byte[] sessionKey,
-            int tickMillis,
-            int minSessionMillis,
-            int maxSessionMillis,
-            int maxOutstanding,
-            int maxOutstandingPerConnection,
-            long maxOutstandingBytes,
-            int maxTxnBytes,
-            int maxWatches,
-            int snapshotEvery,
-            Policy policy,
-            int maxSessions) {
-        this(
-                memberId,
-                sessionKey,
-                tickMillis,
-                minSessionMillis,
-                maxSessionMillis,
-                maxOutstanding,
-                maxOutstandingPerConnection,
-                maxOutstandingBytes,
-                maxTxnBytes,
-                maxWatches,
-                snapshotEvery,
-                policy,
-                maxSessions,
-                EPHEMERALS_AT_ONCE);
-    }
+    public static final int EPHEMERALS_AT_ONCE = 2_000;
 
     /** Creates options with the default policy, and without a limit of sessions. */
     public EngineOptions(
@@ -94,6 +62,7 @@ public record EngineOptions(
                 maxWatches,
                 snapshotEvery,
                 Policy.DEFAULT,
-                Integer.MAX_VALUE);
+                Integer.MAX_VALUE,
+                EPHEMERALS_AT_ONCE);
     }
 }

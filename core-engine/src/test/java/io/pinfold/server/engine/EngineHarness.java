@@ -99,7 +99,8 @@ final class EngineHarness extends InMemoryEffects {
                 100,
                 0,
                 policy,
-                maxSessions);
+                maxSessions,
+                EngineOptions.EPHEMERALS_AT_ONCE);
     }
 
     // ---- environment ----

@@ -188,7 +188,8 @@ class EngineTeam extends FaultyEnsemble<EngineTeam.Mate> {
                     100,
                     snapshotEvery,
                     policy,
-                    Integer.MAX_VALUE);
+                    Integer.MAX_VALUE,
+                    EngineOptions.EPHEMERALS_AT_ONCE);
             EngineStart start = Recovery.recover(storage, listedBy(id), replica, false);
             this.tree = start.tree();
             this.engine = new Engine(options, this, start, 0, 0);
