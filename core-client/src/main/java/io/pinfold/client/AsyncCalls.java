@@ -19,6 +19,7 @@ import io.pinfold.client.session.WatchRequest;
 import io.pinfold.internal.core.IdentityCheckingCalls;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.MalformedFrameException;
+import io.pinfold.wire.MultiReplyCodec;
 import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
@@ -237,7 +238,7 @@ record AsyncCalls(
     }
 
     private static List<ReadResult> readResults(int wanted, JuteReader body) throws MalformedFrameException {
-        List<ReadResult> results = ReplyFieldCodec.readReadResults(body);
+        List<ReadResult> results = MultiReplyCodec.readReads(body);
         if (results.size() != wanted) {
             throw new MalformedFrameException(results.size() + " results of " + wanted + " reads");
         }

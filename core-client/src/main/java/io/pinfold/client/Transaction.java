@@ -8,7 +8,7 @@ import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.MalformedFrameException;
-import io.pinfold.wire.ReplyFieldCodec;
+import io.pinfold.wire.MultiReplyCodec;
 import io.pinfold.wire.Request;
 import io.pinfold.wire.RequestCodec;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ final class Transaction {
 
     /** {@return one result for each operation} */
     List<OpResult> results(JuteReader body) throws MalformedFrameException {
-        List<OpResult> results = ReplyFieldCodec.readMultiResults(body);
+        List<OpResult> results = MultiReplyCodec.read(body);
         if (results.size() != ops.size()) {
             throw new MalformedFrameException(results.size() + " results of " + ops.size() + " operations");
         }

@@ -11,10 +11,17 @@ import java.util.List;
  * Encodes and decodes the results of a transaction or of a batch of reads. Each result follows a small header; a
  * special header ends the list. Stateless.
  */
-final class MultiReplyCodec {
+public final class MultiReplyCodec {
     private MultiReplyCodec() {}
 
-    static void write(JuteWriter out, List<Request> ops, List<OpResult> results) {
+    /**
+     * Appends the results of a transaction.
+     *
+     * @param out the destination
+     * @param ops the operations, which determine the form of the results
+     * @param results one result for each, in the same order
+     */
+    public static void write(JuteWriter out, List<Request> ops, List<OpResult> results) {
         if (ops.size() != results.size()) {
             throw new IllegalArgumentException(results.size() + " results for " + ops.size() + " operations");
         }
@@ -53,7 +60,13 @@ final class MultiReplyCodec {
         ReplyBodyCodec.writeCreated(out, created.path(), stat);
     }
 
-    static void writeError(JuteWriter out, ErrorCode code) {
+    /**
+     * Appends the error of one read of a batch, in place of {@link #beginReadResult} and a body.
+     *
+     * @param out the destination
+     * @param code the error
+     */
+    public static void writeError(JuteWriter out, ErrorCode code) {
         MultiRequestCodec.writeHeader(out, MultiRequestCodec.NO_TYPE, false, code.number());
         out.writeInt(code.number());
     }
@@ -76,7 +89,13 @@ final class MultiReplyCodec {
         }
     }
 
-    static List<OpResult> read(JuteReader in) throws MalformedFrameException {
+    /**
+     * {@return the next results of a transaction}
+     *
+     * @param in the source
+     * @throws MalformedFrameException if the bytes are not such results
+     */
+    public static List<OpResult> read(JuteReader in) throws MalformedFrameException {
         return readAll(in, MultiReplyCodec::readOne);
     }
 
@@ -98,7 +117,13 @@ final class MultiReplyCodec {
         throw new MalformedFrameException("A result of type " + type + " in a transaction");
     }
 
-    static void writeReads(JuteWriter out, List<ReadResult> results) {
+    /**
+     * Appends the results of a batch of reads.
+     *
+     * @param out the destination
+     * @param results the results in the order of the reads
+     */
+    public static void writeReads(JuteWriter out, List<ReadResult> results) {
         for (ReadResult result : results) {
             if (result instanceof ReadResult.Failed failed) {
                 writeError(out, failed.code());
@@ -113,11 +138,24 @@ final class MultiReplyCodec {
         MultiRequestCodec.writeEnd(out);
     }
 
-    static void beginRead(JuteWriter out, OpCode op) {
+    /**
+     * Starts one result of a batch of reads, so that a server needs no list of them. The body of the operation's own
+     * reply must follow. {@link #writeReadResults} with an empty list ends the batch.
+     *
+     * @param out the destination
+     * @param op {@link OpCode#GET_DATA} or {@link OpCode#GET_CHILDREN}
+     */
+    public static void beginRead(JuteWriter out, OpCode op) {
         MultiRequestCodec.writeHeader(out, op.number(), false, 0);
     }
 
-    static List<ReadResult> readReads(JuteReader in) throws MalformedFrameException {
+    /**
+     * {@return the next results of a batch of reads}
+     *
+     * @param in the source
+     * @throws MalformedFrameException if the bytes are not such results
+     */
+    public static List<ReadResult> readReads(JuteReader in) throws MalformedFrameException {
         return readAll(in, MultiReplyCodec::readOneRead);
     }
 

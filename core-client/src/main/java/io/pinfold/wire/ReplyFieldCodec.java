@@ -2,9 +2,6 @@ package io.pinfold.wire;
 
 import io.pinfold.Acl;
 import io.pinfold.AuthId;
-import io.pinfold.ErrorCode;
-import io.pinfold.OpResult;
-import io.pinfold.ReadResult;
 import io.pinfold.Stat;
 import io.pinfold.WatchEvent;
 import java.util.List;
@@ -194,67 +191,5 @@ public final class ReplyFieldCodec {
             ids[i] = new AuthId(in.readText(), in.readText());
         }
         return List.of(ids);
-    }
-
-    /**
-     * Appends the results of a transaction.
-     *
-     * @param out the destination
-     * @param ops the operations, which determine the form of the results
-     * @param results one result for each, in the same order
-     */
-    public static void writeMultiResults(JuteWriter out, List<Request> ops, List<OpResult> results) {
-        MultiReplyCodec.write(out, ops, results);
-    }
-
-    /**
-     * {@return the next results of a transaction}
-     *
-     * @param in the source
-     * @throws MalformedFrameException if the bytes are not such results
-     */
-    public static List<OpResult> readMultiResults(JuteReader in) throws MalformedFrameException {
-        return MultiReplyCodec.read(in);
-    }
-
-    /**
-     * Appends the results of a batch of reads.
-     *
-     * @param out the destination
-     * @param results the results in the order of the reads
-     */
-    public static void writeReadResults(JuteWriter out, List<ReadResult> results) {
-        MultiReplyCodec.writeReads(out, results);
-    }
-
-    /**
-     * Starts one result of a batch of reads, so that a server needs no list of them. The body of the operation's own
-     * reply must follow. {@link #writeReadResults} with an empty list ends the batch.
-     *
-     * @param out the destination
-     * @param op {@link OpCode#GET_DATA} or {@link OpCode#GET_CHILDREN}
-     */
-    public static void beginReadResult(JuteWriter out, OpCode op) {
-        MultiReplyCodec.beginRead(out, op);
-    }
-
-    /**
-     * Appends the error of one read of a batch, in place of {@link #beginReadResult} and a body.
-     *
-     * @param out the destination
-     * @param code the error
-     */
-    public static void writeReadError(JuteWriter out, ErrorCode code) {
-        MultiReplyCodec.writeError(out, code);
-    }
-
-    /**
-     * {@return the next results of a batch of reads}
-     *
-     * @param in the source
-     * @throws MalformedFrameException if the bytes are not such results
-     */
-    public static List<ReadResult> readReadResults(JuteReader in) throws MalformedFrameException {
-        return MultiReplyCodec.readReads(in);
     }
 }

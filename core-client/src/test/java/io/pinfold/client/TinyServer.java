@@ -9,6 +9,7 @@ import io.pinfold.wire.ConnectResponse;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
+import io.pinfold.wire.MultiReplyCodec;
 import io.pinfold.wire.OpCode;
 import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.ReplyFieldCodec;
@@ -197,7 +198,7 @@ final class TinyServer {
             znodes.clear();
             znodes.putAll(before);
         }
-        return reply(xid, 0, out -> ReplyFieldCodec.writeMultiResults(out, ops, results));
+        return reply(xid, 0, out -> MultiReplyCodec.write(out, ops, results));
     }
 
     private ErrorCode part(Request op, List<OpResult> results) {

@@ -35,14 +35,11 @@ record Codec<T>(String name, Function<RandomRecords, T> random, Reading<T> read,
     static final Codec<List<AuthId>> IDENTITIES = new Codec<>(
             "identities", RandomRecords::authIds, ReplyFieldCodec::readAuthIds, ReplyFieldCodec::writeAuthIds);
 
-    static final Codec<List<OpResult>> MULTI = new Codec<>(
-            "transaction results", RandomRecords::multiResults, ReplyFieldCodec::readMultiResults, Codec::writeResults);
+    static final Codec<List<OpResult>> MULTI =
+            new Codec<>("transaction results", RandomRecords::multiResults, MultiReplyCodec::read, Codec::writeResults);
 
     static final Codec<List<ReadResult>> MULTI_READ = new Codec<>(
-            "read results",
-            RandomRecords::readResults,
-            ReplyFieldCodec::readReadResults,
-            ReplyFieldCodec::writeReadResults);
+            "read results", RandomRecords::readResults, MultiReplyCodec::readReads, MultiReplyCodec::writeReads);
 
     /** All requests, parts of replies and bodies. */
     static List<Codec<?>> all() {
@@ -105,7 +102,7 @@ record Codec<T>(String name, Function<RandomRecords, T> random, Reading<T> read,
             boolean plain = result instanceof OpResult.Created created && created.stat() == null;
             ops.add(new Request.Create(plain ? OpCode.CREATE : OpCode.CREATE2, "/", null, List.of(), 0, -1));
         }
-        ReplyFieldCodec.writeMultiResults(out, ops, results);
+        MultiReplyCodec.write(out, ops, results);
     }
 
     /** A response from a foreign server may have a password that our server never sends. */

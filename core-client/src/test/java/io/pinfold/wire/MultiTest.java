@@ -106,7 +106,7 @@ class MultiTest {
                 new OpResult.Deleted(),
                 new OpResult.Checked(),
                 new OpResult.DataSet(STAT));
-        ReplyFieldCodec.writeMultiResults(out, ops, results);
+        MultiReplyCodec.write(out, ops, results);
         assertWritten(
                 "00000001 00 00000000 00000002 \"/a\""
                         + ("0000000f 00 00000000 00000002 \"/b\"" + STAT_BYTES)
@@ -123,7 +123,7 @@ class MultiTest {
     void bothFormsOfACreationAreRead() throws MalformedFrameException {
         assertEquals(
                 List.of(new OpResult.Created("/a", null), new OpResult.Created("/b", STAT)),
-                ReplyFieldCodec.readMultiResults(reader("00000001 00 00000000 00000002 \"/a\""
+                MultiReplyCodec.read(reader("00000001 00 00000000 00000002 \"/a\""
                         + "0000000f 00 00000000 00000002 \"/b\"" + STAT_BYTES + END)));
     }
 
@@ -133,47 +133,43 @@ class MultiTest {
                 new OpResult.Failed(ErrorCode.OK),
                 new OpResult.Failed(ErrorCode.NO_NODE),
                 new OpResult.Failed(ErrorCode.RUNTIME_INCONSISTENCY));
-        ReplyFieldCodec.writeMultiResults(out, List.of(CREATE, new Request.Delete("/b", 0), CREATE2), failed);
+        MultiReplyCodec.write(out, List.of(CREATE, new Request.Delete("/b", 0), CREATE2), failed);
         String golden = "ffffffff 00 00000000 00000000 | ffffffff 00 ffffff9b ffffff9b | ffffffff 00 fffffffe fffffffe"
                 + "| ffffffff 01 ffffffff";
         assertWritten(golden, out);
-        assertEquals(failed, ReplyFieldCodec.readMultiResults(reader(golden)));
+        assertEquals(failed, MultiReplyCodec.read(reader(golden)));
     }
 
     @Test
     void unknownErrorCodesAreAccepted() throws MalformedFrameException {
         assertEquals(
                 List.of(new OpResult.Failed(ErrorCode.SYSTEM_ERROR)),
-                ReplyFieldCodec.readMultiResults(reader("ffffffff 00 fffffc18 fffffc18" + END)));
+                MultiReplyCodec.read(reader("ffffffff 00 fffffc18 fffffc18" + END)));
     }
 
     @Test
     void resultsOfUnknownTypesAreRefused() {
+        assertThrows(MalformedFrameException.class, () -> MultiReplyCodec.read(reader("00000010 00 00000000" + END)));
         assertThrows(
-                MalformedFrameException.class,
-                () -> ReplyFieldCodec.readMultiResults(reader("00000010 00 00000000" + END)));
-        assertThrows(
-                MalformedFrameException.class,
-                () -> ReplyFieldCodec.readReadResults(reader("00000001 00 00000000" + END)));
-        assertThrows(
-                MalformedFrameException.class, () -> ReplyFieldCodec.readMultiResults(reader("00000002 00 00000000")));
+                MalformedFrameException.class, () -> MultiReplyCodec.readReads(reader("00000001 00 00000000" + END)));
+        assertThrows(MalformedFrameException.class, () -> MultiReplyCodec.read(reader("00000002 00 00000000")));
     }
 
     @Test
     void emptyListHasAnEmptyResult() throws MalformedFrameException {
-        ReplyFieldCodec.writeMultiResults(out, List.of(), List.of());
-        ReplyFieldCodec.writeReadResults(out, List.of());
+        MultiReplyCodec.write(out, List.of(), List.of());
+        MultiReplyCodec.writeReads(out, List.of());
         assertWritten(END + END, out);
-        assertEquals(List.of(), ReplyFieldCodec.readMultiResults(reader(END)));
-        assertEquals(List.of(), ReplyFieldCodec.readReadResults(reader(END)));
+        assertEquals(List.of(), MultiReplyCodec.read(reader(END)));
+        assertEquals(List.of(), MultiReplyCodec.readReads(reader(END)));
     }
 
     @Test
     void resultsThatDoNotMatchTheirOperationsAreRefused() {
         List<Request> one = List.of(CREATE2);
-        assertThrows(IllegalArgumentException.class, () -> ReplyFieldCodec.writeMultiResults(out, one, List.of()));
+        assertThrows(IllegalArgumentException.class, () -> MultiReplyCodec.write(out, one, List.of()));
         List<OpResult> withoutStat = List.of(new OpResult.Created("/a", null));
-        assertThrows(IllegalArgumentException.class, () -> ReplyFieldCodec.writeMultiResults(out, one, withoutStat));
+        assertThrows(IllegalArgumentException.class, () -> MultiReplyCodec.write(out, one, withoutStat));
     }
 
     @Test
@@ -182,13 +178,13 @@ class MultiTest {
                 new ReadResult.Children(List.of("x", "yz")),
                 new ReadResult.Failed(ErrorCode.NO_AUTH),
                 new ReadResult.Data(null, STAT));
-        ReplyFieldCodec.writeReadResults(out, results);
+        MultiReplyCodec.writeReads(out, results);
         String golden = "00000008 00 00000000 00000002 00000001 \"x\" 00000002 \"yz\""
                 + "| ffffffff 00 ffffff9a ffffff9a"
                 + ("| 00000004 00 00000000 ffffffff" + STAT_BYTES)
                 + END;
         assertWritten(golden, out);
-        assertEquals(results, ReplyFieldCodec.readReadResults(reader(golden)));
+        assertEquals(results, MultiReplyCodec.readReads(reader(golden)));
     }
 
     @Test

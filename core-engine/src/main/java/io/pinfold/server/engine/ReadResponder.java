@@ -7,6 +7,7 @@ import io.pinfold.server.tree.Authorizer;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.wire.JuteWriter;
+import io.pinfold.wire.MultiReplyCodec;
 import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
@@ -247,7 +248,7 @@ final class ReadResponder {
                 return;
             }
         }
-        ReplyFieldCodec.writeReadResults(out, List.of());
+        MultiReplyCodec.writeReads(out, List.of());
         out.endFrame(mark);
     }
 
@@ -255,10 +256,10 @@ final class ReadResponder {
         boolean data = op instanceof Request.GetData;
         Znode node = tree.get(data ? ((Request.GetData) op).path() : ((Request.GetChildren) op).path());
         if (node == null || !isReadable(node)) {
-            ReplyFieldCodec.writeReadError(out, node == null ? ErrorCode.NO_NODE : ErrorCode.NO_AUTH);
+            MultiReplyCodec.writeError(out, node == null ? ErrorCode.NO_NODE : ErrorCode.NO_AUTH);
             return;
         }
-        ReplyFieldCodec.beginReadResult(out, op.opCode());
+        MultiReplyCodec.beginRead(out, op.opCode());
         if (data) {
             writeData(out, node);
         } else {

@@ -9,6 +9,7 @@ import io.pinfold.server.engine.PendingRequest.Kind;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.wire.JuteWriter;
+import io.pinfold.wire.MultiReplyCodec;
 import io.pinfold.wire.OpCode;
 import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.ReplyFieldCodec;
@@ -117,7 +118,7 @@ final class RequestResponder {
         int mark = replies.beginReply(connection, xid);
         JuteWriter out = connection.out;
         if (request instanceof Request.Multi multi) {
-            ReplyFieldCodec.writeMultiResults(out, multi.ops(), results);
+            MultiReplyCodec.write(out, multi.ops(), results);
         } else if (request instanceof Request.Reconfig) {
             Znode config = tree.get("/zookeeper/config");
             if (config != null) {

@@ -3,6 +3,7 @@ package io.pinfold.testing.sim.oracle;
 import io.pinfold.ErrorCode;
 import io.pinfold.OpResult;
 import io.pinfold.wire.JuteWriter;
+import io.pinfold.wire.MultiReplyCodec;
 import io.pinfold.wire.OpCode;
 import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.ReplyFieldCodec;
@@ -58,7 +59,7 @@ final class LinearizableWrites implements Invariant {
     static byte @Nullable [] body(Request request, List<OpResult> results) {
         JuteWriter out = new JuteWriter(256);
         if (request instanceof Request.Multi multi) {
-            ReplyFieldCodec.writeMultiResults(out, multi.ops(), results);
+            MultiReplyCodec.write(out, multi.ops(), results);
             return out.toByteArray();
         }
         OpResult result = results.isEmpty() ? new OpResult.Deleted() : results.get(0);

@@ -5,6 +5,7 @@ import io.pinfold.ReadResult;
 import io.pinfold.Stat;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.MalformedFrameException;
+import io.pinfold.wire.MultiReplyCodec;
 import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
@@ -91,7 +92,7 @@ final class ReadIsStateAtZxid implements Invariant {
                     "ephemeral instead of " + expected + ' ',
                     paths);
         } else if (request instanceof Request.MultiRead batch && error == ErrorCode.OK) {
-            List<ReadResult> results = ReplyFieldCodec.readReadResults(body);
+            List<ReadResult> results = MultiReplyCodec.readReads(body);
             require(requestRecord, results.size() == batch.ops().size(), "results ", results.size());
             for (int i = 0; i < results.size(); i++) {
                 checkPart(requestRecord, state, batch.ops().get(i), results.get(i));

@@ -5,8 +5,8 @@ import io.pinfold.ErrorCode;
 import io.pinfold.OpResult;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.MalformedFrameException;
+import io.pinfold.wire.MultiReplyCodec;
 import io.pinfold.wire.OpCode;
-import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.ReplyHeader;
 import io.pinfold.wire.Request;
 import java.util.List;
@@ -62,7 +62,7 @@ final class RequestRecord {
             return List.of();
         }
         try {
-            List<OpResult> results = ReplyFieldCodec.readMultiResults(new JuteReader(body));
+            List<OpResult> results = MultiReplyCodec.read(new JuteReader(body));
             return !results.isEmpty() && results.get(0) instanceof OpResult.Failed ? results : List.of();
         } catch (MalformedFrameException e) {
             throw new Violation("replies can be read", this + ": " + e.getMessage());
