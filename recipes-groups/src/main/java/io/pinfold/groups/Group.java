@@ -117,8 +117,7 @@ public final class Group<T> implements AutoCloseable {
     public Membership<T> join(String id, T payload) throws InterruptedException {
         Blocking.failIfInterrupted();
         requireOpen();
-        return Joining.orTaken(
-                Joining.begin(client, path, codec, id, payload, false).await(), path, id);
+        return Joining.await(client, path, codec, id, payload, null);
     }
 
     /**
@@ -139,8 +138,7 @@ public final class Group<T> implements AutoCloseable {
         requireNonNull(patience, "patience");
         Blocking.failIfInterrupted();
         requireOpen();
-        return Joining.orTaken(
-                Joining.begin(client, path, codec, id, payload, true).await(patience), path, id);
+        return Joining.await(client, path, codec, id, payload, patience);
     }
 
     /**

@@ -25,7 +25,7 @@ final class Joining {
      *
      * @param waits whether to wait while another member has the id
      */
-    static <T> PendingAcquire<Membership<T>> begin(
+    private static <T> PendingAcquire<Membership<T>> begin(
             RecipeClient client, String group, Codec<T> codec, String id, T payload, boolean waits) {
         requireNonNull(id, "id");
         String path = ChildPath.of(group, id);
@@ -58,6 +58,18 @@ final class Joining {
     }
 
     /**
+     * Joins, and waits for the membership.
+     *
+     * @param timeout how long to wait while another member has the id; null fails at once
+     */
+    static <T> Membership<T> await(
+            RecipeClient client, String group, Codec<T> codec, String id, T payload, @Nullable Duration timeout)
+            throws InterruptedException {
+        PendingAcquire<Membership<T>> joining = begin(client, group, codec, id, payload, timeout != null);
+        return orTaken(timeout == null ? joining.await() : joining.await(timeout), group, id);
+    }
+
+    /**
      * Joins without blocking.
      *
      * @param timeout how long to wait while another member has the id; null fails at once
@@ -79,7 +91,7 @@ final class Joining {
     }
 
     /** {@return the membership; throws an exception if there is none} */
-    static <T> Membership<T> orTaken(Optional<Membership<T>> joined, String group, String id) {
+    private static <T> Membership<T> orTaken(Optional<Membership<T>> joined, String group, String id) {
         return joined.orElseThrow(() -> new DuplicateMemberException(id, ChildPath.of(group, id)));
     }
 }

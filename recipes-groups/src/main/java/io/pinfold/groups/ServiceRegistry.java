@@ -109,14 +109,7 @@ public final class ServiceRegistry {
     public Registration register(ServiceInstance instance) throws InterruptedException {
         Blocking.failIfInterrupted();
         ServiceInstance dated = dated(instance);
-        String service = path(dated.service());
-        return new Registration(
-                Joining.orTaken(
-                        Joining.begin(client, service, json, dated.id(), dated, false)
-                                .await(),
-                        service,
-                        dated.id()),
-                dated);
+        return new Registration(Joining.await(client, path(dated.service()), json, dated.id(), dated, null), dated);
     }
 
     /**
@@ -138,14 +131,7 @@ public final class ServiceRegistry {
         requireNonNull(timeout, "timeout");
         Blocking.failIfInterrupted();
         ServiceInstance dated = dated(instance);
-        String service = path(dated.service());
-        return new Registration(
-                Joining.orTaken(
-                        Joining.begin(client, service, json, dated.id(), dated, true)
-                                .await(timeout),
-                        service,
-                        dated.id()),
-                dated);
+        return new Registration(Joining.await(client, path(dated.service()), json, dated.id(), dated, timeout), dated);
     }
 
     /**
