@@ -38,23 +38,12 @@ public record Policy(
     /** Creates a policy that does not allow changes of the members. */
     public Policy(
             boolean aclsEnforced, String superDigest, boolean extendedTypes, boolean quotasEnforced, Removal removal) {
-        this(aclsEnforced, superDigest, extendedTypes, quotasEnforced, false, removal);
-    }
-
-    /** Creates a policy without read-only mode. */
-    public Policy(
-            boolean aclsEnforced,
-            String superDigest,
-            boolean extendedTypes,
-            boolean quotasEnforced,
-            boolean reconfigEnabled,
-            Removal removal) {
         this(
                 aclsEnforced,
                 Login.DEFAULT.withSuperDigest(superDigest),
                 extendedTypes,
                 quotasEnforced,
-                reconfigEnabled,
+                false,
                 false,
                 removal);
     }

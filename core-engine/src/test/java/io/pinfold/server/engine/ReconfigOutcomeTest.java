@@ -22,7 +22,8 @@ class ReconfigOutcomeTest {
     private static final int SEEDS = Integer.getInteger("pinfold.seeds", 150);
     private static final int FIRST = 11;
     private static final List<String> PAIRS = List.of("12", "13", "23");
-    private static final Policy POLICY = new Policy(false, "", false, false, true, Policy.DEFAULT.removal());
+    private static final Policy POLICY =
+            new Policy(false, Policy.Login.DEFAULT, false, false, true, false, Policy.DEFAULT.removal());
 
     private int done;
     private int refused;

@@ -17,8 +17,10 @@ import org.junit.jupiter.api.Test;
 
 /** The members are changed by requests of clients, as with Apache ZooKeeper. */
 class ReconfigTest {
-    private static final Policy OPEN = new Policy(false, "", false, false, true, Policy.DEFAULT.removal());
-    private static final Policy CLOSED = new Policy(true, "", false, false, true, Policy.DEFAULT.removal());
+    private static final Policy OPEN =
+            new Policy(false, Policy.Login.DEFAULT, false, false, true, false, Policy.DEFAULT.removal());
+    private static final Policy CLOSED =
+            new Policy(true, Policy.Login.DEFAULT, false, false, true, false, Policy.DEFAULT.removal());
 
     private final EngineTeam team = new EngineTeam(3, OPEN);
 
