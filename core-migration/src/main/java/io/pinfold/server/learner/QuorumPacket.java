@@ -1,11 +1,12 @@
 package io.pinfold.server.learner;
 
 import io.pinfold.AuthId;
+import io.pinfold.wire.JuteWriter;
+import io.pinfold.wire.ReplyFieldCodec;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -75,23 +76,16 @@ public record QuorumPacket(int type, long zxid, byte @Nullable [] data, List<Aut
 
     /** Sends the packet at once. */
     public void write(DataOutputStream out) throws IOException {
-        out.writeInt(type);
-        out.writeLong(zxid);
-        out.writeInt(data == null ? -1 : data.length);
-        if (data != null) {
-            out.write(data);
+        JuteWriter packet = new JuteWriter();
+        packet.writeInt(type);
+        packet.writeLong(zxid);
+        packet.writeBuffer(data);
+        if (identities.isEmpty()) {
+            packet.writeInt(-1);
+        } else {
+            ReplyFieldCodec.writeAuthIds(packet, identities);
         }
-        out.writeInt(identities.isEmpty() ? -1 : identities.size());
-        for (AuthId identity : identities) {
-            writeText(identity.scheme(), out);
-            writeText(identity.id(), out);
-        }
+        out.write(packet.array(), 0, packet.size());
         out.flush();
-    }
-
-    private static void writeText(String text, DataOutputStream out) throws IOException {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        out.writeInt(bytes.length);
-        out.write(bytes);
     }
 }
