@@ -8,6 +8,7 @@ import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.Watcher;
+import io.pinfold.internal.Futures;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -88,9 +89,7 @@ public final class LeasedNodes {
 
     /** Runs in the releasing thread, so that its later requests follow the deletions. */
     private void giveBack() {
-        CompletableFuture<?>[] deletions =
-                paths.stream().map(async::deleteGuaranteed).toArray(CompletableFuture<?>[]::new);
-        CompletableFuture.allOf(deletions).whenComplete((nothing, failure) -> gone.complete(null));
+        Futures.map(paths, async::deleteGuaranteed).whenComplete((nothing, failure) -> gone.complete(null));
         executor.executeInline(this::forget);
     }
 

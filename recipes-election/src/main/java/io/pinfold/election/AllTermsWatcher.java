@@ -226,8 +226,7 @@ final class AllTermsWatcher implements LeaderWatcher {
     private void fail(int asked, @Nullable Throwable failure) {
         if (asked == round && !closed) {
             listed = false;
-            reports.failed(
-                    failure == null ? new IllegalStateException("The future completed without a result") : failure);
+            reports.failed(failure);
         }
     }
 }

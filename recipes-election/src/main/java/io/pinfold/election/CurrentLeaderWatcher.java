@@ -64,7 +64,7 @@ final class CurrentLeaderWatcher implements LeaderWatcher {
                 watched = path;
                 async.exists(path, watcher).whenComplete((stat, missed) -> onDirectoryChecked(asked, stat, missed));
             } else {
-                fail(failure);
+                reports.failed(failure);
             }
             return;
         }
@@ -89,7 +89,7 @@ final class CurrentLeaderWatcher implements LeaderWatcher {
             return;
         }
         if (stat == null) {
-            fail(failure);
+            reports.failed(failure);
         } else if (stat.isPresent()) {
             findLeader();
         } else {
@@ -110,15 +110,11 @@ final class CurrentLeaderWatcher implements LeaderWatcher {
         } else if (failure instanceof NoNodeException) {
             findLeader();
         } else {
-            fail(failure);
+            reports.failed(failure);
         }
     }
 
     private boolean isOver(int asked) {
         return asked != round || closed;
-    }
-
-    private void fail(@Nullable Throwable failure) {
-        reports.failed(failure == null ? new IllegalStateException("The future completed without a result") : failure);
     }
 }

@@ -305,7 +305,7 @@ public final class LeaderObserver implements AutoCloseable {
         }
     }
 
-    private void failed(Throwable failure) {
+    private void failed(@Nullable Throwable failure) {
         if (closed) {
             return;
         }
@@ -373,7 +373,7 @@ public final class LeaderObserver implements AutoCloseable {
         }
 
         @Override
-        public void failed(Throwable failure) {
+        public void failed(@Nullable Throwable failure) {
             LeaderObserver.this.failed(failure);
         }
     }

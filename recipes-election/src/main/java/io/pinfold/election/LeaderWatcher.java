@@ -1,6 +1,7 @@
 package io.pinfold.election;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A way to find the leader. Confined to its observer's executor. */
 interface LeaderWatcher {
@@ -8,7 +9,7 @@ interface LeaderWatcher {
     interface Reports {
         void saw(Optional<Leader> leader);
 
-        void failed(Throwable failure);
+        void failed(@Nullable Throwable failure);
     }
 
     /** Finds the leader, and reports later changes. Replaces an earlier search. */

@@ -8,11 +8,11 @@ import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
+import io.pinfold.internal.Futures;
 import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,14 +70,7 @@ final class ClaimRemoval {
             finish(); // the server deletes both znodes
             return;
         }
-        SyncedRead.of(
-                        context.async(),
-                        claim,
-                        () -> own(claim)
-                                .thenCombine(
-                                        own(marker),
-                                        (one, other) ->
-                                                Stream.concat(one, other).toList()))
+        SyncedRead.of(context.async(), claim, () -> Futures.filter(List.of(claim, marker), this::isOwn))
                 .whenComplete((left, failure) -> {
                     if (left == null) {
                         again(failure);
@@ -89,11 +82,10 @@ final class ClaimRemoval {
                 });
     }
 
-    private CompletableFuture<Stream<String>> own(String znode) {
+    private CompletableFuture<Boolean> isOwn(String znode) {
         return context.async()
                 .exists(znode, null)
-                .thenApply(stat ->
-                        stat.stream().filter(found -> found.czxid() == token).map(found -> znode));
+                .thenApply(stat -> stat.isPresent() && stat.get().czxid() == token);
     }
 
     private void delete(List<String> znodes) {
