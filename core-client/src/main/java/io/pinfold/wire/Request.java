@@ -471,45 +471,9 @@ public sealed interface Request {
     }
 
     /**
-     * Sets one-shot watches again on a new connection; the server sends the missed events at once.
+     * Sets watches again on a new connection; the server sends the missed one-shot events at once.
      *
-     * @param relativeZxid the last zxid that the client has seen; later changes were missed
-     * @param data paths of watches on data
-     * @param exist paths of watches on znodes that did not exist
-     * @param child paths of watches on children
-     */
-    record SetWatches(long relativeZxid, List<String> data, List<String> exist, List<String> child) implements Request {
-        /**
-         * Copies the lists.
-         *
-         * @param relativeZxid the last zxid that the client has seen
-         * @param data paths of watches on data
-         * @param exist paths of watches on znodes that did not exist
-         * @param child paths of watches on children
-         */
-        public SetWatches {
-            data = List.copyOf(data);
-            exist = List.copyOf(exist);
-            child = List.copyOf(child);
-        }
-
-        @Override
-        public OpCode opCode() {
-            return OpCode.SET_WATCHES;
-        }
-
-        @Override
-        public void write(JuteWriter out) {
-            out.writeLong(relativeZxid);
-            ReplyFieldCodec.writeStrings(out, data);
-            ReplyFieldCodec.writeStrings(out, exist);
-            ReplyFieldCodec.writeStrings(out, child);
-        }
-    }
-
-    /**
-     * Sets watches of every kind again on a new connection; the server sends the missed one-shot events at once.
-     *
+     * @param opCode {@code SET_WATCHES2}, or the older {@code SET_WATCHES}, which has no persistent watches
      * @param relativeZxid the last zxid that the client has seen; later changes were missed
      * @param data paths of watches on data
      * @param exist paths of watches on znodes that did not exist
@@ -517,7 +481,8 @@ public sealed interface Request {
      * @param persistent paths of persistent watches
      * @param persistentRecursive paths of persistent watches on whole subtrees
      */
-    record SetWatches2(
+    record SetWatches(
+            OpCode opCode,
             long relativeZxid,
             List<String> data,
             List<String> exist,
@@ -528,6 +493,7 @@ public sealed interface Request {
         /**
          * Copies the lists.
          *
+         * @param opCode the form of the request
          * @param relativeZxid the last zxid that the client has seen
          * @param data paths of watches on data
          * @param exist paths of watches on znodes that did not exist
@@ -535,7 +501,7 @@ public sealed interface Request {
          * @param persistent paths of persistent watches
          * @param persistentRecursive paths of persistent watches on whole subtrees
          */
-        public SetWatches2 {
+        public SetWatches {
             data = List.copyOf(data);
             exist = List.copyOf(exist);
             child = List.copyOf(child);
@@ -543,9 +509,9 @@ public sealed interface Request {
             persistentRecursive = List.copyOf(persistentRecursive);
         }
 
-        @Override
-        public OpCode opCode() {
-            return OpCode.SET_WATCHES2;
+        /** Creates a request in the older form. */
+        public SetWatches(long relativeZxid, List<String> data, List<String> exist, List<String> child) {
+            this(OpCode.SET_WATCHES, relativeZxid, data, exist, child, List.of(), List.of());
         }
 
         @Override
@@ -554,8 +520,10 @@ public sealed interface Request {
             ReplyFieldCodec.writeStrings(out, data);
             ReplyFieldCodec.writeStrings(out, exist);
             ReplyFieldCodec.writeStrings(out, child);
-            ReplyFieldCodec.writeStrings(out, persistent);
-            ReplyFieldCodec.writeStrings(out, persistentRecursive);
+            if (opCode == OpCode.SET_WATCHES2) {
+                ReplyFieldCodec.writeStrings(out, persistent);
+                ReplyFieldCodec.writeStrings(out, persistentRecursive);
+            }
         }
     }
 

@@ -37,8 +37,7 @@ public final class RequestCodec {
             case ADD_WATCH -> new Request.AddWatch(in.readPath(), in.readInt());
             case CHECK_WATCHES -> new Request.CheckWatches(in.readPath(), in.readInt());
             case REMOVE_WATCHES -> new Request.RemoveWatches(in.readPath(), in.readInt());
-            case SET_WATCHES -> readSetWatches(in);
-            case SET_WATCHES2 -> readSetWatches2(in);
+            case SET_WATCHES, SET_WATCHES2 -> readSetWatches(op, in);
             case AUTH -> new Request.Auth(in.readInt(), in.readText(), in.readBytes());
             case SASL -> new Request.Sasl(in.readBytes());
             case GET_EPHEMERALS -> new Request.GetEphemerals(in.readText());
@@ -61,22 +60,15 @@ public final class RequestCodec {
                 op == OpCode.CREATE_TTL ? in.readLong() : -1);
     }
 
-    private static Request.SetWatches readSetWatches(JuteReader in) throws MalformedFrameException {
+    private static Request.SetWatches readSetWatches(OpCode op, JuteReader in) throws MalformedFrameException {
         return new Request.SetWatches(
-                in.readLong(),
-                ReplyFieldCodec.readStrings(in),
-                ReplyFieldCodec.readStrings(in),
-                ReplyFieldCodec.readStrings(in));
-    }
-
-    private static Request.SetWatches2 readSetWatches2(JuteReader in) throws MalformedFrameException {
-        return new Request.SetWatches2(
+                op,
                 in.readLong(),
                 ReplyFieldCodec.readStrings(in),
                 ReplyFieldCodec.readStrings(in),
                 ReplyFieldCodec.readStrings(in),
-                ReplyFieldCodec.readStrings(in),
-                ReplyFieldCodec.readStrings(in));
+                op == OpCode.SET_WATCHES2 ? ReplyFieldCodec.readStrings(in) : List.of(),
+                op == OpCode.SET_WATCHES2 ? ReplyFieldCodec.readStrings(in) : List.of());
     }
 
     /**

@@ -62,7 +62,8 @@ final class RandomRecords {
             case SASL -> new Request.Sasl(bytes(random.nextInt(40)));
             case SET_WATCHES -> new Request.SetWatches(random.nextLong(), texts(), texts(), texts());
             case SET_WATCHES2 ->
-                new Request.SetWatches2(random.nextLong(), texts(), texts(), texts(), texts(), texts());
+                new Request.SetWatches(
+                        OpCode.SET_WATCHES2, random.nextLong(), texts(), texts(), texts(), texts(), texts());
             case GET_EPHEMERALS -> new Request.GetEphemerals(text());
             case GET_ALL_CHILDREN_NUMBER -> new Request.GetAllChildrenNumber(text());
             case ADD_WATCH -> new Request.AddWatch(text(), random.nextInt());

@@ -90,8 +90,14 @@ class RequestGoldenTest {
                         "0000000000000055 | 00000001 00000002 \"/d\" | 00000002 00000002 \"/e\" 00000002 \"/f\""
                                 + "| 00000000"),
                 golden(
-                        new Request.SetWatches2(
-                                1, List.of(), List.of("/e"), List.of("/c"), List.of("/p"), List.of("/r")),
+                        new Request.SetWatches(
+                                OpCode.SET_WATCHES2,
+                                1,
+                                List.of(),
+                                List.of("/e"),
+                                List.of("/c"),
+                                List.of("/p"),
+                                List.of("/r")),
                         "0000000000000001 | 00000000 | 00000001 00000002 \"/e\" | 00000001 00000002 \"/c\""
                                 + "| 00000001 00000002 \"/p\" | 00000001 00000002 \"/r\""),
                 golden(new Request.GetEphemerals("/x"), "00000002 \"/x\""),

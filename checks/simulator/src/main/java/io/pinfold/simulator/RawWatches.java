@@ -1,6 +1,7 @@
 package io.pinfold.simulator;
 
 import io.pinfold.WatchEvent;
+import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.util.List;
 import java.util.TreeSet;
@@ -69,8 +70,8 @@ final class RawWatches {
     }
 
     Request renewal(long seenZxid) {
-        return new Request.SetWatches2(
-                seenZxid, list(data), list(exist), list(child), list(persistent), list(recursive));
+        return new Request.SetWatches(
+                OpCode.SET_WATCHES2, seenZxid, list(data), list(exist), list(child), list(persistent), list(recursive));
     }
 
     private static List<String> list(TreeSet<String> paths) {

@@ -1,5 +1,6 @@
 package io.pinfold.client.session;
 
+import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,8 @@ record WatchBatch(Request request, List<String> persistent, List<String> recursi
             // Servers before 3.6 support only the older form, which is enough for one-shot watches.
             Request request = persistent.isEmpty() && recursive.isEmpty()
                     ? new Request.SetWatches(lastZxid, data, absent, children)
-                    : new Request.SetWatches2(lastZxid, data, absent, children, persistent, recursive);
+                    : new Request.SetWatches(
+                            OpCode.SET_WATCHES2, lastZxid, data, absent, children, persistent, recursive);
             batches.add(new WatchBatch(request, List.copyOf(persistent), List.copyOf(recursive)));
             begin();
         }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.ErrorCode;
 import io.pinfold.client.session.WatchRequest.Kind;
 import io.pinfold.wire.JuteWriter;
+import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,8 @@ class WatchesTest {
         watch(Kind.RECURSIVE, "/r", two, -101);
         reattach();
         assertEquals(
-                new Request.SetWatches2(102, List.of(), List.of(), List.of(), List.of("/p"), List.of("/r")),
+                new Request.SetWatches(
+                        OpCode.SET_WATCHES2, 102, List.of(), List.of(), List.of(), List.of("/p"), List.of("/r")),
                 harness.nextRequest(-8));
         assertEquals(List.of(), events);
 
@@ -128,10 +130,8 @@ class WatchesTest {
             JuteWriter out = new JuteWriter();
             seen.request().write(out);
             assertTrue(out.size() <= (128 << 10) + 64, "a batch of " + out.size() + " bytes");
-            if (seen.request() instanceof Request.SetWatches old) {
-                paths += old.data().size();
-            } else if (seen.request() instanceof Request.SetWatches2 newer) {
-                paths += newer.data().size() + newer.persistentRecursive().size();
+            if (seen.request() instanceof Request.SetWatches set) {
+                paths += set.data().size() + set.persistentRecursive().size();
             }
         }
         assertEquals(count, paths);
@@ -153,7 +153,8 @@ class WatchesTest {
         harness.attach(99, SessionHarness.TIMEOUT_MILLIS);
 
         assertEquals(
-                new Request.SetWatches2(0, List.of(), List.of(), List.of(), List.of("/p"), List.of()),
+                new Request.SetWatches(
+                        OpCode.SET_WATCHES2, 0, List.of(), List.of(), List.of(), List.of("/p"), List.of()),
                 harness.nextRequest(-8));
         harness.reply(-8, 0);
         assertEquals(List.of("one WATCH_LOST /data", "two RESYNC /p"), events);

@@ -84,8 +84,7 @@ final class ReadResponder {
             case ADD_WATCH -> watches.add(connection, xid, (Request.AddWatch) request);
             case CHECK_WATCHES -> watches.check(connection, xid, (Request.CheckWatches) request);
             case REMOVE_WATCHES -> watches.remove(connection, xid, (Request.RemoveWatches) request);
-            case SET_WATCHES -> watches.restore(connection, xid, (Request.SetWatches) request);
-            case SET_WATCHES2 -> watches.restore(connection, xid, (Request.SetWatches2) request);
+            case SET_WATCHES, SET_WATCHES2 -> watches.restore(connection, xid, (Request.SetWatches) request);
             default -> throw new IllegalStateException(request.opCode() + " is no read");
         }
     }

@@ -236,19 +236,11 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
         replies.reply(connection, xid, found ? ErrorCode.OK : missing);
     }
 
-    void restore(Connection connection, int xid, Request.SetWatches old) {
-        restore(
-                connection,
-                xid,
-                new Request.SetWatches2(
-                        old.relativeZxid(), old.data(), old.exist(), old.child(), List.of(), List.of()));
-    }
-
     /**
      * Restores the watches of a client that reconnected, and sends the events that it missed. Sets all watches or none. Each path counts
      * as a new watch, although a few may already exist or fire at once.
      */
-    void restore(Connection connection, int xid, Request.SetWatches2 request) {
+    void restore(Connection connection, int xid, Request.SetWatches request) {
         List<String> all = Stream.of(
                         request.data(),
                         request.exist(),

@@ -126,7 +126,8 @@ public final class FuzzedInput {
             case CHECK_WATCHES -> new Request.CheckWatches(path(), below(7));
             case REMOVE_WATCHES -> new Request.RemoveWatches(path(), below(7));
             case SET_WATCHES -> new Request.SetWatches(version(), paths(), paths(), paths());
-            case SET_WATCHES2 -> new Request.SetWatches2(version(), paths(), paths(), paths(), paths(), paths());
+            case SET_WATCHES2 ->
+                new Request.SetWatches(OpCode.SET_WATCHES2, version(), paths(), paths(), paths(), paths(), paths());
             case AUTH ->
                 new Request.Auth(
                         0, one("digest", "ip", "digest", "x"), text("user:").getBytes(StandardCharsets.UTF_8));

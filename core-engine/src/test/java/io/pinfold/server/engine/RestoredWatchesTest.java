@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.server.engine.EngineHarness.Client;
 import io.pinfold.server.tree.DataTree;
+import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +122,10 @@ class RestoredWatchesTest {
     void persistentWatchesAreSetAgainAndReportNoMissedChange() {
         long seen = create("/a");
         create("/a/b");
-        returning.send(-8, new Request.SetWatches2(seen, List.of(), List.of(), List.of(), List.of("/a"), List.of("/")));
+        returning.send(
+                -8,
+                new Request.SetWatches(
+                        OpCode.SET_WATCHES2, seen, List.of(), List.of(), List.of(), List.of("/a"), List.of("/")));
         harness.settle();
         assertEquals(List.of("-8 0"), returning.received());
 
@@ -241,14 +245,16 @@ class RestoredWatchesTest {
     void restoringTooManyWatchesSetsNone() {
         Client client = harness.session();
         List<String> paths = IntStream.range(0, 99).mapToObj(i -> "/n" + i).toList();
-        client.send(new Request.SetWatches2(0, List.of(), paths, List.of(), List.of("/p"), List.of("/q")));
+        client.send(new Request.SetWatches(
+                OpCode.SET_WATCHES2, 0, List.of(), paths, List.of(), List.of("/p"), List.of("/q")));
         client.send(new Request.SetWatches(0, List.of("/1", "/2"), paths, List.of()));
         harness.settle();
 
         assertEquals(List.of("1 -7", "2 -7"), client.received());
         assertTrue(harness.engine.describe().contains(" watches=0 "), harness.engine.describe());
 
-        client.send(new Request.SetWatches2(0, List.of(), paths, List.of(), List.of("/p"), List.of()));
+        client.send(
+                new Request.SetWatches(OpCode.SET_WATCHES2, 0, List.of(), paths, List.of(), List.of("/p"), List.of()));
         harness.settle();
         assertEquals(List.of("3 0"), client.received());
         assertTrue(harness.engine.describe().contains(" watches=100 "), harness.engine.describe());

@@ -63,8 +63,6 @@ final class WatchBeforeRead implements Invariant {
             expected.remove(remove.path(), remove.type());
         } else if (request instanceof Request.SetWatches set) {
             expected.restore(state, set.relativeZxid(), set.data(), set.exist(), set.child());
-        } else if (request instanceof Request.SetWatches2 set) {
-            expected.restore(state, set.relativeZxid(), set.data(), set.exist(), set.child());
             expected.persistent.addAll(set.persistent());
             expected.recursive.addAll(set.persistentRecursive());
         } else if (requestRecord.request.opCode() == OpCode.CLOSE_SESSION) {
