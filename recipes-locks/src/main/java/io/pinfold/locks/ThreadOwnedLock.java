@@ -50,15 +50,7 @@ public final class ThreadOwnedLock implements Lock {
     @Override
     public void lock() {
         local.enter();
-        boolean done = false;
-        try {
-            if (isFirstHold()) {
-                lease = acquireUninterruptibly();
-            }
-            done = true;
-        } finally {
-            undoUnless(done);
-        }
+        hold(() -> Optional.of(acquireUninterruptibly()));
     }
 
     /**
@@ -69,15 +61,7 @@ public final class ThreadOwnedLock implements Lock {
     @Override
     public void lockInterruptibly() throws InterruptedException {
         local.tryEnter(ChronoUnit.FOREVER.getDuration());
-        boolean done = false;
-        try {
-            if (isFirstHold()) {
-                lease = distributed.acquire();
-            }
-            done = true;
-        } finally {
-            undoUnless(done);
-        }
+        hold(() -> Optional.of(distributed.acquire()));
     }
 
     /**
@@ -88,18 +72,12 @@ public final class ThreadOwnedLock implements Lock {
      */
     @Override
     public boolean tryLock() {
-        if (!local.tryEnter()) {
-            return false;
-        }
-        boolean done = false;
         try {
-            done = !isFirstHold() || took(distributed.tryAcquire());
+            return local.tryEnter() && hold(distributed::tryAcquire);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } finally {
-            undoUnless(done);
+            return false;
         }
-        return done;
     }
 
     /**
@@ -111,17 +89,8 @@ public final class ThreadOwnedLock implements Lock {
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         Duration timeout = Duration.ofNanos(unit.toNanos(time));
         long begun = clock.getAsLong();
-        if (!local.tryEnter(timeout)) {
-            return false;
-        }
-        boolean done = false;
-        try {
-            Duration left = timeout.minusNanos(clock.getAsLong() - begun);
-            done = !isFirstHold() || took(distributed.tryAcquire(left));
-        } finally {
-            undoUnless(done);
-        }
-        return done;
+        return local.tryEnter(timeout)
+                && hold(() -> distributed.tryAcquire(timeout.minusNanos(clock.getAsLong() - begun)));
     }
 
     /**
@@ -194,9 +163,25 @@ public final class ThreadOwnedLock implements Lock {
         return mine == null;
     }
 
-    private boolean took(Optional<? extends Lease> taken) {
-        taken.ifPresent(given -> lease = given);
-        return taken.isPresent();
+    /** Acquires the distributed lock; empty if it is not available. */
+    private interface Acquisition<X extends Exception> {
+        Optional<? extends Lease> acquire() throws X;
+    }
+
+    /** Acquires the lease for a thread's first hold. {@return whether it holds the lock} If not, its local turn ends. */
+    private <X extends Exception> boolean hold(Acquisition<X> acquisition) throws X {
+        boolean holds = false;
+        try {
+            if (isFirstHold()) {
+                lease = acquisition.acquire().orElse(null);
+            }
+            holds = lease != null;
+            return holds;
+        } finally {
+            if (!holds) {
+                local.leave();
+            }
+        }
     }
 
     /** Queues again if a lease is lost before this thread gets it. */
@@ -209,12 +194,6 @@ public final class ThreadOwnedLock implements Lock {
                     throw Failures.rethrown(e);
                 }
             }
-        }
-    }
-
-    private void undoUnless(boolean done) {
-        if (!done) {
-            local.leave();
         }
     }
 
