@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Subscription;
 import io.pinfold.framework.Codec;
+import io.pinfold.framework.Failures;
 import io.pinfold.framework.Waiting;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
@@ -77,15 +78,8 @@ public final class DistributedCounter implements AutoCloseable {
      * @return a future that completes like {@link #addAndGet(long)}, on the client's callback executor
      */
     public CompletableFuture<Long> addAsync(long delta) {
-        CompletableFuture<Long> added = new CompletableFuture<>();
-        value.computeAsync(number -> Math.addExact(number, delta)).whenComplete((after, failure) -> {
-            if (after != null) {
-                added.complete(after.value());
-            } else {
-                added.completeExceptionally(failure);
-            }
-        });
-        return added;
+        return Failures.unwrapped(
+                value.computeAsync(number -> Math.addExact(number, delta)).thenApply(Versioned::value));
     }
 
     /** {@return the number after adding 1, like {@link #addAndGet(long)}} */

@@ -209,15 +209,7 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
 
     /** {@return a future for the user, which runs dependent code on another executor and can be cancelled} */
     private <T> CompletableFuture<T> answer(CompletableFuture<T> work) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        work.whenComplete((result, failure) -> callbacks.execute(() -> {
-            if (failure == null) {
-                answer.complete(result);
-            } else {
-                answer.completeExceptionally(Failures.innermost(failure));
-            }
-        }));
-        return answer;
+        return Failures.unwrapped(work.whenCompleteAsync((result, failure) -> {}, callbacks));
     }
 
     @Override

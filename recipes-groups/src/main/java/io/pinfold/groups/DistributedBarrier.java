@@ -13,6 +13,7 @@ import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.framework.TreeSnapshot;
 import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
 import java.nio.charset.StandardCharsets;
@@ -157,21 +158,14 @@ public final class DistributedBarrier {
     private CompletableFuture<Void> whenRaised(Runnable ifLowered) {
         WatchedTree tree =
                 WatchedTree.builder(client, path).maxDepth(0).withoutData().build();
-        CompletableFuture<Void> raised = new CompletableFuture<>();
-        tree.when(snapshot -> {
-                    if (snapshot.size() > 0) {
-                        ifLowered.run();
-                    }
-                    // A server without a quorum may have missed that the barrier was lowered.
-                    return snapshot.size() == 0 && tree.freshness().live();
-                })
-                .whenComplete((snapshot, failure) -> {
-                    if (snapshot != null) {
-                        raised.complete(null);
-                    } else {
-                        raised.completeExceptionally(Failures.causeOf(failure));
-                    }
-                });
+        CompletableFuture<TreeSnapshot> gone = tree.when(snapshot -> {
+            if (snapshot.size() > 0) {
+                ifLowered.run();
+            }
+            // A server without a quorum may have missed that the barrier was lowered.
+            return snapshot.size() == 0 && tree.freshness().live();
+        });
+        CompletableFuture<Void> raised = Failures.unwrapped(gone.thenApply(snapshot -> null));
         raised.whenComplete((done, failure) -> tree.close());
         return raised;
     }

@@ -127,14 +127,8 @@ public final class DistributedDoubleBarrier {
 
     private CompletableFuture<DoubleBarrierEntry> enterAsync(Runnable othersMissing) {
         Round round = new Round(othersMissing);
-        CompletableFuture<DoubleBarrierEntry> entered = new CompletableFuture<>();
-        round.entered().whenComplete((done, failure) -> {
-            if (failure == null) {
-                entered.complete(round);
-            } else {
-                entered.completeExceptionally(Failures.causeOf(failure));
-            }
-        });
+        CompletableFuture<DoubleBarrierEntry> entered =
+                Failures.unwrapped(round.entered().thenApply(done -> round));
         entered.whenComplete((entry, failure) -> {
             if (failure != null) {
                 round.giveUp();

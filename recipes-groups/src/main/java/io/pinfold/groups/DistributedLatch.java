@@ -84,22 +84,16 @@ public final class DistributedLatch {
         }
         AsyncClient async = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
         String wanted = Integer.toString(count);
-        CompletableFuture<DistributedLatch> open = new CompletableFuture<>();
-        RetryingCalls.create(
+        CompletableFuture<String> stored = RetryingCalls.create(
                         async, path, wanted.getBytes(StandardCharsets.US_ASCII), CreateOptions.PERSISTENT.withParents())
-                .thenCompose(made -> made ? CompletableFuture.completedFuture(wanted) : read(async, path))
-                .whenComplete((text, failure) -> {
-                    if (failure != null) {
-                        open.completeExceptionally(Failures.causeOf(failure));
-                    } else if (text.equals(wanted)) {
-                        open.complete(new DistributedLatch(client, path, count));
-                    } else {
-                        open.completeExceptionally(new IllegalStateException(
-                                path + " is not a latch for " + count + " names: its data are \"" + text
-                                        + "\". All processes must open it with the same count"));
-                    }
-                });
-        return open;
+                .thenCompose(made -> made ? CompletableFuture.completedFuture(wanted) : read(async, path));
+        return Failures.unwrapped(stored.thenApply(text -> {
+            if (!text.equals(wanted)) {
+                throw new IllegalStateException(path + " is not a latch for " + count + " names: its data are \"" + text
+                        + "\". All processes must open it with the same count");
+            }
+            return new DistributedLatch(client, path, count);
+        }));
     }
 
     private static CompletableFuture<String> read(AsyncClient async, String path) {
@@ -192,23 +186,18 @@ public final class DistributedLatch {
     private CompletableFuture<Void> whenOpen(Runnable ifClosed) {
         WatchedTree tree =
                 WatchedTree.builder(client, path).maxDepth(1).withoutData().build();
-        CompletableFuture<Void> open = new CompletableFuture<>();
-        tree.when(snapshot -> {
-                    boolean over = isGone(snapshot) || snapshot.size() - 1 >= count;
-                    if (!over) {
-                        ifClosed.run();
-                    }
-                    return over;
-                })
-                .whenComplete((snapshot, failure) -> {
-                    if (snapshot == null) {
-                        open.completeExceptionally(Failures.causeOf(failure));
-                    } else if (isGone(snapshot)) {
-                        open.completeExceptionally(new NoNodeException(path, "Somebody deleted the latch " + path));
-                    } else {
-                        open.complete(null);
-                    }
-                });
+        CompletableFuture<TreeSnapshot> ended = tree.when(snapshot -> {
+            boolean over = isGone(snapshot) || snapshot.size() - 1 >= count;
+            if (!over) {
+                ifClosed.run();
+            }
+            return over;
+        });
+        CompletableFuture<Void> open = Failures.unwrapped(ended.thenAccept(snapshot -> {
+            if (isGone(snapshot)) {
+                throw new NoNodeException(path, "Somebody deleted the latch " + path);
+            }
+        }));
         open.whenComplete((done, failure) -> tree.close());
         return open;
     }
