@@ -142,7 +142,7 @@ public final class AtomicValue<T> implements AutoCloseable {
 
     private <R> R await(PendingUpdate.Step<R> step) {
         writer.requireOutsideFunction();
-        return Waiting.forChange(() -> writer.change(step), path);
+        return Waiting.forChange(() -> writer.change(step, false), path);
     }
 
     /**
@@ -172,12 +172,12 @@ public final class AtomicValue<T> implements AutoCloseable {
      */
     public CompletableFuture<Versioned<T>> updateAsync(UnaryOperator<T> change) {
         requireNonNull(change, "change");
-        return writer.changeSlowly(step(change));
+        return writer.change(step(change), true);
     }
 
     /** Like {@link #updateAsync}, for a function that returns at once. */
     CompletableFuture<Versioned<T>> computeAsync(UnaryOperator<T> change) {
-        return writer.change(step(change));
+        return writer.change(step(change), false);
     }
 
     private PendingUpdate.Step<Versioned<T>> step(UnaryOperator<T> change) {

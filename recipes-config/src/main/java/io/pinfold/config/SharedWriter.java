@@ -33,18 +33,15 @@ final class SharedWriter {
         this.path = znode.path();
     }
 
-    /** {@return a future of the change's result; completes on the client's callback executor} */
-    <R> CompletableFuture<R> change(PendingUpdate.Step<R> step) {
+    /**
+     * {@return a future of the change's result; completes on the client's callback executor}
+     *
+     * @param mayTakeLong whether the step calls a function of the user
+     */
+    <R> CompletableFuture<R> change(PendingUpdate.Step<R> step, boolean mayTakeLong) {
         return closed.get()
                 ? CompletableFuture.failedFuture(refusal())
-                : forWriting().change(step);
-    }
-
-    /** Like {@link #change}, for a step with a function of the user, which may take long. */
-    <R> CompletableFuture<R> changeSlowly(PendingUpdate.Step<R> step) {
-        return closed.get()
-                ? CompletableFuture.failedFuture(refusal())
-                : forWriting().changeSlowly(step);
+                : forWriting().change(step, mayTakeLong);
     }
 
     private ValueWriter forWriting() {

@@ -104,16 +104,9 @@ final class ValueWriter {
     }
 
     /** {@return a future of the change's result; completes on the client's callback executor} */
-    <R> CompletableFuture<R> change(PendingUpdate.Step<R> step) {
-        return change(new PendingUpdate<>(step, false, client.runtime().nanoTime()));
-    }
-
-    /** Like {@link #change}, for a step with a function of the user, which may take long. */
-    <R> CompletableFuture<R> changeSlowly(PendingUpdate.Step<R> step) {
-        return change(new PendingUpdate<>(step, true, client.runtime().nanoTime()));
-    }
-
-    private <R> CompletableFuture<R> change(PendingUpdate<R> update) {
+    <R> CompletableFuture<R> change(PendingUpdate.Step<R> step, boolean mayTakeLong) {
+        PendingUpdate<R> update =
+                new PendingUpdate<>(step, mayTakeLong, client.runtime().nanoTime());
         open.incrementAndGet();
         executor.execute(() -> {
             waiting.add(update);

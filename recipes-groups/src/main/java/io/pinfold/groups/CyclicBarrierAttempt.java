@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -312,8 +313,8 @@ final class CyclicBarrierAttempt {
         arrive(now, state, version);
     }
 
-    /** Runs a transaction, and then checks the state again. */
-    private void run(AsyncClient calls, List<Op> ops, Answer answer) {
+    /** Runs a transaction, passes on its failure (null after a success), and then checks the state again. */
+    private void run(AsyncClient calls, List<Op> ops, Consumer<@Nullable PinfoldException> answer) {
         busy = true;
         calls.multi(ops).whenComplete((results, failure) -> {
             busy = false;
@@ -322,7 +323,7 @@ final class CyclicBarrierAttempt {
                 return;
             }
             PinfoldException cause = failure == null ? null : Failures.causeOf(failure);
-            answer.take(cause);
+            answer.accept(cause);
             if (!busy) {
                 checkStateAfter(cause);
             }
@@ -367,11 +368,5 @@ final class CyclicBarrierAttempt {
         if (own != null && !busy) {
             async.deleteGuaranteed(own);
         }
-    }
-
-    /** Receives the failure of a transaction; null if it succeeded. */
-    @FunctionalInterface
-    private interface Answer {
-        void take(@Nullable PinfoldException failure);
     }
 }

@@ -29,6 +29,7 @@ final class PutSubmitter<T> {
     private static final int OVERHEAD = 400;
 
     private final QueueContext context;
+    private final String root;
     private final ItemProducer producer;
     private final Codec<T> codec;
     private final int maxItems;
@@ -36,6 +37,7 @@ final class PutSubmitter<T> {
 
     PutSubmitter(QueueContext context, ItemProducer producer, QueueOptions<T> queueOptions) {
         this.context = context;
+        this.root = context.layout().root();
         this.producer = producer;
         this.codec = queueOptions.codec();
         this.maxItems = queueOptions.maxItems();
@@ -73,7 +75,7 @@ final class PutSubmitter<T> {
         boolean tooMany = maxItems > 0 && items.size() > maxItems;
         if (items.isEmpty() || tooMany) {
             throw new IllegalArgumentException("Cannot put " + items.size() + " items at once into "
-                    + context.layout().root() + ": a put has at least 1 item"
+                    + root + ": a put has at least 1 item"
                     + (maxItems > 0 ? " and at most " + maxItems : ""));
         }
         if (options.dedupKey() != null) {
@@ -85,7 +87,6 @@ final class PutSubmitter<T> {
 
     /** Some codecs encode null, so only one that fails shows a mistake. */
     private byte[] encode(T item) {
-        String root = context.layout().root();
         try {
             return requireNonNull(codec.encode(item), () -> "The codec of " + root + " returned null for an item");
         } catch (NullPointerException e) {
@@ -100,9 +101,9 @@ final class PutSubmitter<T> {
         if (bytes + (payloads.size() - 1L) * OVERHEAD > MAX_BYTES) {
             String what = payloads.size() == 1 ? "an item" : payloads.size() + " items";
             throw new BadArgumentsException(
-                    context.layout().root(),
+                    root,
                     "Cannot put " + what + " of " + bytes + " bytes into "
-                            + context.layout().root() + ": one transaction takes " + MAX_BYTES + " bytes at most, "
+                            + root + ": one transaction takes " + MAX_BYTES + " bytes at most, "
                             + OVERHEAD
                             + " for each further item included");
         }
@@ -116,17 +117,13 @@ final class PutSubmitter<T> {
         PendingPut pending = new PendingPut(context.layout(), id, first, others, options, along, waits, context.now());
         if (pending.bytes() > MAX_BYTES + MAX_KEY_BYTES) {
             throw new BadArgumentsException(
-                    context.layout().root(),
-                    "Cannot put " + pending.bytes() + " bytes into "
-                            + context.layout().root()
-                            + ", keys included: one transaction takes " + (MAX_BYTES + MAX_KEY_BYTES)
-                            + " at most. Use shorter keys");
+                    root,
+                    "Cannot put " + pending.bytes() + " bytes into " + root + ", keys included: one transaction takes "
+                            + (MAX_BYTES + MAX_KEY_BYTES) + " at most. Use shorter keys");
         }
         if (maxBytes > 0 && pending.bytes() > maxBytes) {
             throw new BadArgumentsException(
-                    context.layout().root(),
-                    "Cannot put " + pending.bytes() + " bytes into "
-                            + context.layout().root() + ": its maxBytes is " + maxBytes);
+                    root, "Cannot put " + pending.bytes() + " bytes into " + root + ": its maxBytes is " + maxBytes);
         }
         context.step(() -> producer.submit(pending));
         return pending;
@@ -142,7 +139,6 @@ final class PutSubmitter<T> {
                 throw e;
             }
             Thread.currentThread().interrupt();
-            String root = context.layout().root();
             throw new OutcomeUnknownException(
                     root,
                     "The thread was interrupted after item " + pending.id + " was sent to " + root
