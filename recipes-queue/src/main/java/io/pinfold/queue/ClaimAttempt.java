@@ -108,6 +108,7 @@ final class ClaimAttempt {
             } else if (cause.code() == ErrorCode.QUOTA_EXCEEDED) {
                 freeQuota(deletions);
             } else if (cause.code() == ErrorCode.NO_NODE && !deletions.isEmpty()) {
+                context.reserve().wasMissing();
                 outcome.failed(item, PinfoldException.of(ErrorCode.QUOTA_EXCEEDED, itemPath)); // others use the reserve
             } else {
                 outcome.failed(item, cause);

@@ -32,7 +32,8 @@ final class QuotaReserve {
     /** Whether this consumer has tried to create the reserve. */
     private boolean isComplete;
 
-    private boolean isUsed;
+    /** The claims that have deleted the reserve, or may have, since it was last restored. */
+    private int uses;
 
     QuotaReserve(QueueContext context) {
         this.context = context;
@@ -57,21 +58,27 @@ final class QuotaReserve {
 
     /** {@return the operations that free quota for a claim} */
     List<Op> use() {
-        isUsed = true;
+        uses++;
         return context.layout().reserve().stream().map(Op::delete).toList();
+    }
+
+    /** A claim could not use the reserve, so restoring it would take the headroom of other queues. */
+    void wasMissing() {
+        uses = Math.max(0, uses - 1);
     }
 
     /** Runs the transaction that ends a claim. It restores a used reserve before another writer can take the room. */
     CompletableFuture<List<OpResult>> endClaim(AsyncClient async, List<Op> ops) {
-        List<Op> restore =
-                isUsed ? context.layout().reserve().stream().map(this::creation).toList() : List.of();
+        List<Op> restore = uses > 0
+                ? context.layout().reserve().stream().map(this::creation).toList()
+                : List.of();
         return withSuffix(async, ops, restore, refusal -> async.multi(ops));
     }
 
     /** A claim has ended. Its last transaction may not have restored the reserve, for example if it was a move. */
     void claimEnded() {
-        if (isUsed) {
-            isUsed = false;
+        if (uses > 0) {
+            uses = 0;
             context.layout().reserve().forEach(znode -> context.async().multi(List.of(creation(znode))));
         }
     }

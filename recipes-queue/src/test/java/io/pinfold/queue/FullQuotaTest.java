@@ -3,7 +3,9 @@ package io.pinfold.queue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.pinfold.Op;
 import io.pinfold.QuotaExceededException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.Session;
@@ -17,6 +19,7 @@ import io.pinfold.testing.OpType;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -188,6 +191,25 @@ class FullQuotaTest {
                 assertEquals(item, delivery.item());
                 delivery.ack();
             }
+        }
+    }
+
+    @Test
+    void claimThatFoundNoReserveDoesNotTakeTheHeadroomLater() throws Exception {
+        start(false);
+        try (PinfoldClient client = PinfoldClient.connect(address)) {
+            WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT);
+            queue.put("first");
+            setQuota(client);
+            client.multi(Op.delete("/app/queue/reserve-1"), Op.delete("/app/queue/reserve-2")); // as after a crash
+            fill(WorkQueue.at(client, "/app/other", Codec.TEXT));
+            client.multi(Op.create("/app/busy-1", null), Op.create("/app/busy-2", null)); // like another queue's claim
+            assertThrows(QuotaExceededException.class, () -> queue.take(LONG));
+            client.multi(Op.delete("/app/busy-1"), Op.delete("/app/busy-2"));
+
+            queue.take(LONG).orElseThrow().closeAsync().join();
+
+            assertEquals(Optional.empty(), client.exists("/app/queue/reserve-1"));
         }
     }
 
