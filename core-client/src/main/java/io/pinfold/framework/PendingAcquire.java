@@ -249,7 +249,7 @@ public final class PendingAcquire<T> {
 
     /**
      * {@return a future of the result; completes on the client's callback executor} Cancelling or completing it
-     * withdraws the attempt, and so does a timeout or a cancellation of its last dependent stage.
+     * withdraws the attempt. A grant is released if all dependent stages have timed out or were cancelled.
      *
      * @param map converts the result
      * @param <R> the type of the converted result

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The future of something that its receiver must release, such as a lease.
  *
- * <p>{@link CompletableFuture} skips the function of a dependent stage that has already timed out or was cancelled, so nobody would
- * receive the grant. This future counts its receivers: dependent stages, and callers of {@code get} and {@code join}. When the last of
- * them has ended before its function began, the future cancels itself, or releases a grant that has already arrived. Dependent stages do
- * the same towards their source, so a timeout at the end of a chain reaches its beginning. A grant that any function has seen is never
- * released here. Thread-safe.
+ * <p>{@link CompletableFuture} skips the function of a dependent stage that has already timed out or was cancelled, so
+ * nobody would receive the grant. This future counts its receivers: dependent stages, and callers that ask for its value.
+ * If all of them ended before their functions began, it releases the grant. The attempt goes on until then, because a
+ * caller that kept the future may still wait for it. A dependent stage without receivers cancels itself, so a timeout
+ * at the end of a chain reaches its beginning. A grant that any function has seen is never released here. Thread-safe.
  *
  * @param <T> the type of the grant
  */
@@ -31,6 +32,8 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
     private final @Nullable Consumer<? super T> release;
 
     private final AtomicInteger receivers = new AtomicInteger();
+    /** Whether the last receiver has left, and the grant has not been released yet. */
+    private final AtomicBoolean abandoned = new AtomicBoolean();
     /** Connects a dependent stage with its source. Null for kinds of stages that always count as receivers. */
     private volatile @Nullable Receiver receiver;
 
@@ -88,6 +91,17 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
             return (value, failure) -> action.accept(begin(value), failure);
         }
 
+        Executor executor(Executor executor) {
+            return task -> {
+                try {
+                    executor.execute(task);
+                } catch (RejectedExecutionException e) {
+                    leave();
+                    throw e;
+                }
+            };
+        }
+
         private <A> A begin(A value) {
             if (!decided.compareAndSet(false, true)) {
                 throw new CancellationException(); // the stage is already complete, and ignores it
@@ -98,11 +112,20 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
 
     private void abandon() {
         Receiver upstream = receiver;
-        if (release == null) {
-            if (upstream != null && !upstream.decided.get()) {
-                cancel(false);
-            }
-        } else if (!cancel(false) && !isCompletedExceptionally()) {
+        if (release != null) {
+            abandoned.set(true);
+            releaseIfAbandoned();
+        } else if (upstream != null && !upstream.decided.get()) {
+            cancel(false);
+        }
+    }
+
+    private void releaseIfAbandoned() {
+        if (release != null
+                && isDone()
+                && !isCompletedExceptionally()
+                && receivers.get() == 0
+                && abandoned.getAndSet(false)) {
             T grant = super.join();
             obtrudeException(
                     new CancellationException("The grant was released, because nobody was left to receive it"));
@@ -122,7 +145,9 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
 
     @Override
     public boolean complete(T value) {
-        return completedEarly(super.complete(value));
+        boolean completed = completedEarly(super.complete(value));
+        releaseIfAbandoned();
+        return completed;
     }
 
     @Override
@@ -139,6 +164,36 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
     public <U> CompletableFuture<U> newIncompleteFuture() {
         receivers.incrementAndGet();
         return new GrantFuture<>();
+    }
+
+    /** Stages of other futures, such as {@code other.thenCombine(this, ...)}, receive the grant through this method. */
+    @Override
+    public CompletableFuture<T> toCompletableFuture() {
+        receivers.incrementAndGet();
+        return this;
+    }
+
+    @Override
+    public CompletableFuture<T> copy() {
+        return thenApply(Function.identity());
+    }
+
+    @Override
+    public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
+        return endWith(new CompletableFuture<T>().orTimeout(timeout, unit));
+    }
+
+    @Override
+    public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
+        return endWith(new CompletableFuture<T>().completeOnTimeout(value, timeout, unit));
+    }
+
+    /** The inherited timeouts add a dependent stage, which would count as a receiver. */
+    private CompletableFuture<T> endWith(CompletableFuture<T> timer) {
+        var unused =
+                timer.handle((value, failure) -> failure == null ? complete(value) : completeExceptionally(failure));
+        onDone(() -> timer.cancel(false));
+        return this;
     }
 
     @Override
@@ -177,7 +232,7 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
 
     @Override
     public <U> CompletableFuture<U> thenApplyAsync(Function<? super T, ? extends U> function, Executor executor) {
-        return chain(next -> super.thenApplyAsync(next.function(function), executor));
+        return chain(next -> super.thenApplyAsync(next.function(function), next.executor(executor)));
     }
 
     @Override
@@ -193,7 +248,7 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
     @Override
     public <U> CompletableFuture<U> thenComposeAsync(
             Function<? super T, ? extends CompletionStage<U>> function, Executor executor) {
-        return chain(next -> super.thenComposeAsync(next.function(function), executor));
+        return chain(next -> super.thenComposeAsync(next.function(function), next.executor(executor)));
     }
 
     @Override
@@ -208,7 +263,7 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
 
     @Override
     public CompletableFuture<Void> thenAcceptAsync(Consumer<? super T> action, Executor executor) {
-        return chain(next -> super.thenAcceptAsync(next.consumer(action), executor));
+        return chain(next -> super.thenAcceptAsync(next.consumer(action), next.executor(executor)));
     }
 
     @Override
@@ -224,7 +279,7 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
     @Override
     public <U> CompletableFuture<U> handleAsync(
             BiFunction<? super T, Throwable, ? extends U> function, Executor executor) {
-        return chain(next -> super.handleAsync(next.biFunction(function), executor));
+        return chain(next -> super.handleAsync(next.biFunction(function), next.executor(executor)));
     }
 
     @Override
@@ -239,7 +294,7 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
 
     @Override
     public CompletableFuture<T> whenCompleteAsync(BiConsumer<? super T, ? super Throwable> action, Executor executor) {
-        return chain(next -> super.whenCompleteAsync(next.biConsumer(action), executor));
+        return chain(next -> super.whenCompleteAsync(next.biConsumer(action), next.executor(executor)));
     }
 
     private <U> CompletableFuture<U> chain(Function<Receiver, CompletableFuture<U>> stage) {

@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
@@ -23,6 +25,8 @@ class ChainedAcquireTest {
 
     private static final List<Function<DistributedLock, CompletableFuture<?>>> CHAINS = List.of(
             lock -> lock.acquireAsync().thenAccept(Lease::close),
+            lock -> lock.acquireAsync().orTimeout(1, TimeUnit.HOURS).thenAccept(Lease::close),
+            lock -> lock.acquireAsync().copy(),
             lock -> lock.acquireAsync().thenApply(Lease::fencingToken),
             lock -> lock.acquireAsync().thenCompose(Lease::lost),
             lock -> lock.acquireAsync().handle((lease, failure) -> lease),
@@ -32,8 +36,7 @@ class ChainedAcquireTest {
                     .thenAccept(Lease::close));
 
     @SimulatedTest
-    void chainThatEndsWhileItWaitsWithdrawsTheAttempt(SimulatedEnsemble ensemble, PinfoldClient client)
-            throws Exception {
+    void chainThatEndsWhileItWaitsLeavesTheLockFree(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         DistributedLock others = DistributedLock.at(ensemble.client("other"), "/lock");
         for (int i = 0; i < CHAINS.size(); i++) {
             Lease held = others.acquire();
@@ -87,6 +90,41 @@ class ChainedAcquireTest {
         attempt.thenAccept(Lease::close).cancel(false);
 
         assertEquals(LeaseState.HELD, ensemble.await(patient));
+    }
+
+    @SimulatedTest
+    void leaseThatAnExecutorRejectsIsReleased(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        DistributedLock lock = DistributedLock.at(client, "/lock");
+        CompletableFuture<Void> chain = lock.acquireAsync().thenAcceptAsync(Lease::close, task -> {
+            throw new RejectedExecutionException();
+        });
+        ensemble.until(chain::isDone);
+
+        assertTrue(isFree(lock));
+    }
+
+    @SimulatedTest
+    void callerThatKeptTheFutureCanWaitAgainAfterATimeout(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        CompletableFuture<Lease> attempt = DistributedLock.at(client, "/lock").acquireAsync();
+
+        attempt.thenApply(lease -> true).complete(false); // as completeOnTimeout does
+
+        assertEquals(LeaseState.HELD, ensemble.await(attempt).state());
+    }
+
+    @SimulatedTest
+    void leaseStaysWithAStageOfAnotherFuture(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        DistributedLock lock = DistributedLock.at(client, "/lock");
+        CompletableFuture<Lease> attempt = lock.acquireAsync();
+        CompletableFuture<Void> starved = attempt.thenAcceptAsync(Lease::close, task -> {});
+        Lease lease =
+                ensemble.await(CompletableFuture.completedFuture("").thenCombine(attempt, (text, granted) -> granted));
+
+        starved.cancel(false);
+
+        assertFalse(isFree(lock));
+        assertEquals(LeaseState.HELD, lease.state());
     }
 
     private static boolean isFree(DistributedLock lock) throws InterruptedException {

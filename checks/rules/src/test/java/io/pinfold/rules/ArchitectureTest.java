@@ -141,6 +141,8 @@ class ArchitectureTest {
                 .doNotHaveSimpleName("CallbackFuture") // does what its user asks of the future
                 .and()
                 .doNotHaveSimpleName("SharedFuture") // the same
+                .and()
+                .doNotHaveSimpleName("GrantFuture") // the same
                 .should()
                 .callMethodWhere(DescribedPredicate.describe(
                         "it runs something on the common pool or the timer of the JDK",
