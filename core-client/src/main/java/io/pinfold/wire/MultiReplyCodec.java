@@ -61,7 +61,7 @@ public final class MultiReplyCodec {
     }
 
     /**
-     * Appends the error of one read of a batch, in place of {@link #beginReadResult} and a body.
+     * Appends the error of one read of a batch, in place of {@link #beginRead} and a body.
      *
      * @param out the destination
      * @param code the error
@@ -140,7 +140,7 @@ public final class MultiReplyCodec {
 
     /**
      * Starts one result of a batch of reads, so that a server needs no list of them. The body of the operation's own
-     * reply must follow. {@link #writeReadResults} with an empty list ends the batch.
+     * reply must follow. {@link #writeReads} with an empty list ends the batch.
      *
      * @param out the destination
      * @param op {@link OpCode#GET_DATA} or {@link OpCode#GET_CHILDREN}

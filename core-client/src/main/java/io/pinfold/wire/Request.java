@@ -509,7 +509,14 @@ public sealed interface Request {
             persistentRecursive = List.copyOf(persistentRecursive);
         }
 
-        /** Creates a request in the older form. */
+        /**
+         * Creates a request in the older form, which has no persistent watches.
+         *
+         * @param relativeZxid the last zxid that the client has seen
+         * @param data paths of watches on data
+         * @param exist paths of watches on znodes that did not exist
+         * @param child paths of watches on children
+         */
         public SetWatches(long relativeZxid, List<String> data, List<String> exist, List<String> child) {
             this(OpCode.SET_WATCHES, relativeZxid, data, exist, child, List.of(), List.of());
         }
