@@ -14,12 +14,21 @@ import java.util.Map;
  * @param target the words of the membership change, such as {@code voters 1 2}
  */
 record Bounds(String name, List<String> beginning, Map<Event, Integer> limits, String target) {
-    private static final String TWO = "members voters 1 2; transport; led-by-first";
-    private static final String THREE = "members voters 1 2 3; transport; led-by-first";
+    static final String TWO = "members voters 1 2; transport; led-by-first";
+    static final String THREE = "members voters 1 2 3; transport; led-by-first";
 
     /** The bounds that CI explores. */
-    static final List<Bounds> STANDARD =
-            List.of(of("2 voters", TWO, "timeout write restart", ""), of("3 voters", THREE, "timeout write", ""));
+    static final List<Bounds> STANDARD = List.of(
+            of("2 voters", TWO, "timeout timeout write restart", ""),
+            of("2 voters", TWO, "write restart wipe heartbeat", ""),
+            of("2 voters add a third", TWO + "; start 3", "change restart", "voters 1 2 3"),
+            of("3 founders", "members voters 1 2 3; transport; start 1 2 3; link all; settle", "timeout unlink", ""),
+            of("3 voters", THREE, "timeout sync unlink", ""),
+            of("3 voters", THREE, "write wipe", ""),
+            of("3 voters", THREE, "transfer write sync", ""),
+            of("3 voters", THREE, "write restart compact", ""),
+            of("3 voters remove one", THREE, "change restart", "voters 1 2"),
+            of("3 voters, one with a new disk", THREE + "; crash 3; wipe 3; start 3; link all", "wipe", ""));
 
     enum Event {
         TIMEOUT,

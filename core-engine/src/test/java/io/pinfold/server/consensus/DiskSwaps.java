@@ -37,7 +37,7 @@ final class DiskSwaps {
         runLinked(2000);
     }
 
-    /** So many members run without their volumes for a while that nobody may lead. Then they stop, and get them back. */
+    /** So many members run without their volumes for a while that nobody may lead. Then just enough of them stop, and get them back. */
     void unmount(List<Integer> ids) {
         ids.forEach(cluster::wipe);
         ids.forEach(cluster::start);
@@ -45,8 +45,11 @@ final class DiskSwaps {
         if (cluster.leader() != null) {
             throw new Violation(Property.LIVENESS, "member " + cluster.leader().id + " serves without a majority");
         }
-        ids.forEach(cluster::crash);
-        ids.forEach(cluster::remount);
+        int missing = ids.size() - (cluster.oracle.agreed().voters().size() - 1) / 2;
+        for (int id : ids.subList(0, missing)) {
+            cluster.crash(id);
+            cluster.remount(id);
+        }
     }
 
     private void runLinked(int millis) {

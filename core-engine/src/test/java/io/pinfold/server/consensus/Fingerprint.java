@@ -39,7 +39,7 @@ final class Fingerprint {
     };
 
     private final long now;
-    private final Map<Object, Boolean> visited = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Boolean> visited = new IdentityHashMap<>();
     private long hash;
 
     private Fingerprint(long now) {
@@ -79,7 +79,7 @@ final class Fingerprint {
         } else if (value instanceof Boolean || value instanceof String) {
             addLong(value.hashCode());
         } else if (value instanceof Enum<?> constant) {
-            addLong(constant.ordinal());
+            addLong(constant.name().hashCode());
         } else if (value instanceof UUID uuid) {
             addLong(uuid.getLeastSignificantBits());
         } else if (value instanceof byte[] bytes) {

@@ -33,6 +33,7 @@ final class LivenessProbe {
             heal(ids);
             await("elect a leader and catch up", () -> hasCaughtUp(ids));
             SmallMember leader = cluster.leader();
+            leader.read(-1);
             leader.propose(List.of("probe"));
             long written = leader.api.lastZxid();
             await("commit a write", () -> cluster.lastCommitted() >= written && hasCaughtUp(ids));

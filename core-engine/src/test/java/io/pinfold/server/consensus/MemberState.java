@@ -147,7 +147,7 @@ final class MemberState {
         }
 
         @Override
-        public void observe(SafetyOracle.Event event) {
+        public void observe(SmallMember member, SafetyOracle.Event event) {
             events.add(event);
         }
 

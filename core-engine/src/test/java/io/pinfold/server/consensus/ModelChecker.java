@@ -204,11 +204,16 @@ final class ModelChecker {
     }
 
     private static long unit(Event event) {
-        return 1L << (BITS * event.ordinal());
+        return 1L << shift(event);
     }
 
     private static long left(long budget, Event event) {
-        return (budget >>> (BITS * event.ordinal())) & ((1 << BITS) - 1);
+        return (budget >>> shift(event)) & ((1 << BITS) - 1);
+    }
+
+    @SuppressWarnings("EnumOrdinal") // a budget is never stored
+    private static int shift(Event event) {
+        return BITS * event.ordinal();
     }
 
     // ---- liveness ----

@@ -34,13 +34,18 @@ final class RandomSteps {
                 this::failOver,
                 this::failOver,
                 this::delay,
+                this::delay,
                 this::disconnect,
                 this::repair,
                 this::use,
                 this::use,
                 this::change,
+                this::change,
                 this::wipe,
                 this::harmDisk,
+                this::swapDisk,
+                this::fallBehind,
+                this::reconnect,
                 this::maintain);
         for (int i = 2 + random.nextInt(5); i > 0; i--) {
             faults.add(any(all));
@@ -49,12 +54,12 @@ final class RandomSteps {
 
     /** Creates an ensemble. In a mixed one, at least one member runs the released version. */
     void begin(boolean isMixed) {
-        int voters = any(List.of(1, 2, 2, 2, 3, 3, 3, 3, 3, 4, 5));
-        int size = Math.min(MAX_MEMBERS, voters + (random.nextInt(4) == 0 ? 1 : 0));
+        int voters = any(List.of(1, 1, 2, 2, 2, 3, 3, 3, 3, 3, 4, 5));
+        int size = Math.min(MAX_MEMBERS, voters + (random.nextInt(3) == 0 ? 1 : 0));
         List<Integer> ids = IntStream.rangeClosed(1, size).boxed().toList();
         say("members " + roles(ids.subList(0, voters), ids.subList(voters, size)));
         say("chance " + random.nextInt(1000));
-        say("memory " + any(List.of(0, 400, 100_000)));
+        say("memory " + any(List.of(0, 0, 400, 100_000)));
         if (random.nextInt(8) == 0) {
             say("counter 3");
         }
@@ -76,6 +81,7 @@ final class RandomSteps {
         } else {
             say("chance off");
             say("led-by-first");
+            ids.forEach(id -> say("keep " + id));
             say("chance " + random.nextInt(1000));
         }
     }
@@ -172,7 +178,7 @@ final class RandomSteps {
     }
 
     private void crash(int id) {
-        if (!say((random.nextInt(3) == 0 ? "vanish " : "crash ") + id)) {
+        if (!say((random.nextBoolean() ? "vanish " : "crash ") + id)) {
             start(id);
         }
     }
@@ -186,7 +192,7 @@ final class RandomSteps {
     /** The leader fails or is cut off, and another member stands. */
     private void failOver(int id) {
         int leader = leaderOr(id);
-        int successor = other(leader);
+        int successor = random.nextInt(5) == 0 ? leader : other(leader);
         List<Integer> peers =
                 cluster.running().stream().filter(peer -> peer != leader).toList();
         if (random.nextBoolean()) {
@@ -201,10 +207,13 @@ final class RandomSteps {
     }
 
     private void delay(int id) {
-        switch (random.nextInt(4)) {
-            case 0 -> say((cluster.slow.contains(id) ? "fast " : "slow ") + id);
-            case 1 -> say("block " + id + ">" + other(id));
-            case 2 -> say("block " + other(id) + ">" + id);
+        List<String> busy = cluster.busyWires();
+        List<Integer> writing = cluster.running().stream()
+                .filter(one -> !cluster.member(one).diskWork.isEmpty())
+                .toList();
+        switch (random.nextInt(5)) {
+            case 0, 1 -> say("slow " + (writing.isEmpty() ? id : any(writing)));
+            case 2, 3 -> say("block " + (busy.isEmpty() ? id + ">" + other(id) : any(busy)));
             default -> cluster.running().forEach(peer -> say("block " + id + ">" + peer));
         }
     }
@@ -214,6 +223,27 @@ final class RandomSteps {
             cluster.running().stream().filter(peer -> peer != id).forEach(peer -> say("unlink " + id + "-" + peer));
         } else {
             say((random.nextBoolean() ? "unlink " : "hang-up ") + id + "-" + other(id));
+        }
+    }
+
+    private void reconnect(int id) {
+        int peer = other(id);
+        say("unlink " + id + "-" + peer);
+        say("link " + id + "-" + peer);
+    }
+
+    /** The member misses a write, after which the leader replaces its log by a snapshot. */
+    private void fallBehind(int id) {
+        int leader = leaderOr(id);
+        say("unlink " + leader + "-" + id);
+        say("propose " + leader + " missed" + trial.path().length() + "*400");
+        say("settle");
+        say("compact " + leader);
+        say("link " + leader + "-" + id);
+        progress(random.nextInt(8), false);
+        if (random.nextInt(3) == 0) {
+            say("slow " + id);
+            say("run 100");
         }
     }
 
@@ -244,10 +274,10 @@ final class RandomSteps {
 
     private void maintain(int id) {
         switch (random.nextInt(8)) {
-            case 0, 1 -> say("transfer " + leaderOr(id));
+            case 0, 1, 5 -> say("transfer " + leaderOr(id));
             case 2 -> say("rot " + id);
             case 3, 4 -> upgrade(id);
-            default -> cluster.running().forEach(member -> say("compact " + member));
+            default -> say("compact " + leaderOr(id));
         }
     }
 
@@ -268,7 +298,8 @@ final class RandomSteps {
         }
         TreeSet<Integer> voters = new TreeSet<>(leader.membership.voters());
         for (int i = 1 + random.nextInt(2); i > 0; i--) {
-            int changed = random.nextBoolean() ? id : 1 + random.nextInt(MAX_MEMBERS);
+            int changed =
+                    random.nextInt(4) < cluster.installed().size() ? someMember() : 1 + random.nextInt(MAX_MEMBERS);
             if (!voters.remove(changed)) {
                 voters.add(changed);
                 start(changed);
@@ -286,27 +317,28 @@ final class RandomSteps {
     private void wipe(int id) {
         if (FaultModel.of(cluster).mayWipe(id)) {
             say((random.nextInt(4) == 0 ? "vanish " : "crash ") + id);
-            if (random.nextInt(6) == 0 && say("replace " + id)) {
-                return;
-            }
+
             say("wipe " + id);
             if (random.nextInt(4) > 0 && say("start " + id)) {
                 say("link all");
-                say("time 1200 " + id);
+                say("time " + any(List.of(0, 1200)) + " " + id);
             }
         }
     }
 
     private void harmDisk(int id) {
-        int kind = random.nextInt(9);
-        List<Integer> ids = kind == 0 || kind == 8 ? List.of(id, other(id)) : List.of(id);
+        say("crash " + id);
+        say(random.nextInt(3) == 0 ? "remount " + id : "damage " + id + " " + random.nextInt(6));
+        start(id);
+    }
+
+    /** These procedures need a calm ensemble. */
+    private void swapDisk(int id) {
+        say("recover");
+        List<Integer> ids = random.nextInt(4) == 0 ? List.of(id, other(id)) : List.of(id);
         ids.forEach(one -> say("crash " + one));
-        switch (kind) {
-            case 0, 8 -> say("unmount " + join(ids));
-            case 1, 2 -> say((cluster.hasFormerDirectory(id) ? "remount " : "keep ") + id);
-            case 3, 4 -> say((cluster.isKept(id) ? "restore " : "keep ") + id);
-            default -> say("damage " + id + " " + random.nextInt(6));
-        }
+        say((ids.size() > 1 ? "unmount" : any(List.of("keep", "restore", "restore", "replace", "replace"))) + " "
+                + join(ids));
         ids.forEach(this::start);
     }
 

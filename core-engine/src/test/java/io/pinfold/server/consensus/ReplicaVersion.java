@@ -9,7 +9,6 @@ import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +27,9 @@ final class ReplicaVersion {
     private static final ClassLoader OWN = Replica.class.getClassLoader();
 
     private final ClassLoader loader;
-    private final Map<Method, Method> targets = new IdentityHashMap<>();
-    private final Map<Class<?>, RecordCopier> copiers = new IdentityHashMap<>();
-    private final Map<Enum<?>, Object> constants = new IdentityHashMap<>();
+    private final IdentityHashMap<Method, Method> targets = new IdentityHashMap<>();
+    private final IdentityHashMap<Class<?>, RecordCopier> copiers = new IdentityHashMap<>();
+    private final IdentityHashMap<Enum<?>, Object> constants = new IdentityHashMap<>();
     private final Constructor<?> newLog;
     private final Constructor<?> newRecovered;
     private final Constructor<?> newReplica;
@@ -117,8 +116,14 @@ final class ReplicaVersion {
             return value;
         }
         if (value instanceof Enum<?> constant) {
-            return constants.computeIfAbsent(
-                    constant, absent -> in(to, constant.getDeclaringClass()).getEnumConstants()[constant.ordinal()]);
+            if (!constants.containsKey(constant)) {
+                constants.put(
+                        constant,
+                        in(to, constant.getDeclaringClass())
+                                .getField(constant.name())
+                                .get(null));
+            }
+            return constants.get(constant);
         }
         return value instanceof Record ? copyRecord(value, to) : value;
     }

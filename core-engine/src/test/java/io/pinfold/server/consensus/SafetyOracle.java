@@ -31,6 +31,9 @@ final class SafetyOracle {
             long chain,
             @Nullable ClusterMembership deciding) implements Event {}
 
+    /** A directory that was not a founder may vote from now on. */
+    record Admitted() implements Event {}
+
     record ReadRequested(long token) implements Event {}
 
     record ReadConfirmed(int id, long token, long appliedZxid) implements Event {}
@@ -116,9 +119,12 @@ final class SafetyOracle {
         if (known != null) {
             return;
         }
-        IntPredicate hasIt = id -> disks.apply(id).stream().anyMatch(disk -> disk.hadDurably(entry.zxid()));
+        // Without an entry of this epoch after it, a candidate of an epoch in between could still replace the entry.
+        IntPredicate hasIt = id -> disks.apply(id).stream()
+                .anyMatch(disk -> disk.hadDurably(entry.zxid()) && disk.hasReached(commit.epoch));
         if (commit.deciding != null && !FaultModel.isMajority(commit.deciding, hasIt)) {
-            throw new Violation(Property.DURABILITY, "no majority has " + Told.entry(entry) + " on disk");
+            throw new Violation(
+                    Property.DURABILITY, "no majority has " + Told.entry(entry) + " and the barrier on disk");
         }
         committed.put(entry.zxid(), new Commit(commit.chain, commit.epoch));
         proposed.headMap(entry.zxid(), true).clear();

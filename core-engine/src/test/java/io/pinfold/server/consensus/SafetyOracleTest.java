@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.server.consensus.Violation.Property;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Sabotages ensembles, to see that the oracles notice. */
@@ -23,10 +24,10 @@ class SafetyOracleTest {
 
     @Test
     void erasedWriteIsMissedAfterAnyHistory() {
-        ReplicaVersion current = ReplicaVersion.current();
+        Supplier<SmallCluster> clusters = SmallCluster.silent(ReplicaVersion.current());
         int sabotaged = 0;
         for (int seed = 0; seed < 50; seed++) {
-            Trial trial = new Trial(new SmallCluster(current, () -> current, false));
+            Trial trial = new Trial(clusters.get());
             RandomSteps steps = new RandomSteps(trial, new SplittableRandom(seed), () -> {});
             steps.begin(false);
             steps.proceed();

@@ -126,7 +126,10 @@ final class Script {
             case "propose" -> member.propose(rest);
             case "read" -> member.read(Long.parseLong(rest.get(0)));
             case "transfer" -> member.transfer();
-            case "change" -> member.change(members(rest));
+            case "change" -> {
+                cluster.rules.onChangeRequested(member);
+                member.change(members(rest));
+            }
             default -> throw new AssertionError("Nobody knows this command: " + verb);
         }
     }

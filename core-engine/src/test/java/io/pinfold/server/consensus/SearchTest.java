@@ -15,15 +15,13 @@ class SearchTest {
 
     @Test
     void shortSearchFindsNoViolation() {
-        ReplicaVersion current = ReplicaVersion.current();
-        search(() -> new SmallCluster(current, () -> current, false), false, BATCH, Duration.ZERO);
+        search(SmallCluster.silent(ReplicaVersion.current()), false, BATCH, Duration.ZERO);
     }
 
     @Test
     @Tag("slow")
     void eachMajorityServesWithEverythingThatWasCommitted() {
-        ReplicaVersion current = ReplicaVersion.current();
-        search(() -> new SmallCluster(current, () -> current, false), false, 8_000, DURATION);
+        search(SmallCluster.silent(ReplicaVersion.current()), false, 8_000, DURATION);
     }
 
     @Test

@@ -33,7 +33,7 @@ final class Situation {
     private static long outline(SmallCluster cluster, int id) {
         SmallDisk disk = cluster.disk(id);
         ClusterMembership agreed = cluster.oracle.agreed();
-        long bits = Long.compare(disk.lastZxid(), cluster.lastCommitted()) + 1;
+        long bits = order(disk.lastZxid(), cluster.lastCommitted());
         bits = flag(bits, agreed != null && agreed.incarnationOf(id) == disk.incarnation);
         bits = flag(bits, disk.isDamaged());
         if (!cluster.isRunning(id)) {
@@ -54,6 +54,10 @@ final class Situation {
         ClusterMembership membership = member.membership;
         bits = flag(bits, membership.isVoter(id));
         bits = flag(bits, membership.isJoint());
+        bits = flag(bits, member.disk.joined);
+        SmallDisk copy = cluster.keptCopy(id);
+        bits = flag(bits, copy != null && cluster.configured().voters().size() == 1);
+        bits = flag(bits, member.log.baseZxid() > member.disk.snapshotZxid);
         bits = flag(bits, membership.voters().size() == 2);
         bits = flag(bits, member.isChangeRequested);
         bits = flag(bits, member.api.isMembershipChanging());
@@ -64,7 +68,7 @@ final class Situation {
     private static long pair(SmallCluster cluster, int id, int peer) {
         SmallDisk own = cluster.disk(id);
         SmallDisk other = cluster.disk(peer);
-        long bits = outline(cluster, peer) * 4 + Long.compare(own.lastZxid(), other.lastZxid()) + 1;
+        long bits = outline(cluster, peer) * 4 + order(own.lastZxid(), other.lastZxid());
         if (!cluster.isRunning(id)) {
             return bits;
         }
@@ -72,6 +76,7 @@ final class Situation {
         long recorded = member.membership.incarnationOf(peer);
         bits = flag(bits, recorded == other.incarnation);
         bits = flag(bits, recorded <= 0);
+        bits = flag(bits, own.snapshotZxid > other.lastZxid());
         SmallMember.Link link = member.links.get(peer);
         if (link != null && link.wire().peek() instanceof SmallMember.Arrival arrival) {
             Message message = arrival.message();
@@ -79,6 +84,10 @@ final class Situation {
             return Fingerprint.mix(bits, kind(message));
         }
         return Fingerprint.mix(bits, link == null ? 0 : link.peer().hasEnded ? 1 : 2);
+    }
+
+    private static long order(long a, long b) {
+        return a < b ? 0 : a == b ? 1 : 2;
     }
 
     private static long kind(Object value) {

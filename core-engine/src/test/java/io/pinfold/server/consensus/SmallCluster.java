@@ -22,6 +22,7 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
     private static final long FIRST_DIRECTORY = 1000;
 
     final SafetyOracle oracle = new SafetyOracle();
+    final RuleMonitor rules = new RuleMonitor(this);
     /** The members that run the released version from their next start on. */
     final TreeSet<Integer> released = new TreeSet<>();
     /** The members whose directory is an older copy, with the last entry that was committed when it was put back. */
@@ -50,9 +51,6 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
     private boolean isBrief;
 
     private boolean hasTransportRules;
-    /** Whether no process has ended and no link has broken. */
-    private boolean isUndisturbed = true;
-
     private ClusterMembership configured = ClusterMembership.of(List.of());
     /** The members in the configuration files of those that start. */
     private ClusterMembership listed = ClusterMembership.of(List.of());
@@ -71,6 +69,11 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
         this.version = version;
         this.releasedVersion = releasedVersion;
         this.isListening = isListening;
+    }
+
+    /** {@return a source of clusters that tell nothing, and whose members all run this version} */
+    static Supplier<SmallCluster> silent(ReplicaVersion version) {
+        return () -> new SmallCluster(version, () -> version, false);
     }
 
     /** {@return so many voters, of which the first leads} */
@@ -183,7 +186,8 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
     public void send(SmallMember from, int to, Message message) {
         SmallMember.Link link = from.links.get(to);
         if (link != null) {
-            link.wire().add(new SmallMember.Arrival(from.id, link.peer(), message));
+            rules.onSent(from, link, message);
+            link.wire().add(new SmallMember.Arrival(from.id, link.peer(), message, rules));
         }
     }
 
@@ -195,21 +199,9 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
     }
 
     @Override
-    public void observe(SafetyOracle.Event event) {
-        if (isUndisturbed
-                && event instanceof SafetyOracle.Proposed first
-                && oracle.inForce().isEmpty()) {
-            requireAllRecorded(first.membership());
-        }
+    public void observe(SmallMember member, SafetyOracle.Event event) {
+        rules.onEvent(member, event);
         oracle.observe(event, id -> used.getOrDefault(id, List.of()));
-    }
-
-    /** Otherwise a majority of intact founders could be unable to elect a leader, although nothing has failed yet. */
-    private static void requireAllRecorded(ClusterMembership first) {
-        if (!first.voters().stream().allMatch(first::hasVote)) {
-            throw new Violation(
-                    Property.LIVENESS, "a founder that was always linked has no vote in " + Told.membership(first));
-        }
     }
 
     @Override
@@ -307,11 +299,19 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
         return membership(List.copyOf(voters), observers);
     }
 
+    /** {@return whether a member is called by the ensemble, or finds one of its members in its own file} */
+    boolean meetsEnsemble(int id) {
+        ClusterMembership file = files.getOrDefault(id, configured);
+        return oracle.agreed().members().stream()
+                .anyMatch(member -> member.id() == id || file.find(member.id()) != null);
+    }
+
     void startWithOldFile(int id) {
         SmallDisk disk = disks.computeIfAbsent(id, fresh -> new SmallDisk(++directories));
         SmallMember member =
                 new SmallMember(setup(id, disk.incarnation, files.getOrDefault(id, configured)), disk, this);
         members.put(id, member);
+        rules.onStarted(id);
         used.computeIfAbsent(id, first -> new ArrayList<>()).add(disk);
         member.pass(0);
     }
@@ -324,7 +324,7 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
 
     /** Ends a process so that its peers do not notice: their links stay half open. */
     void vanish(int id) {
-        isUndisturbed = false;
+        rules.onFault();
         member(id).hasEnded = true;
         members.remove(id);
     }
@@ -370,7 +370,7 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
 
     @Override
     public void unlink(int a, int b, boolean closed) {
-        isUndisturbed = false;
+        rules.onFault();
         if (isRunning(b)) {
             super.unlink(a, b, closed);
         } else if (isRunning(a)) {
@@ -433,8 +433,9 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
         outdated.remove(id);
     }
 
-    boolean hasFormerDirectory(int id) {
-        return former.get(id) != null;
+    @Nullable
+    SmallDisk formerDirectory(int id) {
+        return former.get(id);
     }
 
     /** Gives a member the directory back that it had before its last {@link #wipe}. */
@@ -448,8 +449,9 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
         kept.put(id, disks.get(id).copy());
     }
 
-    boolean isKept(int id) {
-        return kept.containsKey(id);
+    @Nullable
+    SmallDisk keptCopy(int id) {
+        return kept.get(id);
     }
 
     /** Puts the copy back in place. */

@@ -139,6 +139,21 @@ final class SmallDisk {
         return durableOnce > lastZxid();
     }
 
+    /** {@return whether an entry of this epoch or a later one is durable, or was before it was damaged} */
+    boolean hasReached(long epoch) {
+        return Math.max(lastZxid(), durableOnce) >>> 32 >= epoch;
+    }
+
+    @Nullable
+    ClusterMembership lastMembership() {
+        return log.stream()
+                .map(LogEntry::payload)
+                .filter(ClusterMembership::isMembership)
+                .reduce((earlier, later) -> later)
+                .map(SmallDisk::membership)
+                .orElse(snapshotMembership);
+    }
+
     static ClusterMembership membership(byte[] payload) {
         try {
             return ClusterMembership.fromPayload(payload);

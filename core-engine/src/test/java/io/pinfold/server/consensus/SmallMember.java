@@ -32,7 +32,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
 
         void relink(int id, int peer);
 
-        void observe(SafetyOracle.Event event);
+        void observe(SmallMember member, SafetyOracle.Event event);
 
         void stopped(SmallMember member, String reason);
 
@@ -59,10 +59,11 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     record Link(SmallMember peer, Queue<Runnable> wire) {}
 
     /** A message on a wire. */
-    record Arrival(int from, SmallMember to, Message message) implements Runnable {
+    record Arrival(int from, SmallMember to, Message message, RuleMonitor rules) implements Runnable {
         @Override
         public void run() {
             if (!to.hasEnded) {
+                rules.onReceived(from, to, message);
                 to.receive(from, message);
             }
         }
@@ -102,6 +103,9 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     private final List<Consumer<SmallMember>> inputs = new ArrayList<>();
     private ClusterMembership applied;
     private long electedZxid;
+    /** Whether entries that were committed earlier are being read from the disk. */
+    private boolean isApplyingLate;
+
     private String shown;
     private boolean rotten;
 
@@ -265,7 +269,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     }
 
     void read(long token) {
-        host.observe(new SafetyOracle.ReadRequested(token));
+        host.observe(this, new SafetyOracle.ReadRequested(token));
         step(member -> member.api.readIndex(token));
     }
 
@@ -303,6 +307,9 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
 
     private void process(DiskCommand command) {
         if (command instanceof DiskCommand.JoinCluster join) {
+            if (disk.joined) {
+                host.observe(this, new SafetyOracle.Admitted());
+            }
             disk.join(join.clusterId(), join.admitted());
             api.onAdopted(join.clusterId(), join.admitted());
             return;
@@ -313,7 +320,9 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
             result = new DiskResult.SnapshotGone(read.peer());
         }
         if (result != null) {
+            isApplyingLate = result instanceof DiskResult.LogRead;
             api.onDisk(result);
+            isApplyingLate = false;
         }
         if (command instanceof DiskCommand.StoreSnapshot stored && stored.last()) {
             install(stored.zxid(), stored.chain(), SmallDisk.membership(stored.block()));
@@ -367,6 +376,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
                 (admitted ? "found the cluster of member " : "join the cluster of member ") + (from == 0 ? id : from);
         String what = disk.joined ? "note that it was admitted" : whose;
         tell(() -> "to its disk: " + what);
+
         diskWork.add(new DiskJob(new DiskCommand.JoinCluster(joined, new byte[0], admitted), what));
     }
 
@@ -380,8 +390,8 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     public void committed(LogEntry entry) {
         tell(() -> "commits " + Told.entry(entry));
         long chain = log.chainAt(entry.zxid());
-        ClusterMembership deciding = ledEpoch == 0 ? null : membership;
-        host.observe(new SafetyOracle.Committed(id, api.epoch(), appliedZxid, entry, chain, deciding));
+        ClusterMembership deciding = ledEpoch == 0 || isApplyingLate ? null : membership;
+        host.observe(this, new SafetyOracle.Committed(id, api.epoch(), appliedZxid, entry, chain, deciding));
         appliedZxid = entry.zxid();
         if (ClusterMembership.isMembership(entry.payload())) {
             applied = SmallDisk.membership(entry.payload());
@@ -393,7 +403,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
         long epoch = api.role() == Role.LEADER ? api.epoch() : 0;
         if (epoch != 0 && epoch != ledEpoch) {
             electedZxid = api.lastZxid();
-            host.observe(new SafetyOracle.Elected(epoch, id, disk.incarnation));
+            host.observe(this, new SafetyOracle.Elected(epoch, id, disk.incarnation));
         }
         ledEpoch = epoch;
         String role = host.isListening() ? Told.role(api) : shown;
@@ -407,7 +417,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     public void membershipChanged(ClusterMembership latest) {
         tellDetail(() -> "works with " + Told.membership(latest));
         if (api.role() == Role.LEADER && !latest.equals(membership)) {
-            host.observe(new SafetyOracle.Proposed(api.lastZxid(), latest));
+            host.observe(this, new SafetyOracle.Proposed(api.lastZxid(), latest));
         }
         membership = latest;
     }
@@ -415,7 +425,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     @Override
     public void readIndexConfirmed(long token) {
         tell(() -> "led after question " + token);
-        host.observe(new SafetyOracle.ReadConfirmed(id, token, appliedZxid));
+        host.observe(this, new SafetyOracle.ReadConfirmed(id, token, appliedZxid));
     }
 
     @Override

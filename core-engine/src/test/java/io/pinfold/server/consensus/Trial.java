@@ -69,8 +69,10 @@ final class Trial {
                 arguments.stream().allMatch(this::isRunning);
             case "propose", "read", "transfer", "isolate" -> isRunning(first);
             case "change" -> isRunning(first) && cluster.installed().stream().noneMatch(faults()::isDamaged);
-            case "wipe", "damage", "keep", "restore", "replace", "remount" ->
-                mayTouchDisk(verb, Integer.parseInt(first));
+            case "wipe", "damage", "restore", "replace", "remount" -> mayTouchDisk(verb, Integer.parseInt(first));
+            case "keep" ->
+                cluster.disk(Integer.parseInt(first)) != null
+                        && cluster.disk(Integer.parseInt(first)).lastZxid() != 0;
             case "unmount" -> mayUnmount(Script.ids(arguments));
 
             default -> true;
@@ -82,7 +84,9 @@ final class Trial {
     }
 
     private boolean isLinkable(List<Integer> ends) {
-        return ends.stream().allMatch(cluster::isRunning) && !cluster.isLinked(ends.get(0), ends.get(1));
+        return !ends.get(0).equals(ends.get(1))
+                && ends.stream().allMatch(cluster::isRunning)
+                && !cluster.isLinked(ends.get(0), ends.get(1));
     }
 
     private FaultModel faults() {
@@ -96,21 +100,18 @@ final class Trial {
         return switch (verb) {
             case "wipe" -> faults().mayWipe(id) && !hasReleasedDefect();
             case "remount" ->
-                cluster.hasFormerDirectory(id)
+                mayReturn(cluster.formerDirectory(id))
                         && faults().mayDamage(id)
                         && !isChangeRequested()
                         && !hasReleasedDefect();
-            case "replace" ->
-                isCalmWithout(List.of(id))
-                        && faults().mayWipe(id)
-                        && cluster.oracle.agreed().isMember(id);
+            case "replace" -> isCalmWithout(List.of(id)) && faults().mayWipe(id) && cluster.meetsEnsemble(id);
             case "damage" -> faults().mayDamage(id) && !isChangeRequested();
             case "restore" ->
-                cluster.isKept(id)
-                        && isCalmWithout(List.of(id))
+                isCalmWithout(List.of(id))
+                        && needsOthers(id, cluster.keptCopy(id))
                         && faults().mayWipe(id)
                         && cluster.oracle.agreed().isVoter(id);
-            default -> cluster.disk(id).lastZxid() != 0;
+            default -> throw new IllegalArgumentException(verb);
         };
     }
 
@@ -124,6 +125,22 @@ final class Trial {
                 && ids.size() > 1
                 && ids.size() < voters.size()
                 && 2 * ids.size() >= voters.size();
+    }
+
+    /** One of two voters may have been replaced without its knowledge. Then its directory is an older copy, which the manual forbids. */
+    private static boolean mayReturn(@Nullable SmallDisk former) {
+        ClusterMembership known = former == null ? null : former.lastMembership();
+        return known != null && known.voters().size() != 2 && known.outgoing().size() != 2;
+    }
+
+    /** A copy in which a member is the only voter leads at once, unless its file lists a voter of which the copy knows nothing. */
+    private boolean needsOthers(int id, @Nullable SmallDisk copy) {
+        ClusterMembership known = copy == null ? null : copy.lastMembership();
+        return known != null
+                && (!known.voters().equals(List.of(id))
+                        || cluster.oracle.agreed().voters().stream()
+                                .anyMatch(voter -> !known.isMember(voter)
+                                        && !known.removed().contains(voter)));
     }
 
     private boolean isChangeRequested() {

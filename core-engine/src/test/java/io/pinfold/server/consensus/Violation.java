@@ -18,6 +18,8 @@ final class Violation extends AssertionError {
         READ_AFTER_SYNC,
         /** A leader begins a new epoch when the counter of its zxids reaches the limit. */
         COUNTER_LIMIT,
+        /** A step of the safety argument holds; see {@link RuleMonitor}. */
+        RULE,
         /** No member throws, or stops because of a broken invariant. */
         NO_STOP,
         /** A healed majority elects a leader, catches up and commits; a leader without one steps down. */
