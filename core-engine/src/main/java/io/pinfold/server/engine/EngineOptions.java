@@ -35,34 +35,4 @@ public record EngineOptions(
         int ephemeralsAtOnce) {
     /** This many take a few milliseconds. */
     public static final int EPHEMERALS_AT_ONCE = 2_000;
-
-    /** Creates options with the default policy, and without a limit of sessions. */
-    public EngineOptions(
-            int memberId,
-            byte[] sessionKey,
-            int tickMillis,
-            int minSessionMillis,
-            int maxSessionMillis,
-            int maxOutstanding,
-            int maxOutstandingPerConnection,
-            long maxOutstandingBytes,
-            int maxTxnBytes,
-            int maxWatches,
-            int snapshotEvery) {
-        this(
-                memberId,
-                sessionKey,
-                tickMillis,
-                minSessionMillis,
-                maxSessionMillis,
-                maxOutstanding,
-                maxOutstandingPerConnection,
-                maxOutstandingBytes,
-                maxTxnBytes,
-                maxWatches,
-                snapshotEvery,
-                Policy.DEFAULT,
-                Integer.MAX_VALUE,
-                EPHEMERALS_AT_ONCE);
-    }
 }

@@ -33,20 +33,8 @@ public record Policy(
         boolean readOnlyMode,
         Removal removal) {
     /** The default: access lists are enforced, and there is no super user, no time to live and no enforced quota. */
-    public static final Policy DEFAULT = new Policy(true, "", false, false, new Removal(60_000, 10_000, 0));
-
-    /** Creates a policy that does not allow changes of the members. */
-    public Policy(
-            boolean aclsEnforced, String superDigest, boolean extendedTypes, boolean quotasEnforced, Removal removal) {
-        this(
-                aclsEnforced,
-                Login.DEFAULT.withSuperDigest(superDigest),
-                extendedTypes,
-                quotasEnforced,
-                false,
-                false,
-                removal);
-    }
+    public static final Policy DEFAULT =
+            new Policy(true, Login.DEFAULT, false, false, false, false, new Removal(60_000, 10_000, 0));
 
     private static final Authorizer ENFORCED = new AccessControl();
 

@@ -9,6 +9,7 @@ import io.pinfold.server.consensus.Vote;
 import io.pinfold.server.engine.Engine;
 import io.pinfold.server.engine.EngineOptions;
 import io.pinfold.server.engine.EngineStart;
+import io.pinfold.server.engine.Policy;
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.DiskResult;
 import io.pinfold.server.tree.DataTree;
@@ -22,8 +23,21 @@ final class RehearsedMember extends EngineMember {
         super(id);
         RecoveredReplica recovered = new RecoveredReplica(
                 new UUID(1, 1), true, true, Vote.NONE, voters, false, new ReplicatedLog(0, 0), 0, voters, false);
-        EngineOptions options =
-                new EngineOptions(id, new byte[32], 1000, 2000, 20_000, 1000, 100, 1 << 20, 1 << 20, 100, 0);
+        EngineOptions options = new EngineOptions(
+                id,
+                new byte[32],
+                1000,
+                2000,
+                20_000,
+                1000,
+                100,
+                1 << 20,
+                1 << 20,
+                100,
+                0,
+                Policy.DEFAULT,
+                Integer.MAX_VALUE,
+                EngineOptions.EPHEMERALS_AT_ONCE);
         ReplicaOptions replica = ReplicaOptions.defaults(id, id, () -> 0);
         this.engine = new Engine(options, this, new EngineStart(new DataTree(), recovered, replica), 0, 0);
     }

@@ -23,8 +23,14 @@ class AccessTest {
     private final EngineHarness harness = new EngineHarness(
             new DataTree(),
             1,
-            EngineHarness.options(
-                    new Policy(true, "super:lK75jTNcA+U9vtVEw5vB51mj/w4=", false, false, Policy.DEFAULT.removal())));
+            EngineHarness.options(new Policy(
+                    true,
+                    Policy.Login.DEFAULT.withSuperDigest("super:lK75jTNcA+U9vtVEw5vB51mj/w4="),
+                    false,
+                    false,
+                    false,
+                    false,
+                    Policy.DEFAULT.removal())));
     private Client bob;
     private Client stranger;
 
@@ -139,7 +145,8 @@ class AccessTest {
         EngineHarness open = new EngineHarness(
                 new DataTree(),
                 1,
-                EngineHarness.options(new Policy(false, "", false, false, Policy.DEFAULT.removal())));
+                EngineHarness.options(
+                        new Policy(false, Policy.Login.DEFAULT, false, false, false, false, Policy.DEFAULT.removal())));
         Client client = open.session();
         client.send(new Request.SetData("/zookeeper/config", null, -1));
         open.settle();

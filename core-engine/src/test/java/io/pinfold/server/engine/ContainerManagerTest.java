@@ -155,7 +155,9 @@ class ContainerManagerTest {
 
     @Test
     void nextLeaderWhoseClockIsAheadLetsZnodesLiveAsLongAsTheyMay() {
-        EngineTeam team = new EngineTeam(3, new Policy(true, "", true, false, new Policy.Removal(1000, 10_000, 0)));
+        EngineTeam team = new EngineTeam(
+                3,
+                new Policy(true, Policy.Login.DEFAULT, true, false, false, false, new Policy.Removal(1000, 10_000, 0)));
         team.member(2).aheadMillis = 24L * 60 * MINUTE;
         EngineClient writer = team.member(3).session();
         team.run(100);
@@ -258,7 +260,7 @@ class ContainerManagerTest {
     }
 
     private static EngineOptions options(Policy.Removal removal) {
-        return EngineHarness.options(new Policy(true, "", true, false, removal));
+        return EngineHarness.options(new Policy(true, Policy.Login.DEFAULT, true, false, false, false, removal));
     }
 
     private static void container(Client client, String path) {

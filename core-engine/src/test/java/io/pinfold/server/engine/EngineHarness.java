@@ -74,7 +74,21 @@ final class EngineHarness extends InMemoryEffects {
     }
 
     static EngineOptions options() {
-        return new EngineOptions(1, new byte[32], TICK, MIN_SESSION, MAX_SESSION, 1000, 10, 1 << 20, 1 << 24, 100, 0);
+        return new EngineOptions(
+                1,
+                new byte[32],
+                TICK,
+                MIN_SESSION,
+                MAX_SESSION,
+                1000,
+                10,
+                1 << 20,
+                1 << 24,
+                100,
+                0,
+                Policy.DEFAULT,
+                Integer.MAX_VALUE,
+                EngineOptions.EPHEMERALS_AT_ONCE);
     }
 
     static EngineOptions options(int maxSessions) {

@@ -262,7 +262,21 @@ class EngineTest {
         EngineHarness small = new EngineHarness(
                 new DataTree(),
                 1,
-                new EngineOptions(1, new byte[32], 1000, 2000, 20_000, 1000, 10, 1 << 20, 5000, 9, 0));
+                new EngineOptions(
+                        1,
+                        new byte[32],
+                        1000,
+                        2000,
+                        20_000,
+                        1000,
+                        10,
+                        1 << 20,
+                        5000,
+                        9,
+                        0,
+                        Policy.DEFAULT,
+                        Integer.MAX_VALUE,
+                        EngineOptions.EPHEMERALS_AT_ONCE));
         Client client = small.session();
         client.send(new Request.SetData("/", new byte[4000], -1));
         client.send(new Request.SetData("/", new byte[5000], -1));
@@ -273,7 +287,20 @@ class EngineTest {
 
     private static EngineOptions options(int maxOutstanding, int maxOutstandingBytes) {
         return new EngineOptions(
-                1, new byte[32], 1000, 2000, 20_000, maxOutstanding, 10, maxOutstandingBytes, 1 << 24, 100, 0);
+                1,
+                new byte[32],
+                1000,
+                2000,
+                20_000,
+                maxOutstanding,
+                10,
+                maxOutstandingBytes,
+                1 << 24,
+                100,
+                0,
+                Policy.DEFAULT,
+                Integer.MAX_VALUE,
+                EngineOptions.EPHEMERALS_AT_ONCE);
     }
 
     @Test

@@ -240,7 +240,21 @@ class FairSharesTest {
         EngineHarness server = new EngineHarness(
                 new DataTree(),
                 1,
-                new EngineOptions(1, new byte[32], 1000, 2000, 20_000, 100, 100, 1 << 20, 1 << 24, 100, 0));
+                new EngineOptions(
+                        1,
+                        new byte[32],
+                        1000,
+                        2000,
+                        20_000,
+                        100,
+                        100,
+                        1 << 20,
+                        1 << 24,
+                        100,
+                        0,
+                        Policy.DEFAULT,
+                        Integer.MAX_VALUE,
+                        EngineOptions.EPHEMERALS_AT_ONCE));
         List<Client> clients = IntStream.range(0, 150)
                 .mapToObj(i -> server.session("10.0.0.2"))
                 .toList();

@@ -147,8 +147,21 @@ class RestoredWatchesTest {
     }
 
     private static EngineHarness withManyWatches() {
-        EngineOptions large =
-                new EngineOptions(1, new byte[32], 1000, 2000, 20_000, 1000, 10, 1 << 20, 1 << 24, 70_000, 0);
+        EngineOptions large = new EngineOptions(
+                1,
+                new byte[32],
+                1000,
+                2000,
+                20_000,
+                1000,
+                10,
+                1 << 20,
+                1 << 24,
+                70_000,
+                0,
+                Policy.DEFAULT,
+                Integer.MAX_VALUE,
+                EngineOptions.EPHEMERALS_AT_ONCE);
         return new EngineHarness(new DataTree(), 1, large);
     }
 

@@ -424,6 +424,9 @@ class SessionsTest {
                 1 << 20,
                 1 << 24,
                 100,
-                0);
+                0,
+                Policy.DEFAULT,
+                Integer.MAX_VALUE,
+                EngineOptions.EPHEMERALS_AT_ONCE);
     }
 }

@@ -32,7 +32,10 @@ class SnapshotTakerTest {
                         1 << 20,
                         1 << 24,
                         100,
-                        transactions));
+                        transactions,
+                        Policy.DEFAULT,
+                        Integer.MAX_VALUE,
+                        EngineOptions.EPHEMERALS_AT_ONCE));
     }
 
     @Test

@@ -48,7 +48,21 @@ class LongAnswersTest {
     private final EngineHarness harness = new EngineHarness(
             new DataTree(),
             1,
-            new EngineOptions(1, new byte[32], 1000, 2000, 20_000, 1000, 10, 1 << 20, 1 << 24, 3 * CLIENTS, 0));
+            new EngineOptions(
+                    1,
+                    new byte[32],
+                    1000,
+                    2000,
+                    20_000,
+                    1000,
+                    10,
+                    1 << 20,
+                    1 << 24,
+                    3 * CLIENTS,
+                    0,
+                    Policy.DEFAULT,
+                    Integer.MAX_VALUE,
+                    EngineOptions.EPHEMERALS_AT_ONCE));
 
     @BeforeAll
     void connectClients() {

@@ -66,7 +66,7 @@ public final class SimMember implements Effects {
                 1000,
                 simCluster.setup.snapshotEvery(),
                 // The checkers' model stores access control lists, but gives every client full access.
-                new Policy(false, "", false, false, Policy.DEFAULT.removal()),
+                new Policy(false, Policy.Login.DEFAULT, false, false, false, false, Policy.DEFAULT.removal()),
                 Integer.MAX_VALUE,
                 2);
         engine = new Engine(options, this, start, machine.clock(simCluster.nowNanos()), machine.wallMillis());
