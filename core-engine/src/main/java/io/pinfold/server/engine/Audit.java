@@ -156,17 +156,9 @@ final class Audit {
                 : sign + members.strip().replace('\n', ',');
     }
 
-    private static String text(List<Acl> acl) {
-        return acl.stream()
-                .map(entry ->
-                        new Acl(entry.permissions(), entry.scheme(), shown(entry.scheme(), entry.id())).toString())
-                .collect(Collectors.joining(","));
-    }
-
     /** The readers of the log must not see the hash of a password. */
-    private static String shown(String scheme, String id) {
-        int colon = scheme.equals("digest") ? id.indexOf(':') : -1;
-        return colon < 0 ? id : id.substring(0, colon) + ":x";
+    private static String text(List<Acl> acl) {
+        return ReadResponder.masked(acl).stream().map(Acl::toString).collect(Collectors.joining(","));
     }
 
     // ---- authentication ----

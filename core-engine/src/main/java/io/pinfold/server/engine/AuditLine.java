@@ -1,5 +1,7 @@
 package io.pinfold.server.engine;
 
+import java.util.Locale;
+
 /**
  * One line of the audit log in Apache ZooKeeper's format: keys and values, separated by tabs, with the result at the end. Text
  * from clients cannot add a line or a key. Not thread-safe.
@@ -16,17 +18,11 @@ public final class AuditLine {
     /** The result. */
     public enum Result {
         /** The change was made. */
-        SUCCESS("success"),
+        SUCCESS,
         /** The request was refused. */
-        FAILURE("failure"),
+        FAILURE,
         /** The client disconnected before the answer. */
-        INVOKED("invoked");
-
-        private final String word;
-
-        Result(String word) {
-            this.word = word;
-        }
+        INVOKED
     }
 
     /** Texts from clients may have a megabyte, so they are cut. */
@@ -57,6 +53,6 @@ public final class AuditLine {
 
     /** {@return the whole line} */
     public String end(Result result) {
-        return text + "result=" + result.word;
+        return text + "result=" + result.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -1,11 +1,11 @@
 package io.pinfold.server.engine;
 
 import io.pinfold.AuthId;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The connections of this member's clients, and which of them carries which session. Confined to the node loop. */
@@ -113,12 +113,9 @@ final class ClientConnections {
 
     /** {@return the connections that carry sessions now, as a new leader gets them} */
     List<SessionClaim> claims() {
-        List<SessionClaim> claims = new ArrayList<>(attached.size());
-        for (Connection connection : attached.values()) {
-            claims.add(new SessionClaim(
-                    connection.sessionId, connection.number, connection.timeoutMillis * NANOS_PER_MILLI));
-        }
-        return claims;
+        return attached.values().stream()
+                .map(one -> new SessionClaim(one.sessionId, one.number, one.timeoutMillis * NANOS_PER_MILLI))
+                .toList();
     }
 
     @Nullable
@@ -162,9 +159,7 @@ final class ClientConnections {
     }
 
     void closeAll(String reason) {
-        for (Connection connection : all.values()) {
-            replies.closeOrderly(connection, reason);
-        }
+        closeIf(connection -> true, reason);
     }
 
     /**
@@ -172,20 +167,18 @@ final class ClientConnections {
      * connection stays.
      */
     void closeWaiting(String reason) {
-        for (Connection connection : all.values()) {
-            if (connection.greeted && !connection.readOnly) {
-                replies.closeOrderly(connection, reason);
-            }
-        }
+        closeIf(connection -> connection.greeted && !connection.readOnly, reason);
     }
 
     /** There is a leader again, so clients that are served reads only should reconnect. */
     void closeReadOnly() {
-        for (Connection connection : all.values()) {
-            if (connection.readOnly) {
-                replies.closeOrderly(connection, "the ensemble has a leader again, so this read-only connection ends");
-            }
-        }
+        closeIf(
+                connection -> connection.readOnly,
+                "the ensemble has a leader again, so this read-only connection ends");
+    }
+
+    private void closeIf(Predicate<Connection> condition, String reason) {
+        all.values().stream().filter(condition).forEach(connection -> replies.closeOrderly(connection, reason));
     }
 
     /** {@return whether the session had a connection here, which closes now} */

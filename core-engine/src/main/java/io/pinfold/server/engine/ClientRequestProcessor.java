@@ -307,6 +307,6 @@ final class ClientRequestProcessor {
 
     @Override
     public String toString() {
-        return outstanding + " " + connections + " watches=" + watches.count() + " of=" + options.maxWatches();
+        return outstanding + " " + connections + " watches=" + watches.index().count() + " of=" + options.maxWatches();
     }
 }

@@ -96,11 +96,6 @@ public final class Connection {
         this.user = new UserLoad(UserLoad.userOf(identities)).join(0);
     }
 
-    /** {@return the address of the client} */
-    public String remote() {
-        return remote;
-    }
-
     /** {@return the address and the port of the client, as in {@code 127.0.0.1:40000} and {@code [::1]:40000}} */
     public String remoteSocket() {
         return (remote.indexOf(':') < 0 ? remote : "[" + remote + "]") + ":" + link.remotePort();

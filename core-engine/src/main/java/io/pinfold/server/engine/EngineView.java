@@ -236,34 +236,34 @@ public final class EngineView {
 
     /** {@return watches of clients of this member, as Apache ZooKeeper counts them} */
     public int watches() {
-        return processor.watches().counts().all();
+        return processor.watches().index().counts().all();
     }
 
     /** {@return watches that are listed: those of children are not} */
     public int listedWatches() {
-        return processor.watches().counts().watches();
+        return processor.watches().index().counts().watches();
     }
 
     /** {@return paths that have listed watches} */
     public int watchedPaths() {
-        return processor.watches().counts().paths();
+        return processor.watches().index().counts().paths();
     }
 
     /** {@return the addresses of some of those who watch a path, the oldest first} */
     public List<String> watchers(String path, int most) {
-        return processor.watches().watchersOf(path, most).stream()
+        return processor.watches().index().watchersOf(path, most).stream()
                 .map(Connection::remoteSocket)
                 .toList();
     }
 
     /** {@return connections that have listed watches} */
     public int watchers() {
-        return processor.watches().counts().watchers();
+        return processor.watches().index().counts().watchers();
     }
 
     /** {@return how many listed watches a connection has} */
     public int watchesOf(Connection connection) {
-        return processor.watches().countOf(connection);
+        return processor.watches().index().countOf(connection);
     }
 
     /**
@@ -272,6 +272,6 @@ public final class EngineView {
      * @param connection one of {@link #connections}
      */
     public Iterator<String> watchedBy(Connection connection) {
-        return processor.watches().watchedBy(connection);
+        return processor.watches().index().pathsOf(connection);
     }
 }

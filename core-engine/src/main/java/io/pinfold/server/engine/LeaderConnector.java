@@ -104,14 +104,12 @@ final class LeaderConnector {
     }
 
     private Ages observeClock(long lastZxid, long leaderMillis, boolean datedByOthers) {
-        Ages known = ages;
-        if (known == null) {
-            known = new Ages(lastZxid, now, leaderMillis, datedByOthers);
-            ages = known;
+        if (ages == null) {
+            ages = new Ages(lastZxid, now, leaderMillis, datedByOthers);
         } else {
-            known.advance(lastZxid, now, leaderMillis);
+            ages.advance(lastZxid, now, leaderMillis);
         }
-        return known;
+        return ages;
     }
 
     /** {@return when a session ends if its client stays silent; -1 if another member decides that} */

@@ -206,7 +206,7 @@ final class ReadResponder {
     }
 
     /** A client that may read an access list, but not change it, does not see hashes of passwords. */
-    private static List<Acl> masked(List<Acl> acl) {
+    static List<Acl> masked(List<Acl> acl) {
         List<Acl> masked = new ArrayList<>(acl.size());
         for (Acl entry : acl) {
             int colon = entry.scheme().equals("digest") ? entry.id().indexOf(':') : -1;
@@ -252,14 +252,13 @@ final class ReadResponder {
     }
 
     private void read(JuteWriter out, Request op) {
-        boolean data = op instanceof Request.GetData;
-        Znode node = tree.get(data ? ((Request.GetData) op).path() : ((Request.GetChildren) op).path());
+        Znode node = tree.get(op.path());
         if (node == null || !isReadable(node)) {
             MultiReplyCodec.writeError(out, node == null ? ErrorCode.NO_NODE : ErrorCode.NO_AUTH);
             return;
         }
         MultiReplyCodec.beginRead(out, op.opCode());
-        if (data) {
+        if (op instanceof Request.GetData) {
             writeData(out, node);
         } else {
             ReplyBodyCodec.writeNames(out, node);

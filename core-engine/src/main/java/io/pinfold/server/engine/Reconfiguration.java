@@ -10,7 +10,7 @@ import io.pinfold.server.consensus.Replica;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.wire.Request;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -79,7 +79,7 @@ final class Reconfiguration {
         }
         return outcome < 0
                 ? Decision.refused(replica.lastZxid(), ErrorCode.NEW_CONFIG_NO_QUORUM, sessionId)
-                : new Decision(outcome, true, ErrorCode.OK, null, sessionId, 0);
+                : Decision.logged(outcome, sessionId, 0);
     }
 
     /** {@return whether this server has no address for peers} */
@@ -138,13 +138,10 @@ final class Reconfiguration {
 
     /** {@return the parts of a text that are separated by commas or line breaks} */
     private static List<String> parts(@Nullable String text) {
-        List<String> parts = new ArrayList<>();
-        for (String part : text == null ? new String[0] : text.split("[,\n]")) {
-            if (!part.isBlank()) {
-                parts.add(part.trim());
-            }
-        }
-        return parts;
+        return Arrays.stream(text == null ? new String[0] : text.split("[,\n]"))
+                .filter(part -> !part.isBlank())
+                .map(String::trim)
+                .toList();
     }
 
     private static boolean sharesAddresses(TreeMap<Integer, ClusterMember> members) {

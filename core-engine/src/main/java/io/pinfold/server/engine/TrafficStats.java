@@ -119,11 +119,6 @@ public final class TrafficStats {
         return sizes;
     }
 
-    /** {@return the number of answered requests} */
-    public long answers() {
-        return answers;
-    }
-
     /** {@return the shortest time to an answer, in milliseconds; 0 without answers} */
     public long minMillis() {
         return answers == 0 ? 0 : minMillis;

@@ -13,13 +13,11 @@ import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.TreeListener;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.server.watch.EventSink;
-import io.pinfold.server.watch.WatchCounts;
 import io.pinfold.server.watch.WatchIndex;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -66,24 +64,8 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
         this.limit = limit;
     }
 
-    int count() {
-        return index.count();
-    }
-
-    WatchCounts counts() {
-        return index.counts();
-    }
-
-    int countOf(Connection connection) {
-        return index.countOf(connection);
-    }
-
-    Iterator<String> watchedBy(Connection connection) {
-        return index.pathsOf(connection);
-    }
-
-    List<Connection> watchersOf(String path, int most) {
-        return index.watchersOf(path, most);
+    WatchIndex<Connection> index() {
+        return index;
     }
 
     /** {@return whether the limit does not allow a watch on this path} */

@@ -12,6 +12,8 @@ public final class AccessControl implements Authorizer {
     /** The scheme of the one identity that passes every list. */
     public static final String SUPER = "super";
 
+    private static final List<String> KNOWN_SCHEMES = List.of("ip", "digest", "x509", "sasl");
+
     @Override
     public boolean permits(List<Acl> acl, int permissions, List<AuthId> ids) {
         if (acl == Acl.OPEN || acl.isEmpty()) {
@@ -32,16 +34,9 @@ public final class AccessControl implements Authorizer {
     private static boolean permits(IndexedAcl acl, int permissions, List<AuthId> ids) {
         int granted = acl.grantedToEverybody();
         for (int i = 0; i < ids.size(); i++) {
-            granted |= isKnown(ids.get(i).scheme()) ? acl.granted(ids.get(i)) : 0;
+            granted |= KNOWN_SCHEMES.contains(ids.get(i).scheme()) ? acl.granted(ids.get(i)) : 0;
         }
         return (granted & permissions) != 0;
-    }
-
-    private static boolean isKnown(String scheme) {
-        return switch (scheme) {
-            case "ip", "digest", "x509", "sasl" -> true;
-            default -> false;
-        };
     }
 
     private static boolean isEverybody(Acl entry) {

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the access control lists that clients set, and brings them into the stored form. Stateless. */
 final class AclRules {
+    private static final List<String> AUTHENTICATED_SCHEMES = List.of("digest", "sasl", "x509");
+
     private AclRules() {}
 
     /**
@@ -42,19 +44,12 @@ final class AclRules {
     private static boolean addAuthenticated(int permissions, List<AuthId> ids, List<Acl> stored) {
         boolean any = false;
         for (AuthId id : ids) {
-            if (isAuthentication(id.scheme())) {
+            if (AUTHENTICATED_SCHEMES.contains(id.scheme())) {
                 stored.add(new Acl(permissions, id.scheme(), id.id()));
                 any = true;
             }
         }
         return any;
-    }
-
-    private static boolean isAuthentication(String scheme) {
-        return switch (scheme) {
-            case "digest", "sasl", "x509" -> true;
-            default -> false;
-        };
     }
 
     private static boolean isLegal(String scheme, String id) {

@@ -105,12 +105,8 @@ public final class DataTree {
 
     /** {@return the paths of a session's ephemeral znodes that start with a prefix, the oldest first} */
     public List<String> ephemerals(long sessionId, String prefix) {
-        List<String> paths = new ArrayList<>();
-        for (String path : sessions.ephemerals(sessionId)) {
-            if (path.startsWith(prefix)) {
-                paths.add(path);
-            }
-        }
+        List<String> paths = new ArrayList<>(sessions.ephemeralsOf(sessionId));
+        paths.removeIf(path -> !path.startsWith(prefix));
         return paths;
     }
 

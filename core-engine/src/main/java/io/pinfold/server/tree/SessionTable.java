@@ -144,8 +144,7 @@ public final class SessionTable {
     }
 
     boolean ownsEphemeral(long sessionId, String path) {
-        Session session = sessions.get(sessionId);
-        return session != null && session.ephemerals != null && session.ephemerals.contains(path);
+        return ephemeralsOf(sessionId).contains(path);
     }
 
     /** How many bytes the paths of a session's ephemeral znodes take in the transaction that ends the session. */
@@ -179,12 +178,10 @@ public final class SessionTable {
         if (session == null) {
             return false;
         }
-        Set<String> ephemerals = session.ephemerals;
-        if (ephemerals == null) {
+        if (session.ephemerals == null) {
             session.ephemerals = new LinkedHashSet<>(4);
-            ephemerals = session.ephemerals;
         }
-        if (ephemerals.add(path)) {
+        if (session.ephemerals.add(path)) {
             session.ephemeralBytes += TxnCodec.size(path);
             ephemeralTotal++;
         }

@@ -187,10 +187,7 @@ public final class TreeBuilder {
     }
 
     private static void orderChildren(Znode parent) {
-        List<Znode> children = new ArrayList<>(parent.childCount());
-        for (Znode child = parent.firstChild(); child != null; child = child.nextSibling) {
-            children.add(child);
-        }
+        List<Znode> children = parent.oldestChildren(parent.childCount());
         children.forEach(parent::remove);
         children.sort(BY_BIRTH);
         children.forEach(parent::append);

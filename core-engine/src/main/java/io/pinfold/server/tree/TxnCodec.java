@@ -83,13 +83,7 @@ public final class TxnCodec {
         } else if (body instanceof Txn.Check check) {
             out.writeByte(CHECK);
             out.writeString(check.path());
-        } else {
-            writeWhole(out, body);
-        }
-    }
-
-    private static void writeWhole(JuteWriter out, Txn.Body body) {
-        if (body instanceof Txn.Multi multi) {
+        } else if (body instanceof Txn.Multi multi) {
             out.writeByte(MULTI);
             out.writeInt(multi.ops().size());
             multi.ops().forEach(op -> writeBody(out, op));
@@ -98,8 +92,7 @@ public final class TxnCodec {
             out.writeInt(create.timeoutMillis());
         } else if (body instanceof Txn.CloseSession close) {
             out.writeByte(CLOSE_SESSION);
-            out.writeInt(close.ephemerals().size());
-            close.ephemerals().forEach(out::writeString);
+            ReplyFieldCodec.writeStrings(out, close.ephemerals());
         } else {
             throw new IllegalArgumentException("No form for " + body);
         }

@@ -15,6 +15,9 @@ final class WriteRules {
     /** What the transaction that ends a session takes besides the paths. */
     private static final int CLOSE_SESSION_BYTES = 64;
 
+    private static final List<String> UNDELETABLE =
+            List.of(ZnodePath.ROOT, DataTree.SYSTEM, DataTree.SYSTEM_QUOTA, DataTree.SYSTEM_CONFIG);
+
     private final PendingTree pending;
     private final Authorizer authorizer;
     private final int maxTxnBytes;
@@ -151,7 +154,7 @@ final class WriteRules {
         }
         String path = request.path();
         int slash = path.lastIndexOf('/');
-        if (slash < 0 || path.indexOf('\0') >= 0 || isServersOwn(path)) {
+        if (slash < 0 || path.indexOf('\0') >= 0 || UNDELETABLE.contains(path)) {
             return refuse(ErrorCode.BAD_ARGUMENTS);
         }
         NodeView parent = pending.view(path.substring(0, slash));
@@ -273,13 +276,6 @@ final class WriteRules {
 
     private static boolean differs(int expected, int actual) {
         return expected != -1 && expected != actual;
-    }
-
-    private static boolean isServersOwn(String path) {
-        return switch (path) {
-            case ZnodePath.ROOT, DataTree.SYSTEM, DataTree.SYSTEM_QUOTA, DataTree.SYSTEM_CONFIG -> true;
-            default -> false;
-        };
     }
 
     private Txn.@Nullable Body refuse(ErrorCode code) {
