@@ -30,13 +30,14 @@ record Difference(long zxid, byte[] change, String reason) {
     }
 
     /** {@return the reports of a data directory, by name} */
-    static List<Path> reports(Path dataDir) throws IOException {
+    static List<String> reports(Path dataDir) throws IOException {
         if (!Files.isDirectory(dataDir)) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(dataDir)) {
             return files.filter(file -> file.getFileName().toString().startsWith(PREFIX))
                     .sorted()
+                    .map(Path::toString)
                     .toList();
         }
     }

@@ -50,15 +50,12 @@ final class RemoteParticipant implements TakeoverParticipant, AutoCloseable {
                             + "); start it with pinfold.follow, pinfold.followClients=true and the same server.N lines",
                     e);
         }
-        boolean isGreeted = false;
         try {
             server.greet();
-            isGreeted = true;
             return server;
-        } finally {
-            if (!isGreeted) {
-                server.close();
-            }
+        } catch (IOException | RuntimeException | Error e) {
+            server.close();
+            throw e;
         }
     }
 

@@ -12,15 +12,12 @@ public interface Sockets {
     /** Those of this machine. An interrupt ends whatever waits for them, because each belongs to a channel. */
     Sockets LIVE = (host, port, timeoutMillis) -> {
         Socket socket = SocketChannel.open().socket();
-        boolean isConnected = false;
         try {
             socket.connect(new InetSocketAddress(host, port), timeoutMillis);
-            isConnected = true;
             return socket;
-        } finally {
-            if (!isConnected) {
-                socket.close();
-            }
+        } catch (IOException | RuntimeException | Error e) {
+            socket.close();
+            throw e;
         }
     };
 

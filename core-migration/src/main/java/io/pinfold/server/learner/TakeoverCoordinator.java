@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -192,7 +191,9 @@ public final class TakeoverCoordinator implements AutoCloseable {
         self.mark(mark);
         TakeoverParticipant.Position at = self.stop(left(end));
         checkAllAt(at, left(end));
-        await(() -> strangers(ensemble).isEmpty(), end, operator, "clients came back to the old servers");
+        while (!strangers(ensemble).isEmpty()) {
+            pause(end, operator, "clients came back to the old servers");
+        }
         checkNothingLeftBehind();
         operator.stopOldServers();
         long heartbeat = node.nanoTime();
@@ -296,12 +297,6 @@ public final class TakeoverCoordinator implements AutoCloseable {
                 .map(server -> OldServerProbe.clients(node, server, ASK_MILLIS))
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining(", "));
-    }
-
-    private void await(BooleanSupplier condition, long end, Operator operator, String reason) throws IOException {
-        while (!condition.getAsBoolean()) {
-            pause(end, operator, reason);
-        }
     }
 
     /** Waits as long as the operator does, too. */

@@ -10,7 +10,6 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -100,7 +99,7 @@ public final class ZooKeeperFollower implements AutoCloseable {
         this.comparison = new SecondSnapshot(environment, adapter, start.tree(), status, events::onDifference);
         status.zxid = receivedZxid;
         if (dataDir != null) {
-            status.reports = names(Difference.reports(dataDir));
+            status.reports = Difference.reports(dataDir);
         }
     }
 
@@ -391,10 +390,6 @@ public final class ZooKeeperFollower implements AutoCloseable {
         }
     }
 
-    private static List<String> names(List<Path> files) {
-        return files.stream().map(Path::toString).toList();
-    }
-
     /** Leaves the ensemble, which does not notice. Waits until both threads have ended. */
     @Override
     public void close() {
@@ -450,7 +445,7 @@ public final class ZooKeeperFollower implements AutoCloseable {
                 environment.beside(() -> {
                     try {
                         difference.write(directory);
-                        status.reports = names(Difference.reports(directory));
+                        status.reports = Difference.reports(directory);
                     } catch (IOException e) {
                         LOG.warn("copy-different reason=there is no report in {}: {}", directory, e.getMessage());
                     }

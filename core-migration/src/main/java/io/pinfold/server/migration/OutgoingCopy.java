@@ -26,11 +26,6 @@ public final class OutgoingCopy {
         return tree.lastZxid();
     }
 
-    /** {@return how many znodes there are} */
-    public int znodes() {
-        return tree.nodes.size();
-    }
-
     /** Applies the next change. {@return its record} */
     public byte[] apply(Txn txn) {
         tree.apply(txn);

@@ -133,14 +133,11 @@ public record TakeoverFile(
             file.force();
         }
         disk.rename(staged, NAME);
-        boolean isDurable = false;
         try {
             disk.forceDirectory();
-            isDurable = true;
-        } finally {
-            if (!isDurable) {
-                Files.deleteIfExists(dataDir.resolve(NAME));
-            }
+        } catch (IOException | RuntimeException | Error e) {
+            Files.deleteIfExists(dataDir.resolve(NAME));
+            throw e;
         }
     }
 }

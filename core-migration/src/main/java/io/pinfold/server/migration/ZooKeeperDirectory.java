@@ -156,7 +156,6 @@ public final class ZooKeeperDirectory {
         ZooKeeperTree tree = start.tree();
         Digests digests = new Digests(start);
         digests.check(tree, null);
-        long[] transactions = new long[1];
         long[] later = new long[1];
         LogCompleteness completeness = new LogCompleteness();
         String writer = LogWriterSearch.in(logs);
@@ -167,7 +166,6 @@ public final class ZooKeeperDirectory {
                 if (logged.txn().zxid() > until) {
                     later[0] += logged.isChangeOfClient() ? 1 : 0;
                 } else if (logged.txn().zxid() > tree.lastZxid()) {
-                    transactions[0]++;
                     tree.apply(logged.txn());
                     digests.check(tree, logged.digest());
                 }
@@ -191,8 +189,7 @@ public final class ZooKeeperDirectory {
         tree.purge();
         List<String> warnings = new ArrayList<>(digests.warnings());
         warnings.addAll(tree.importWarnings());
-        return new ZooKeeperState(
-                tree, transactions[0], digests.checked(), List.copyOf(warnings), completeness.verdict(), later[0]);
+        return new ZooKeeperState(tree, digests.checked(), List.copyOf(warnings), completeness.verdict(), later[0]);
     }
 
     private static Numbered last(List<Numbered> files) {

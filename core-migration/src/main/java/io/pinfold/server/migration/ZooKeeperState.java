@@ -10,27 +10,17 @@ import java.util.List;
  * What the files of an Apache ZooKeeper server say. Immutable.
  *
  * @param tree znodes and sessions
- * @param transactions how many were read from the log, behind the snapshot
  * @param digests how many digests in the files were compared with the tree
  * @param warnings sentences for an operator about what may be incomplete
  * @param completeness whether the files have all changes of the server
  * @param laterChanges how often clients changed something after the change up to which the files were read
  */
 public record ZooKeeperState(
-        ZooKeeperTree tree,
-        long transactions,
-        long digests,
-        List<String> warnings,
-        Verdict completeness,
-        long laterChanges) {
+        ZooKeeperTree tree, long digests, List<String> warnings, Verdict completeness, long laterChanges) {
+
     /** {@return the last zxid} */
     public long zxid() {
         return tree.lastZxid();
-    }
-
-    /** {@return the digest of all znodes, as ZooKeeper counts it} */
-    public long digest() {
-        return tree.digest();
     }
 
     /**
