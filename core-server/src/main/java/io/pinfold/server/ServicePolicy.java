@@ -81,7 +81,7 @@ public final class ServicePolicy {
      */
     public ServicePolicy withSuperPasswordFile(Path file) {
         String password = SecretFile.line(file, "the super user's password");
-        if (digestAlgorithm().isEmpty()) {
+        if (login.digestAlgorithm().isEmpty()) {
             throw new ConfigException("the super user of " + file + " could not log in, because clients cannot"
                     + " authenticate by digest; use X509AuthenticationProvider.superUser or superUser");
         }
@@ -96,9 +96,9 @@ public final class ServicePolicy {
      * @throws ConfigException if it does not look like one of the {@linkplain #withDigestAlgorithm algorithm}
      */
     public ServicePolicy withSuperDigest(String digest) {
-        if (!digestAlgorithm().isEmpty() && !isDigest(digest)) {
+        if (!login.digestAlgorithm().isEmpty() && !isDigest(digest)) {
             throw new ConfigException("the digest of the super user is not of the form user:hash, with a "
-                    + digestAlgorithm() + " in Base64");
+                    + login.digestAlgorithm() + " in Base64");
         }
         return withLogin(login.withSuperDigest(digest));
     }
@@ -166,15 +166,11 @@ public final class ServicePolicy {
         return new ServicePolicy(values, changed);
     }
 
-    private String digestAlgorithm() {
-        return login.digestAlgorithm();
-    }
-
     private MessageDigest digests() {
         try {
-            return MessageDigest.getInstance(digestAlgorithm());
+            return MessageDigest.getInstance(login.digestAlgorithm());
         } catch (NoSuchAlgorithmException e) {
-            throw new ConfigException("this JVM does not have the hash " + digestAlgorithm() + " for digests", e);
+            throw new ConfigException("this JVM does not have the hash " + login.digestAlgorithm() + " for digests", e);
         }
     }
 

@@ -128,7 +128,7 @@ public final class ClientAcceptor implements AutoCloseable {
                 pipeline.addLast(tls.accepted(channel.alloc()), ready);
             }
         }
-        pipeline.addLast(loops.onNodeLoop(new ClientHandler(node, this, maxFrameBytes()), channel));
+        pipeline.addLast(loops.onNodeLoop(new ClientHandler(node, this), channel));
     }
 
     private static String host(Channel channel) {

@@ -40,7 +40,6 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
     /** No client sends more than a short handshake before its session is known. */
     private final FrameDecoder frames = new FrameDecoder(FrameLimits.MAX_HANDSHAKE);
 
-    private final int maxFrameBytes;
     private @Nullable ClientSocket socket;
     private @Nullable Connection connection;
     private final SaslLogin login;
@@ -64,19 +63,17 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
 
     private @Nullable ScheduledFuture<?> watching;
 
-    ClientHandler(NodeLoop node, ClientAcceptor acceptor, int maxFrameBytes) {
+    ClientHandler(NodeLoop node, ClientAcceptor acceptor) {
         this.node = node;
         this.acceptor = acceptor;
-        this.maxFrameBytes = maxFrameBytes;
         this.login = new SaslLogin(node, acceptor.logins(), this::loggedIn);
     }
 
     private ClientSocket socket() {
-        ClientSocket current = socket;
-        if (current == null) {
+        if (socket == null) {
             throw new IllegalStateException("The socket is not open yet");
         }
-        return current;
+        return socket;
     }
 
     @Override
@@ -213,7 +210,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
         if (current != null) {
             node.input(engine -> engine.onFrame(current, bytes, offset, length));
             greeted = true;
-            frames.limit(maxFrameBytes);
+            frames.limit(acceptor.maxFrameBytes());
         }
         return connection != null && !node.hasFailed();
     }

@@ -38,17 +38,15 @@ final class DigestMd5Server implements CallbackHandler {
             return SaslStep.NONE;
         }
         try {
-            SaslServer current = server;
-            if (current == null) {
-                current = Sasl.createSaslServer(MECHANISM, SERVICE, SERVER, Map.of(), this);
-                server = current;
+            if (server == null) {
+                server = Sasl.createSaslServer(MECHANISM, SERVICE, SERVER, Map.of(), this);
             }
-            if (current == null) {
+            if (server == null) {
                 return SaslStep.FAILED; // a JVM that was told to do without MD5
             }
-            byte[] answer = current.evaluateResponse(token);
+            byte[] answer = server.evaluateResponse(token);
             return new SaslStep(
-                    answer, false, current.isComplete() ? logins.ownerOf(current.getAuthorizationID()) : List.of());
+                    answer, false, server.isComplete() ? logins.ownerOf(server.getAuthorizationID()) : List.of());
         } catch (SaslException | RuntimeException e) { // the JDK reads numbers of strangers without care
             return SaslStep.FAILED;
         }

@@ -65,12 +65,10 @@ final class SaslLogin {
             prepared = null;
             return known;
         }
-        DigestMd5Server current = digest;
-        if (current == null) {
-            current = new DigestMd5Server(options);
-            digest = current;
+        if (digest == null) {
+            digest = new DigestMd5Server(options);
         }
-        return current.step(token);
+        return digest.step(token);
     }
 
     /**

@@ -26,10 +26,10 @@ public final class SnapshotThread implements AutoCloseable {
         void onSnapshotEnded(boolean isStored);
     }
 
-    /** One thing to do; false ends the thread. */
+    /** One thing to do. */
     @FunctionalInterface
     private interface Step {
-        boolean run(Listener listener) throws IOException;
+        void run(Listener listener) throws IOException;
     }
 
     private final Storage storage;
@@ -38,6 +38,9 @@ public final class SnapshotThread implements AutoCloseable {
     private volatile Thread thread = Thread.currentThread();
     /** Confined to the snapshot thread; {@code null} also after the current snapshot failed. */
     private @Nullable SnapshotWriter writer;
+
+    /** Only the snapshot thread uses this. */
+    private boolean isRunning = true;
 
     public SnapshotThread(String member, Storage storage) {
         this.name = "pinfold-" + member + "-snapshot";
@@ -53,7 +56,6 @@ public final class SnapshotThread implements AutoCloseable {
         queue.add(listener -> {
             LOG.info("snapshot-begun zxid=0x{}", Long.toHexString(zxid));
             writer = storage.beginSnapshot(zxid);
-            return true;
         });
     }
 
@@ -66,7 +68,6 @@ public final class SnapshotThread implements AutoCloseable {
             } finally {
                 listener.onBlockWritten();
             }
-            return true;
         });
     }
 
@@ -84,37 +85,29 @@ public final class SnapshotThread implements AutoCloseable {
             } finally {
                 listener.onSnapshotEnded(isStored);
             }
-            return true;
         });
     }
 
     /** Deletes what is no longer needed, because disk space is short. */
     void retain() {
-        queue.add(listener -> {
-            storage.retain();
-            return true;
-        });
+        queue.add(listener -> storage.retain());
     }
 
     void abandon() {
-        queue.add(listener -> {
-            abort();
-            return true;
-        });
+        queue.add(listener -> abort());
     }
 
     /** Gives up a snapshot that is under way, and ends the thread. */
     @Override
     public void close() {
-        queue.add(listener -> false);
+        queue.add(listener -> isRunning = false);
         UninterruptibleJoin.join(thread);
     }
 
     private void run(Listener listener) {
-        boolean going = true;
-        while (going) {
+        while (isRunning) {
             try {
-                going = queue.take().run(listener);
+                queue.take().run(listener);
             } catch (InterruptedException e) {
                 LOG.debug("snapshot-interrupted reason=nobody has a right to; this thread ends when it is told to", e);
             } catch (IOException e) {

@@ -29,8 +29,4 @@ record SocketTransport(
                         EpollSocketChannel.class, EpollServerSocketChannel.class, EpollEventLoopGroup::new)
                 : new SocketTransport(NioSocketChannel.class, NioServerSocketChannel.class, NioEventLoopGroup::new);
     }
-
-    EventLoopGroup newLoops(int count, ThreadFactory thread) {
-        return loops.apply(count, thread);
-    }
 }

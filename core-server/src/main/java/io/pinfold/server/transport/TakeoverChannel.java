@@ -96,15 +96,12 @@ public final class TakeoverChannel implements TakeoverNetwork {
             throw new IOException("it closed the connection");
         }
         OutgoingCall call = new OutgoingCall(lines, connected.channel());
-        boolean isReady = false;
         try {
             call.await(SILENCE_MILLIS);
-            isReady = true;
             return call;
-        } finally {
-            if (!isReady) {
-                call.close();
-            }
+        } catch (IOException | RuntimeException | Error e) {
+            call.close();
+            throw e;
         }
     }
 
