@@ -23,6 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -214,12 +215,9 @@ final class ClientCore {
      */
     private void close(Duration finishTimeout) {
         ActiveWork active = runtime.activeWork();
-        active.clientCloses();
-        BoundedWait wait = new BoundedWait(environment::nanoTime, Blocking::get);
-        boolean inTime = true;
-        while (inTime && active.has(ActiveWork.Work::isFinishing)) { // some may have begun just as closing did
-            inTime = wait.until(active.ended(ActiveWork.Work::isFinishing), finishTimeout.toNanos());
-        }
+        active.refuseNewWork();
+        long startNanos = environment.nanoTime();
+        awaitWork(ActiveWork.Work::isFinishing, startNanos + finishTimeout.toNanos());
 
         Duration timeout = sessionNotifier.current().timeout();
         Duration limit = timeout.compareTo(LONGEST_CLOSE) < 0 ? timeout : LONGEST_CLOSE;
@@ -235,7 +233,7 @@ final class ClientCore {
                 environment.schedule(STOP_TIMEOUT.toNanos(), () -> submit(endSession));
             }
         });
-        if (!wait.until(active.ended(work -> true), STOP_TIMEOUT.toNanos())) {
+        if (!awaitWork(work -> true, startNanos + STOP_TIMEOUT.toNanos())) {
             active.giveUp(work -> true, "the session ends, so another process may get the lease");
             active.remove(work -> true);
         }
@@ -247,6 +245,20 @@ final class ClientCore {
             LOG.warn("close-incomplete client={}", settings.name());
         } catch (ExecutionException e) {
             throw new IllegalStateException("The end of the client was reported as a failure", e);
+        }
+    }
+
+    /** {@return whether the work has ended in time} Work may still begin, or call {@code System.exit}, during the wait. */
+    private boolean awaitWork(Predicate<ActiveWork.Work> which, long deadlineNanos) {
+        ActiveWork active = runtime.activeWork();
+        while (true) {
+            active.remove(active.ofCallingThread());
+            long left = deadlineNanos - environment.nanoTime();
+            if (!active.has(which) || left <= 0) {
+                return !active.has(which);
+            }
+            new BoundedWait(environment::nanoTime, Blocking::get)
+                    .until(active.ended(which), Math.min(left, CLOSE_GRACE.toNanos()));
         }
     }
 

@@ -11,6 +11,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.GrantFuture;
 import io.pinfold.internal.lease.LeaseRunner;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -362,7 +363,7 @@ public final class Partitioner implements AutoCloseable {
             ChildPath.of(path, id);
             Partitioner partitioner = new Partitioner(this, id);
             CompletableFuture<Membership<String>> joining = join.apply(partitioner.group);
-            CompletableFuture<Partitioner> joined = new CompletableFuture<>();
+            GrantFuture<Partitioner> joined = new GrantFuture<>(Partitioner::close);
             joining.whenComplete((membership, failure) -> {
                 if (membership != null) {
                     partitioner.begin(membership, settle);
@@ -371,8 +372,8 @@ public final class Partitioner implements AutoCloseable {
                     joined.completeExceptionally(failure);
                 }
             });
-            joined.whenComplete((ready, failure) -> {
-                if (failure != null) {
+            joined.onDone(() -> {
+                if (joined.isCompletedExceptionally()) {
                     joining.cancel(false);
                     partitioner.close();
                 }

@@ -8,10 +8,24 @@ import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
 class PartitionerInSimulationTest {
+    @SimulatedTest
+    void memberThatNobodyReceivesLeavesAgain(SimulatedEnsemble ensemble) throws Exception {
+        PinfoldClient client = ensemble.client("impatient");
+
+        Partitioner.builder(client, "/abandoned")
+                .joinAsync("late")
+                .thenAccept(member -> {})
+                .cancel(false);
+
+        ensemble.advance(Duration.ofSeconds(10));
+        assertEquals(Optional.empty(), client.exists("/abandoned/members/late"));
+    }
+
     @SimulatedTest
     void resourceIsAssignedAlthoughTheWallClockWasSetForward(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Acquirable#withLock} and its variants. Stateless. */
@@ -47,9 +46,10 @@ final class LockedWork {
         LeaseRunner runner = new LeaseRunner(runtime).inOtherThreads().interruptOnLoss(true);
         Executor callbacks = runtime == null ? Runnable::run : SerialExecutor.forEach(runtime.callbackExecutor());
         CompletableFuture<T> result = new CompletableFuture<>();
+        boolean nested = runner.isInsideWork(); // only the calling thread can tell
         CompletableFuture<L> attempt = lock.acquireAsync();
         // The grant may have arrived already, and the code must not block the caller.
-        var unused = attempt.thenComposeAsync(granted -> start(runner, granted, code, result), callbacks)
+        var unused = attempt.thenComposeAsync(granted -> start(runner, nested, granted, code, result), callbacks)
                 .whenComplete((value, failure) -> {
                     if (failure == null) {
                         result.complete(value);
@@ -63,13 +63,18 @@ final class LockedWork {
 
     private static <L, T> CompletableFuture<T> start(
             LeaseRunner runner,
+            boolean nested,
             L granted,
             Computation<? super L, ? extends CompletionStage<T>, ?> code,
             CompletableFuture<T> result) {
         List<Lease> leases = leasesOf(granted);
         LeasedWork work = runner.begin(leases);
-        return UserCode.call(Executors.callable(
-                        () -> runner.ensureClientOpen(leases.get(0).path())))
+        return UserCode.call(() -> {
+                    if (!nested) {
+                        runner.ensureClientOpen(leases.get(0).path());
+                    }
+                    return true;
+                })
                 .thenCompose(open -> work.<T>callAsync(() -> result.isDone() ? result : code.call(granted)))
                 .whenComplete((value, failure) -> {
                     LeaseSet.closeAll(leases);

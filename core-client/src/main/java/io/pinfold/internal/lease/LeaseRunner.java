@@ -99,6 +99,11 @@ public final class LeaseRunner {
         return active.isClientClosing();
     }
 
+    /** {@return whether the calling thread runs code under a lease of the client} */
+    public boolean isInsideWork() {
+        return active.runsIn(Thread.currentThread());
+    }
+
     /**
      * Refuses new work while the client is closing, unless it is a part of work that is finishing in the calling thread.
      *
@@ -106,7 +111,7 @@ public final class LeaseRunner {
      * @throws ClientClosedException if the work must not start
      */
     public void ensureClientOpen(String path) {
-        if (active.isClientClosing() && !active.has(active.ofCallingThread())) {
+        if (active.isClientClosing() && !isInsideWork()) {
             throw new ClientClosedException(path, "Cannot use " + path + ": its client was closed");
         }
     }

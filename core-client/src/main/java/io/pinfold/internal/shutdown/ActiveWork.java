@@ -78,10 +78,9 @@ public final class ActiveWork {
         select(work -> work.paths().contains(path)).forEach(entry -> entry.work.lossReported());
     }
 
-    /** The client begins to close. It will not wait for the work of the calling thread. */
-    public void clientCloses() {
+    /** The client is about to close, as soon as its work has ended. */
+    public void refuseNewWork() {
         clientClosing = true;
-        remove(ofCallingThread());
     }
 
     /**
@@ -115,6 +114,15 @@ public final class ActiveWork {
      */
     public boolean has(Predicate<Work> which) {
         return !select(which).isEmpty();
+    }
+
+    /**
+     * {@return whether a thread runs the code of any work}
+     *
+     * @param thread the thread
+     */
+    public boolean runsIn(Thread thread) {
+        return has(work -> work.threads().contains(thread));
     }
 
     /** {@return selects the work that cannot end while the calling thread waits} */

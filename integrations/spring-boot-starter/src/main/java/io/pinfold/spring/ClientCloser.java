@@ -32,12 +32,13 @@ final class ClientCloser implements DisposableBean {
     public void destroy() {
         PinfoldClient owned = client;
         if (owned != null) {
+            LeaseRunner.activeWork(owned.runtime()).refuseNewWork();
             new LeaseRunner(owned.runtime()).awaitFinishingWork(timeout); // destroyed beans may have closed recipes
             closeAfterWork(owned, Runnable::run);
         }
     }
 
-    /** More work may begin meanwhile, for example in a thread that was waiting for a lock. */
+    /** Running work may begin more work meanwhile, for example by taking another lock. */
     private static void closeAfterWork(PinfoldClient owned, Executor closer) {
         CompletableFuture<Void> finished =
                 LeaseRunner.activeWork(owned.runtime()).ended(ActiveWork.Work::isFinishing);

@@ -7,9 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.pinfold.ClientClosedException;
 import io.pinfold.client.PinfoldClient;
-import io.pinfold.internal.lease.LeaseRunner;
-import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.client.SessionState;
+import io.pinfold.framework.Codec;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.queue.WorkQueue;
 import io.pinfold.testing.junit.EnsembleExtension;
 import io.pinfold.testing.junit.PinfoldTest;
 import java.time.Duration;
@@ -237,8 +238,7 @@ class ClosingTest {
     void lockThatIsTakenWhileOlderWorkKeepsTheClientOpenKeepsItOpenToo() {
         instance.withPropertyValues("spring.application.name=lingering").run(context -> {
             LockRegistry locks = context.getBean(LockRegistry.class);
-            ActiveWork work =
-                    LeaseRunner.activeWork(context.getBean(PinfoldClient.class).runtime());
+            PinfoldClient client = context.getBean(PinfoldClient.class);
             Lock older = locks.obtain("older");
             older.lock();
             context.close();
@@ -247,9 +247,39 @@ class ClosingTest {
 
             older.unlock();
 
-            await().during(Duration.ofMillis(300)).atMost(Duration.ofMinutes(1)).until(() -> !work.isClientClosing());
+            await().during(Duration.ofMillis(300))
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> client.sessionState() != SessionState.CLOSED);
             newer.unlock();
-            await().atMost(Duration.ofMinutes(1)).until(work::isClientClosing);
+            await().atMost(Duration.ofMinutes(1)).until(() -> client.sessionState() == SessionState.CLOSED);
+        });
+    }
+
+    /** Nobody closes the consumers, and one of them always has an item. */
+    @Test
+    void consumersDoNotKeepTheClientOfAClosedApplicationOpen(PinfoldClient operator) throws InterruptedException {
+        WorkQueue<String> items = WorkQueue.at(operator, "/busy", Codec.TEXT);
+        items.put("first");
+        items.put("second");
+        instance.run(context -> {
+            PinfoldClient client = context.getBean(PinfoldClient.class);
+            var unused = WorkQueue.at(client, "/busy", Codec.TEXT).consume(2, item -> {
+                int number = runs.incrementAndGet();
+                began.countDown();
+                items.put("next");
+                // It hands over to the next handler, if one starts.
+                await().atMost(Duration.ofMinutes(1)).until(() -> runs.get() > number || mayEnd.getCount() == 0);
+            });
+            began.await();
+
+            context.close();
+
+            AtomicInteger seen = new AtomicInteger();
+            await().during(Duration.ofSeconds(1))
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> seen.getAndSet(runs.get()) == seen.get());
+            mayEnd.countDown();
+            await().atMost(Duration.ofMinutes(1)).until(() -> client.sessionState() == SessionState.CLOSED);
         });
     }
 

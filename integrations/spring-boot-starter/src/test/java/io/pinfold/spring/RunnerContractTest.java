@@ -356,6 +356,7 @@ class RunnerContractTest {
         Run earlier = begin(RunnerUser.JOB, () -> {
             mayReturn.await();
             nested.withLock(lease -> {});
+            nested.withLockAsync(CompletableFuture::completedFuture).get();
         });
         CompletableFuture<?> closing = inThread(client::close);
         await().atMost(LIMIT).until(LeaseRunner.activeWork(client.runtime())::isClientClosing);
