@@ -104,7 +104,7 @@
                 <extraArtifact>org.springframework.boot:spring-boot-starter:${spring-boot4.version}:jar</extraArtifact>
                 <!-- Spring Boot chooses these versions, which nothing else needs. -->
                 <extraArtifact>com.fasterxml.jackson.core:jackson-core:2.21.4:jar</extraArtifact>
-                <extraArtifact>com.fasterxml.jackson.core:jackson-core:2.21.8:jar</extraArtifact>
+                <extraArtifact>com.fasterxml.jackson.core:jackson-core:2.21.9:jar</extraArtifact>
                 <extraArtifact>com.github.ben-manes.caffeine:caffeine:3.2.4:jar</extraArtifact>
                 <extraArtifact>org.jspecify:jspecify:1.0.0:jar</extraArtifact>
                 <extraArtifact>org.slf4j:slf4j-api:2.0.18:jar</extraArtifact>
