@@ -113,7 +113,7 @@ final class LinkKeeper implements Discovery {
 
     private void restoreIfLost(SortedMap<Integer, InstanceAddress> links) throws IOException {
         boolean lacksOwn = members.contains(self) && !links.containsValue(self);
-        boolean lacksAll = links.isEmpty() && members.size() > 1;
+        boolean lacksAll = members.size() > 1 && links.values().stream().noneMatch(members::contains);
         if (lacksOwn || lacksAll) {
             shared.restore(members);
         }

@@ -71,6 +71,16 @@ class LinkKeeperTest {
     }
 
     @Test
+    void restartedClientRestoresTheOtherLinksAfterANewInstanceHasRegistered() throws Exception {
+        run("client").close();
+        lose();
+        Files.createDirectories(shared);
+        new SharedDirectory(shared, InstanceAddress.parse("new")).restore(addresses("new"));
+
+        assertEquals(new Places(addresses("new", "b", "c"), 0), keeper("client").find(3));
+    }
+
+    @Test
     void restartedMemberKeepsItsServerIdWhileNoInstanceRuns() throws Exception {
         run("c").close();
 
