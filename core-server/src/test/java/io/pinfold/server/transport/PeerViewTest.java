@@ -28,7 +28,7 @@ class PeerViewTest {
         the caller lists one more,         a b c d,     a b c,       false, false
         one crossed line,                  x b z,       a b c,       true,  true
         equal short names in two networks, a b.other c, a b c,       true,  false
-        the caller has a new address,      x b c,       a b c,       true,  false
+        the caller moved or is behind NAT, x b c,       a b c,       false, false
         one of two has a new address,      x b,         a b,         true,  false
         a third member has moved,          a b z,       a b c,       true,  false
         """)
