@@ -235,6 +235,7 @@ class ClosingTest {
     }
 
     @Test
+    @SuppressWarnings("LockNotBeforeTry") // the order of locking and unlocking is what this test is about
     void lockThatIsTakenWhileOlderWorkKeepsTheClientOpenKeepsItOpenToo() {
         instance.withPropertyValues("spring.application.name=lingering").run(context -> {
             LockRegistry locks = context.getBean(LockRegistry.class);
