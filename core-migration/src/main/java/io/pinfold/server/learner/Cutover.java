@@ -74,17 +74,21 @@ public final class Cutover implements AutoCloseable {
         this.channel = channel;
         this.join = join;
         Path file = DirectorySocket.file(dataDir);
+        boolean isOpen = false;
         try {
             Files.deleteIfExists(file); // of a process that was killed
             DirectorySocket.use(dataDir, socket::bind);
             if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
                 Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
             }
-        } catch (IOException | RuntimeException | Error e) {
-            socket.close();
-            throw e;
+            isOpen = true;
+        } finally {
+            if (!isOpen) {
+                socket.close();
+            }
         }
-        this.thread = HostEnvironment.daemon("pinfold-cutover", this::run);
+        this.thread = new Thread(this::run, "pinfold-cutover");
+        thread.setDaemon(true);
         thread.start();
     }
 
@@ -97,13 +101,16 @@ public final class Cutover implements AutoCloseable {
      */
     public static SocketChannel begin(Path dataDir, long patienceMillis) throws IOException {
         SocketChannel server = SocketChannel.open(StandardProtocolFamily.UNIX);
+        boolean isSent = false;
         try {
             DirectorySocket.use(dataDir, server::connect);
             say(Long.toString(patienceMillis), server);
+            isSent = true;
             return server;
-        } catch (IOException | RuntimeException | Error e) {
-            server.close();
-            throw e;
+        } finally {
+            if (!isSent) {
+                server.close();
+            }
         }
     }
 
@@ -135,16 +142,19 @@ public final class Cutover implements AutoCloseable {
     static @Nullable String readLine(BufferedReader lines, SocketChannel from, long timeoutMillis) throws IOException {
         CountDownLatch answered = new CountDownLatch(1);
         AtomicBoolean isSilent = new AtomicBoolean();
-        Thread timer = HostEnvironment.daemon("pinfold-cutover-timer", () -> {
-            try {
-                if (!answered.await(timeoutMillis, TimeUnit.MILLISECONDS)) {
-                    isSilent.set(true);
-                    from.close();
-                }
-            } catch (InterruptedException | IOException e) {
-                LOG.debug("cutover-interrupted reason={}", e.getMessage());
-            }
-        });
+        Thread timer = new Thread(
+                () -> {
+                    try {
+                        if (!answered.await(timeoutMillis, TimeUnit.MILLISECONDS)) {
+                            isSilent.set(true);
+                            from.close();
+                        }
+                    } catch (InterruptedException | IOException e) {
+                        LOG.debug("cutover-interrupted reason={}", e.getMessage());
+                    }
+                },
+                "pinfold-cutover-timer");
+        timer.setDaemon(true);
         timer.start();
         try {
             return lines.readLine();

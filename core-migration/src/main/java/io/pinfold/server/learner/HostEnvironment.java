@@ -46,7 +46,7 @@ final class HostEnvironment implements LearnerEnvironment {
         return thread;
     }
 
-    static Thread daemon(String name, Runnable task) {
+    private static Thread daemon(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;

@@ -50,12 +50,15 @@ final class RemoteParticipant implements TakeoverParticipant, AutoCloseable {
                             + "); start it with pinfold.follow, pinfold.followClients=true and the same server.N lines",
                     e);
         }
+        boolean isGreeted = false;
         try {
             server.greet();
+            isGreeted = true;
             return server;
-        } catch (IOException | RuntimeException | Error e) {
-            server.close();
-            throw e;
+        } finally {
+            if (!isGreeted) {
+                server.close();
+            }
         }
     }
 

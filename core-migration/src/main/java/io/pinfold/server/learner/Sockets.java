@@ -12,12 +12,15 @@ public interface Sockets {
     /** Those of this machine. An interrupt ends whatever waits for them, because each belongs to a channel. */
     Sockets LIVE = (host, port, timeoutMillis) -> {
         Socket socket = SocketChannel.open().socket();
+        boolean isConnected = false;
         try {
             socket.connect(new InetSocketAddress(host, port), timeoutMillis);
+            isConnected = true;
             return socket;
-        } catch (IOException | RuntimeException | Error e) {
-            socket.close();
-            throw e;
+        } finally {
+            if (!isConnected) {
+                socket.close();
+            }
         }
     };
 

@@ -133,11 +133,14 @@ public record TakeoverFile(
             file.force();
         }
         disk.rename(staged, NAME);
+        boolean isDurable = false;
         try {
             disk.forceDirectory();
-        } catch (IOException | RuntimeException | Error e) {
-            Files.deleteIfExists(dataDir.resolve(NAME));
-            throw e;
+            isDurable = true;
+        } finally {
+            if (!isDurable) {
+                Files.deleteIfExists(dataDir.resolve(NAME));
+            }
         }
     }
 }
