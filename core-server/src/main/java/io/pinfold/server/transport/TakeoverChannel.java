@@ -96,12 +96,15 @@ public final class TakeoverChannel implements TakeoverNetwork {
             throw new IOException("it closed the connection");
         }
         OutgoingCall call = new OutgoingCall(lines, connected.channel());
+        boolean isReady = false;
         try {
             call.await(SILENCE_MILLIS);
+            isReady = true;
             return call;
-        } catch (IOException | RuntimeException | Error e) {
-            call.close();
-            throw e;
+        } finally {
+            if (!isReady) {
+                call.close();
+            }
         }
     }
 
