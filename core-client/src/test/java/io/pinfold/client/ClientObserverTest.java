@@ -21,6 +21,7 @@ import java.util.Optional;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -133,6 +134,7 @@ class ClientObserverTest {
     }
 
     @Test
+    @Tag("slow")
     void flightRecorderGetsTheSameEventsWithoutAnObserver(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("recording.jfr");
         try (Recording recording = new Recording()) {

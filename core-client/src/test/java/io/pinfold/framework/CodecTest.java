@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CodecTest {
@@ -39,6 +40,7 @@ class CodecTest {
     }
 
     @Test
+    @Tag("slow")
     void damagedOrTooLongCompressedBytesAreRefused() {
         Codec<byte[]> codec = Codec.BYTES.compressed();
         byte[] damaged = codec.encode(new byte[100]);

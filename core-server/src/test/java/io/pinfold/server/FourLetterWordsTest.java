@@ -138,6 +138,7 @@ class FourLetterWordsTest {
 
     /** As {@code nc -N} does. */
     @Test
+    @Tag("slow")
     void longAnswerArrivesWholeWhenTheCallerHasClosedItsSendingSide() throws Exception {
         try (PinfoldClient client = PinfoldClient.connect("127.0.0.1:" + server.clientPort())) {
             for (int i = 0; i < 2000; i++) {
@@ -173,6 +174,7 @@ class FourLetterWordsTest {
     }
 
     @Test
+    @Tag("slow")
     void saysWhichMemberLeads() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3)
                 .config(config -> config.withFourLetterWords(Set.of("srvr", "mntr", "conf")))

@@ -116,6 +116,7 @@ class PinfoldServerTest {
     }
 
     @Test
+    @Tag("slow")
     void whatALongerFrameLimitLetsInIsWrittenAndReadAgain() throws IOException {
         ServerConfig config = disk().withMaxFrameBytes(24 << 20);
         try (PinfoldServer server = PinfoldServer.start(config);

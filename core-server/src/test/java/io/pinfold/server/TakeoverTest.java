@@ -181,6 +181,7 @@ class TakeoverTest {
 
     /** It gets a snapshot from after the takeover. */
     @Test
+    @Tag("slow")
     void memberWithAnEmptyDiskLearnsEverythingFromThoseThatTookOver() throws Exception {
         List<ServerConfig> configs = thoseThatTookOver();
         ServerConfig lost = withNewDisk(configs.get(2));
@@ -200,6 +201,7 @@ class TakeoverTest {
 
     /** It was stopped while it learned everything from a member that had copied the old ensemble in yet another way. */
     @Test
+    @Tag("slow")
     void memberWithAPartOfAnotherLogLearnsEverythingFromTheOthers() throws Exception {
         List<ServerConfig> configs = thoseThatTookOver();
         ServerConfig stopped = withNewDisk(configs.get(2));
@@ -219,6 +221,7 @@ class TakeoverTest {
 
     /** Only those that took over know which sessions began at ZooKeeper servers. A refusal would end the session. */
     @Test
+    @Tag("slow")
     void memberWithANewDiskSendsClientsOfZooKeeperToTheOthers() throws Exception {
         List<ServerConfig> configs = thoseThatTookOver();
         byte[] password = new byte[16];

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ class WithoutMigrationTest {
     }
 
     @Test
+    @Tag("slow")
     void serverThatMovesNothingNeedsNoClassOfTheMigration() throws Exception {
         assertEquals("error 0", run(""));
     }

@@ -15,12 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The listener of the tree, its values and the threads that create values all save the configuration. */
 @Timeout(300)
+@Tag("slow")
 class ConcurrentSaveTest {
     private static final int THREADS = 8;
     private static final int CHANGES = 20;

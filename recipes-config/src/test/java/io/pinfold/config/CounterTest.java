@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of counters, atomic values and id generators, on both servers. */
@@ -55,6 +56,7 @@ class CounterTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void additionWithALostReplyCountsOnce() throws Exception {
         DistributedCounter counter = DistributedCounter.at(client, path);
         for (int i = 1; i <= 6; i++) {
@@ -318,6 +320,7 @@ class CounterTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void resultOfASlowFunctionCountsIfNothingElseChanged() throws Exception {
         AtomicValue<String> value = AtomicValue.at(client, path, Codec.TEXT, "a");
         value.get();
@@ -492,6 +495,7 @@ class CounterTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void slowWriterGetsItsTurnBesideABusyOne() throws Exception {
         AtomicValue<Long> slow = AtomicValue.at(client, path, Codec.LONG, 0L);
         DistributedCounter busy = DistributedCounter.at(other, path);

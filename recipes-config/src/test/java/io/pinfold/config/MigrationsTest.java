@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of migrations, on both servers. */
@@ -100,6 +101,7 @@ class MigrationsTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void invalidNamesAreRefused() {
         assertThrows(IllegalArgumentException.class, () -> migrations(client, 1).step("1", List.of()));
         assertThrows(IllegalArgumentException.class, () -> migrations(client, 1).step("a/b", List.of()));

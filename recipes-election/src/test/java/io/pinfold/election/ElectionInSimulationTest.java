@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 
 /** Elections in simulated time. */
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 class ElectionInSimulationTest {
     /** Servers delete empty containers, which may happen between any two steps of a candidate (CURATOR-724). */
     @SimulatedTest(seeds = 5)
+    @Tag("slow")
     void deletedContainerIsCreatedAgainForNewCandidates(SimulatedEnsemble ensemble, PinfoldClient client) {
         PinfoldClient reaper = ensemble.client("reaper", builder -> builder);
         AtomicInteger terms = new AtomicInteger();
@@ -62,6 +64,7 @@ class ElectionInSimulationTest {
     }
 
     @SimulatedTest
+    @Tag("slow")
     void candidateIsToldThatTheDiskIsFull(SimulatedEnsemble ensemble, PinfoldClient client) {
         for (int member = 1; member <= ensemble.size(); member++) {
             ensemble.faults().setDiskFull(member, true);
@@ -104,6 +107,7 @@ class ElectionInSimulationTest {
     }
 
     @SimulatedTest
+    @Tag("slow")
     void candidatesKeepTheirPlacesAfterATransferThatFailedInAnOutage(SimulatedEnsemble ensemble, PinfoldClient slow)
             throws Exception {
         PinfoldClient leading = ensemble.client("a", settings -> settings.operationTimeout(Duration.ofSeconds(1)));

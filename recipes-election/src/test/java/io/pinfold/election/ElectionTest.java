@@ -117,6 +117,7 @@ class ElectionTest extends ElectionScene {
     }
 
     @Test
+    @Tag("slow")
     void leaderWhoseHealthCheckHangsResigns() throws Exception {
         PinfoldClient hasty = open(PinfoldClient.builder(network.connectString())
                 .operationTimeout(Duration.ofMillis(500))
@@ -212,6 +213,7 @@ class ElectionTest extends ElectionScene {
 
     /** See also {@code ElectionEndsTest}, {@code ElectionOnEnsembleTest}. */
     @Test
+    @Tag("slow")
     void nextCandidateLeadsOnlyAfterTheLeaderWasToldToStop() throws Exception {
         LeaderElection first = candidate(mortal(MOMENT), "a").build();
         CompletableFuture<Long> stopped = new CompletableFuture<>();
@@ -466,6 +468,7 @@ class ElectionTest extends ElectionScene {
     }
 
     @Test
+    @Tag("slow")
     void observerSurvivesItsSession() throws Exception {
         PinfoldClient brief = mortal(MOMENT);
         LeaderObserver observer = open(LeaderObserver.at(brief, path));

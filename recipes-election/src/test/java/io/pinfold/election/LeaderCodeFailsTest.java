@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @OnServers({Servers.Kind.PINFOLD})
 class LeaderCodeFailsTest extends ElectionScene {
     @Test
+    @Tag("slow")
     void candidateCampaignsAgainAfterAnyExceptionOfItsBody() throws Exception {
         Throwable[] thrown = {new IllegalStateException(), new NoClassDefFoundError(), new IOException()};
         AtomicInteger terms = new AtomicInteger();

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The operations of a leader, on both servers. */
@@ -235,6 +236,7 @@ class LeadershipTest extends ElectionScene {
     }
 
     @Test
+    @Tag("slow")
     void resignationEndsTheTermOfARun() throws Exception {
         LeaderElection first = candidate(client, "a").build();
         run(first, leadership -> new CountDownLatch(1).await());

@@ -131,6 +131,7 @@ class BarrierTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void processThatGivesUpLeavesNoZnode() throws Exception {
         assertEquals(Optional.empty(), barrier(0, 2).enter(Duration.ofMillis(200)));
         CompletableFuture<DoubleBarrierEntry> cancelled = barrier(0, 2).enterAsync();
@@ -199,6 +200,7 @@ class BarrierTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void persistentZnodesNamedLikeProcessesDoNotCountAtADoubleBarrier() throws Exception {
         String first = "00000000-0000-4000-8000-000000000000"; // as after copying the tree by hand
         String last = "ffffffff-ffff-4fff-8fff-ffffffffffff";

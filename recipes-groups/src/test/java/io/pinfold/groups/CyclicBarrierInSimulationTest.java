@@ -70,6 +70,7 @@ class CyclicBarrierInSimulationTest {
     }
 
     @SimulatedTest(seeds = 5)
+    @Tag("slow")
     void processThatOnlyAsksBreaksNoRoundIfAnotherIsFaster(
             SimulatedEnsemble ensemble, PinfoldClient waiting, PinfoldClient one, PinfoldClient other)
             throws Exception {
@@ -93,6 +94,7 @@ class CyclicBarrierInSimulationTest {
     }
 
     @SimulatedTest
+    @Tag("slow")
     void waiterNoticesThatTheBarrierWasCreatedAgain(
             SimulatedEnsemble ensemble, PinfoldClient waiting, PinfoldClient operator) throws Exception {
         CompletableFuture<Arrival> first =

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of the cyclic barrier, on both servers. */
@@ -80,6 +81,7 @@ class CyclicBarrierTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void roundIsBrokenForAllIfAProcessGivesUp() throws Exception {
         CompletableFuture<Arrival> waiting = barrier(1, 3).arrive();
         awaitChildren(path, 1);

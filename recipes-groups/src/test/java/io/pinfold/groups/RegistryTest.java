@@ -19,6 +19,7 @@ import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of the service registry and its pools, on both servers. */
@@ -293,6 +294,7 @@ class RegistryTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void concurrentUpdatesAreAllKept() throws Exception {
         Registration mine = ServiceRegistry.at(client, path).register(instance("a"));
         Group<ServiceInstance> seen = open(ServiceRegistry.at(other, path).instances("web"));

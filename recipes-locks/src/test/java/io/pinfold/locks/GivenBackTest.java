@@ -7,6 +7,7 @@ import io.pinfold.testing.scene.Servers;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -42,6 +43,7 @@ class GivenBackTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void permitsAreFreeAfterTheirRelease() throws Exception {
         DistributedSemaphore semaphore =
                 DistributedSemaphore.builder(busy, path).permits(2).build();

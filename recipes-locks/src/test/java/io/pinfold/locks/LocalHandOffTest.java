@@ -62,6 +62,7 @@ class LocalHandOffTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void holderMayAcquireTheLockAgainAfterItsRelease() throws Exception {
         List<CompletableFuture<Void>> all = new ArrayList<>();
         for (int i = 0; i < 8; i++) {

@@ -174,6 +174,7 @@ class LockFaultTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void leaseIsLostBySilenceBeforeTheNextClientGetsTheLock() throws Exception {
         Lease lease = DistributedLock.at(mortal(MOMENT), path).acquire();
         CompletableFuture<LeaseState> seen =

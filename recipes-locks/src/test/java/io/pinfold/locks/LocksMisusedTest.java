@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -163,6 +164,7 @@ class LocksMisusedTest extends RecipeScene {
 
     /** Servers delete empty containers, which may happen between any two steps of a waiter (CURATOR-724). */
     @Test
+    @Tag("slow")
     void deletedContainerIsCreatedAgainForNewWaiters() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         try {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of the read-write lock, on both servers. */
@@ -185,6 +186,7 @@ class ReadWriteLockTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void downgradedReaderIsLostBeforeTheNextWriterGetsTheLock() throws Exception {
         DistributedReadWriteLock mortal = DistributedReadWriteLock.at(mortal(MOMENT), path);
         Lease reading = mortal.write().acquire().downgrade();

@@ -274,6 +274,7 @@ class SemaphoreTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void permitsAreLostBeforeTheNextClientGetsThem() throws Exception {
         Permits all = mortals().acquire(3);
         CompletableFuture<LeaseState> seen = there.acquireAsync().thenApply(permit -> all.state());

@@ -72,6 +72,7 @@ class FullQuotaTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void producerLeavesSpaceForAClaimAfterAConsumerEnded(boolean isZooKeeper) throws Exception {
         start(isZooKeeper);
         try (PinfoldClient client = PinfoldClient.connect(address)) {

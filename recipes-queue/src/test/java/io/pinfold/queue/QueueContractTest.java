@@ -30,6 +30,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of the queue if only processes fail, on both servers. */
@@ -120,6 +121,7 @@ class QueueContractTest extends QueueContract {
     }
 
     @Test
+    @Tag("slow")
     void itemOfADeadConsumerIsDeliveredToAnotherOne() throws Exception {
         beMortal();
         queue.put("a");
@@ -205,6 +207,7 @@ class QueueContractTest extends QueueContract {
 
     /** See also {@code FormatTest}. */
     @Test
+    @Tag("slow")
     void itemIsNotDeliveredBeforeItIsDue() throws Exception {
         long start = System.nanoTime();
         queue.put("later", PutOptions.DEFAULT.withDelay(Duration.ofMillis(600)));
@@ -312,6 +315,7 @@ class QueueContractTest extends QueueContract {
     }
 
     @Test
+    @Tag("slow")
     void concurrentPutsKeepTheirOrder() throws Exception {
         List<CompletableFuture<Receipt>> puts = new ArrayList<>();
         List<String> items = IntStream.range(0, 300).mapToObj(i -> "item " + i).toList();
@@ -379,6 +383,7 @@ class QueueContractTest extends QueueContract {
     }
 
     @Test
+    @Tag("slow")
     void claimIsLostWhenTheHandlingTakesTooLong() throws Exception {
         WorkQueue<String> hurried =
                 on(mortal(Duration.ofSeconds(4)), builder -> builder.handlingTimeout(Duration.ofMillis(300)));

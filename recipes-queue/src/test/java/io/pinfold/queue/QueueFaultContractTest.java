@@ -169,6 +169,7 @@ class QueueFaultContractTest extends QueueContract {
     }
 
     @Test
+    @Tag("slow")
     void takeWithLostRequestsSkipsNoItem() throws Exception {
         List<String> items = IntStream.range(0, 32).mapToObj(String::valueOf).toList();
         theirs.putAll(items, PutOptions.DEFAULT);
@@ -229,6 +230,7 @@ class QueueFaultContractTest extends QueueContract {
     }
 
     @Test
+    @Tag("slow")
     void acknowledgementOfALostClaimHasNoEffect() throws Exception {
         beMortal();
         theirs.put("a");

@@ -298,6 +298,7 @@ class QueueInSimulationTest {
     }
 
     @SimulatedTest(seeds = 5)
+    @Tag("slow")
     void slowProducerPutsIntoAQueueWithBothLimits(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         WorkQueue<String> queue = WorkQueue.builder(client, "/queue", Codec.TEXT)
                 .maxItems(10)

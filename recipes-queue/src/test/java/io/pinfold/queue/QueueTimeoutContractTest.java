@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Timeouts of takes, including extreme durations, on both servers. */
@@ -91,6 +92,7 @@ class QueueTimeoutContractTest extends QueueContract {
     }
 
     @Test
+    @Tag("slow")
     void unreceivedClaimDoesNotCountAsADelivery() throws Exception {
         WorkQueue<String> strict = on(client, builder -> builder.maxDeliveries(1));
         theirs.put("a");

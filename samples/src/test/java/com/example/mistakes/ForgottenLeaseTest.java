@@ -26,10 +26,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** The warnings about leases that an application does not close, in simulated time. */
+@Tag("slow")
 class ForgottenLeaseTest {
     private static final Duration PROMISED = Duration.ofSeconds(10);
 

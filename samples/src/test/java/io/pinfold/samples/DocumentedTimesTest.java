@@ -11,11 +11,13 @@ import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 
 /**
  * The times that docs/concepts.md and the pages of the recipes give for a session timeout of 30 s. They scale with the timeout, and
  * simulated servers grant no more than 20 s.
  */
+@Tag("slow")
 class DocumentedTimesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(18);
     private static final Duration TICK = Duration.ofSeconds(1);

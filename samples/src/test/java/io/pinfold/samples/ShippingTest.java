@@ -10,6 +10,7 @@ import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** An example test of a user's component in simulated time. */
 class ShippingTest {
@@ -26,6 +27,7 @@ class ShippingTest {
     }
 
     @SimulatedTest(seeds = 5)
+    @Tag("slow")
     void lateShipmentIsRejected(SimulatedEnsemble ensemble, PinfoldClient a, PinfoldClient b) throws Exception {
         List<Exception> refused = new ArrayList<>();
         Warehouse warehouse = new Warehouse() {

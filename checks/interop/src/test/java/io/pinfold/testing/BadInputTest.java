@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Invalid input on the client port must not disturb a well-behaved client of the same server. */
+@Tag("slow")
 class BadInputTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final Duration LONG = Duration.ofSeconds(30);
@@ -157,7 +158,6 @@ class BadInputTest {
     }
 
     @Test
-    @Tag("slow")
     void unfinishedHandshakeTimesOut() throws Exception {
         try (RawConnection silent = RawConnection.open(server.port());
                 RawConnection interrupted = RawConnection.open(server.port())) {
@@ -169,7 +169,6 @@ class BadInputTest {
     }
 
     @Test
-    @Tag("slow")
     void sessionOfAVanishedClientExpires() throws Exception {
         try (FaultProxy proxy = FaultProxy.to(server.port());
                 RawSession session = RawSession.open(proxy.port(), Duration.ofSeconds(1));
@@ -276,7 +275,6 @@ class BadInputTest {
     }
 
     @Test
-    @Tag("slow")
     void slowReaderOfALongReplyKeepsItsSession() throws Exception {
         ServerConfig config = OurServer.limits()
                 .withClientPort(0)
@@ -344,7 +342,6 @@ class BadInputTest {
     }
 
     @Test
-    @Tag("slow")
     void lockedDataDirectoryIsNamedInTheError(@TempDir Path directory) throws Exception {
         try (ServerProcess holder = ServerProcess.start(ServerMain.class.getName(), directory.toString(), "0")) {
             IOException refusal = assertThrows(

@@ -20,12 +20,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The answers to four-letter words have the same keys as those of Apache ZooKeeper, after the same requests. */
+@Tag("slow")
 class FourLetterWordsInteropTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Set<String> WORDS = Set.of(

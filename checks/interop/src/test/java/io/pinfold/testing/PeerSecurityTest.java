@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Authentication between members, with valid and with foreign credentials. */
+@Tag("slow")
 class PeerSecurityTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     /** Two members with valid credentials would serve clients much earlier. */
@@ -32,7 +33,6 @@ class PeerSecurityTest {
     private Path directory;
 
     @Test
-    @Tag("slow")
     void membersWithCertificatesAndASecretServeAndReplaceTheirLeader() throws Exception {
         TransportSecurity security = tls("server", true).withPeerSecretFile(secret("a", "the same for all members"));
         try (Ensemble ensemble = Ensemble.builder(3)
@@ -55,7 +55,6 @@ class PeerSecurityTest {
     }
 
     @Test
-    @Tag("slow")
     void memberWithAnotherSecretIsRefused() throws Exception {
         TransportSecurity plain = TransportSecurity.defaults();
         assertFalse(serveTogether(
@@ -65,33 +64,28 @@ class PeerSecurityTest {
     }
 
     @Test
-    @Tag("slow")
     void memberWithoutASecretIsRefused() throws Exception {
         TransportSecurity plain = TransportSecurity.defaults();
         assertFalse(serveTogether(false, plain.withPeerSecretFile(secret("a", "the secret of the cluster")), plain));
     }
 
     @Test
-    @Tag("slow")
     void certificateOfAForeignAuthorityIsRefused() throws Exception {
         assertFalse(serveTogether(false, tls("server", false), tls("stranger", false)));
     }
 
     @Test
-    @Tag("slow")
     void certificateOfAnotherHostIsRefused() throws Exception {
         assertFalse(serveTogether(false, tls("server", true), tls("alice", true)));
         assertTrue(serveTogether(true, tls("server", false), tls("alice", false)));
     }
 
     @Test
-    @Tag("slow")
     void memberWithoutTlsIsRefused() throws Exception {
         assertFalse(serveTogether(false, tls("server", false), TransportSecurity.defaults()));
     }
 
     @Test
-    @Tag("slow")
     void changedCertificatesApplyWithoutARestart() throws Exception {
         Path identity = Files.copy(TlsTest.FILES.resolve("server.pem"), directory.resolve("identity.pem"));
         Path trust = Files.copy(TlsTest.FILES.resolve("ca.pem"), directory.resolve("trust.pem"));

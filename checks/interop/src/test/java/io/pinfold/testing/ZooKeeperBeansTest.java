@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Checks that read ZooKeeper's beans over JMX find them, with the same attributes and types. */
 @Timeout(180)
+@Tag("slow")
 class ZooKeeperBeansTest {
     private static final String DOMAIN = "org.apache.ZooKeeperService:name0=";
 
@@ -57,7 +58,6 @@ class ZooKeeperBeansTest {
     }
 
     @Test
-    @Tag("slow")
     void beanOfAMemberIsNamedAfterItsRole() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3)
                 .config(config -> config.withJmx(true).withElectionTimeout(Duration.ofSeconds(4)))

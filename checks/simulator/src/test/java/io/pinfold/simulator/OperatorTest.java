@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator maintains one member after the other, and continues as soon as a member reports to be ready. */
+@Tag("slow")
 class OperatorTest {
     private static final long MILLI = 1_000_000;
     private static final long PATIENCE = 60_000 * MILLI;
@@ -26,7 +27,6 @@ class OperatorTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
-    @Tag("slow")
     void allDisksCanBeReplacedOneAfterTheOther(int members) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Ensemble ensemble = new Ensemble(seed, EnsembleSetup.of(members));
@@ -38,7 +38,6 @@ class OperatorTest {
     }
 
     @Test
-    @Tag("slow")
     void membersThatAllFilesListJoinAfterARollingRestart() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Ensemble ensemble = new Ensemble(seed, EnsembleSetup.of(3).withThreeAndTwo());

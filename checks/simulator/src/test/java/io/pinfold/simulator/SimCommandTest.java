@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class SimCommandTest {
     @Test
-    @Tag("slow")
     void successfulSeedIsReported() {
         Run run = Run.of("sim --seed 3");
 
@@ -50,7 +50,6 @@ class SimCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void engineWithoutARuleIsFoundOut() {
         Run run = Run.of("sim --without-recipes --break LONGER_LOG_WINS --seeds 100");
 

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A user whose many connections ask for too much, beside a calm one. */
@@ -196,6 +197,7 @@ class FairSharesTest {
     }
 
     @Test
+    @Tag("slow")
     void connectionsOfAUserTakeTurnsWhenTooManyWritesWait() {
         ArrayDeque<Client> readable = new ArrayDeque<>();
         Map<Client, Integer> taken = new HashMap<>();

@@ -8,6 +8,7 @@ import io.pinfold.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,6 +50,7 @@ class PipelinedChangesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
+    @Tag("slow")
     void orderHoldsWhenTheLeaderIsLost(int member) {
         int kept = 0;
         for (int seed = 0; seed < RUNS; seed++) {

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -111,6 +112,7 @@ class CrashPointTest {
 
     /** See also {@code KillTest}, {@code TornTailTest}. */
     @Test
+    @Tag("slow")
     void powerFailureAtAnyDiskCallLosesNothingForced() throws IOException {
         for (int seed = 0; seed < 2; seed++) {
             MemoryDisk whole = new MemoryDisk();

@@ -64,6 +64,7 @@ class FileDiskTest {
 
     @Test
     @Timeout(180)
+    @Tag("slow")
     void refusedSecondStartKeepsOtherProcessesOut() throws Exception {
         Path alias =
                 Files.createSymbolicLink(directory.resolve("alias"), Files.createDirectory(directory.resolve("d")));

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a member with peers makes of damage: it goes on with what can be read, and remembers what was there. */
@@ -96,6 +97,7 @@ class LostRangeTest {
     }
 
     @Test
+    @Tag("slow")
     void entriesAfterAFlippedByteAreRecordedAsLost() throws IOException {
         MemoryDisk disk = written(12);
         int size = disk.bytes(LOG).length;
@@ -223,6 +225,7 @@ class LostRangeTest {
     }
 
     @Test
+    @Tag("slow")
     void crashDuringRecoveryKeepsTheEvidenceOrTheWholeLog() throws IOException {
         for (MemoryDisk rotten : List.of(
                 flipped(written(300), LOG, offset(9) + 40),

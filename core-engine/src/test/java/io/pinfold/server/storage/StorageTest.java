@@ -17,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ class StorageTest {
     private final MemoryDisk disk = new MemoryDisk();
 
     @Test
+    @Tag("slow")
     void logNeverFillsTheVolumeWhileSnapshotsAreTaken() throws IOException {
         MemoryDisk disk = new MemoryDisk();
         disk.capacity(8 << 20);

@@ -21,6 +21,7 @@ class TreePropertiesTest {
     }
 
     @Test
+    @Tag("slow")
     void encodedTransactionsMakeTheSameTree() {
         forEachSeed(500, seed -> {
             TreeRun run = new TreeRun(seed).steps(200);

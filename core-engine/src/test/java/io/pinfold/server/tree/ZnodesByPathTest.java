@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -24,6 +25,7 @@ class ZnodesByPathTest {
 
     /** What remains of other tests may be collected or grow meanwhile, so the least of several results counts. */
     @Test
+    @Tag("slow")
     void znodeWithAHundredBytesOfDataTakesLessThan250BytesOfHeap() {
         long least = Long.MAX_VALUE;
         for (int attempt = 0; attempt < 5 && least >= 250; attempt++) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -248,6 +249,7 @@ class WatchIndexTest {
 
     @Test
     @Timeout(10)
+    @Tag("slow")
     void pathsWithEqualHashCodesCostNoMoreThanOthers() {
         List<String> paths = new ArrayList<>(List.of("/"));
         for (int i = 0; i < 16; i++) {

@@ -72,6 +72,7 @@ class ZooKeeperFollowerTest {
     }
 
     @Test
+    @Tag("slow")
     void memberJoinsWithoutAVoteAndContinuesAfterARestart() throws Exception {
         leader.create("/a");
         try (PinfoldServer server = PinfoldServer.start(config())) {
@@ -91,6 +92,7 @@ class ZooKeeperFollowerTest {
 
     /** Meanwhile the leader would read its log, and commit nothing. */
     @Test
+    @Tag("slow")
     void memberThatMissedManyChangesTakesASnapshot() throws Exception {
         try (PinfoldServer server = PinfoldServer.start(config())) {
             leader.create("/a");

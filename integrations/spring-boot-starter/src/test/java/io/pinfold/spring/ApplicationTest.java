@@ -26,6 +26,7 @@ import java.util.concurrent.locks.Lock;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.aop.framework.ProxyFactory;
@@ -394,6 +395,7 @@ class ApplicationTest {
     }
 
     @Test
+    @Tag("slow")
     void lockForShedLockIsNotFreeWhileItsTaskRuns() {
         named("shedlock-running").run(context -> {
             LockProvider locks = context.getBean(LockProvider.class);
@@ -412,6 +414,7 @@ class ApplicationTest {
     }
 
     @Test
+    @Tag("slow")
     void lockForShedLockThatNothingCanUnlockIsFreeAfterItsTime() {
         named("shedlock-forgotten").run(context -> {
             LockProvider locks = context.getBean(LockProvider.class);

@@ -24,6 +24,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -258,6 +259,7 @@ class ClosingTest {
 
     /** Nobody closes the consumers, and one of them always has an item. */
     @Test
+    @Tag("slow")
     void consumersDoNotKeepTheClientOfAClosedApplicationOpen(PinfoldClient operator) throws InterruptedException {
         WorkQueue<String> items = WorkQueue.at(operator, "/busy", Codec.TEXT);
         items.put("first");

@@ -36,6 +36,7 @@ import org.springframework.context.annotation.Import;
 
 /** Applications that are their own ensemble. */
 @Timeout(120)
+@Tag("slow")
 class EmbeddedTest {
     private final List<String> addresses = IntStream.range(0, 3)
             .mapToObj(number -> "127.0.0.1:" + ServerProcess.freePort() + ":" + ServerProcess.freePort())
@@ -50,7 +51,6 @@ class EmbeddedTest {
     static class Application {}
 
     @Test
-    @Tag("slow")
     void applicationsAreReadyWhenTheirMembersVote() throws Exception {
         AtomicReference<ConfigurableApplicationContext> first = new AtomicReference<>();
         List<CompletableFuture<ConfigurableApplicationContext>> starting = new ArrayList<>();
@@ -91,7 +91,6 @@ class EmbeddedTest {
     }
 
     @Test
-    @Tag("slow")
     void applicationThatWaitsForOtherInstancesStopsWhenItIsAskedTo() {
         try (ServerProcess alone = ServerProcess.start(Alone.class.getName(), addresses.get(0), directory.toString())) {
             await().atMost(Duration.ofMinutes(1))

@@ -51,6 +51,7 @@ class LeadersTest {
 
     /** It may have finished, or failed. */
     @Test
+    @Tag("slow")
     void beanThatStopsByItselfIsUnknown(TestEnsemble ensemble) {
         StartableBean importer = new StartableBean();
         Leaders leaders = leaders(ensemble.client("leader"), importer);

@@ -19,6 +19,7 @@ import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 class PinfoldLockProviderTest {
     /** ShedLock does not unlock what it could not extend. If that had failed, nothing would keep the lock of a task that goes on. */
     @Test
+    @Tag("slow")
     void lockThatIsExtendedWithoutConnectionIsNotFreeWhileItsTaskRuns(TestEnsemble ensemble) {
         PinfoldClient client = ensemble.client("job");
         LockProvider locks = new PinfoldLockProvider(client, new RecipePaths("/app"));
@@ -44,6 +46,7 @@ class PinfoldLockProviderTest {
     }
 
     @Test
+    @Tag("slow")
     void taskLearnsThatAnotherInstanceMayHaveRunBesideIt(TestEnsemble ensemble) throws Exception {
         PinfoldClient client = ensemble.client("lost");
         LockProvider locks = new PinfoldLockProvider(client, new RecipePaths("/lost"));

@@ -19,6 +19,7 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,6 +90,7 @@ class ElectionMetersTest {
     }
 
     @Test
+    @Tag("slow")
     void flightRecorderGetsTheEndOfATerm(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("recording.jfr");
         try (Recording recording = new Recording();

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** Backups of directories that lack something. */
+@Tag("slow")
 class BackupSourceTest extends BackupScene {
     @Override
     ServerConfig config() {
@@ -91,7 +92,6 @@ class BackupSourceTest extends BackupScene {
     }
 
     @Test
-    @Tag("slow")
     void memberThatHasLostDataIsRefusedUntilItHasThemAgain() throws IOException {
         writeSeveralFiles();
         List<Path> logs = files("log-");

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** Commands that read the files of a server at its port for operators. */
 @DisabledOnOs(OS.WINDOWS) // permissions of files
+@Tag("slow")
 class RemoteFilesTest extends BackupScene {
     private static final String SUPER = "digest:super:secret";
 
@@ -57,7 +58,6 @@ class RemoteFilesTest extends BackupScene {
     }
 
     @Test
-    @Tag("slow")
     void superUserBacksUpLooksBackAndUndoesFromAnotherMachine() {
         client.create("/app", "old".getBytes(UTF_8));
         for (int i = 0; i < 200; i++) {
@@ -135,7 +135,6 @@ class RemoteFilesTest extends BackupScene {
     }
 
     @Test
-    @Tag("slow")
     void onlySnapshotsAndTheLogAreGivenOut() throws Exception {
         assertEquals(200, status("/files"));
         assertEquals(200, status("/files/identity-a"));

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the log of a running server still knows of deleted and changed znodes. */
+@Tag("slow")
 class UndoTest extends BackupScene {
     @Override
     ServerConfig config() {
@@ -85,7 +86,6 @@ class UndoTest extends BackupScene {
 
     /** A path and a time may mean something in both. */
     @Test
-    @Tag("slow")
     void undoRefusesTheFilesOfAnotherEnsemble() throws IOException {
         client.create("/app", "here".getBytes(UTF_8));
         Path files = directory.resolve("other");

@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.Adler32;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three ZooKeeper servers have stopped one after the other, while clients went on writing. */
+@Tag("slow")
 class ImportFromEnsembleTest {
     private static final String MEMBERS = "server.1=one:2888:3888:participant;2181\n"
             + "server.2=two:2888:3888:participant;2181\nserver.3=three:2888:3888:participant;2181\n";

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -141,6 +142,7 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("slow")
     void letsJavaCompileWellWhatRunsForMinutes() throws IOException, InterruptedException {
         run(Map.of(), "demo");
 
@@ -198,6 +200,7 @@ class LauncherTest {
         "PINFOLD_JAVA_OPTS, @jvm.options",
         "JDK_JAVA_OPTIONS, -XX:VMOptionsFile=jvm.options"
     })
+    @Tag("slow")
     void java25GetsNoCacheBesideOptionsThatMayExcludeIt(String variable, String option)
             throws IOException, InterruptedException {
         archiveWithJava25();
@@ -224,6 +227,7 @@ class LauncherTest {
         "9223372036854771712, '', false",
         "'', '', false"
     })
+    @Tag("slow")
     void serverTakesHalfOfAContainerUnlessTheUserChose(String limit, String chosen, boolean half)
             throws IOException, InterruptedException {
         script("bin/cat", "case $1 in /sys/fs/cgroup/*) echo " + limit + " ;; esac; exit 1");

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class MigrationCommandsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -83,7 +84,6 @@ class MigrationCommandsTest {
     }
 
     @Test
-    @Tag("slow")
     void exportOfAMemberIsCompleteOnlyIfAMajorityHasNothingLater() throws Exception {
         try (PinfoldServer server =
                 PinfoldServer.start(ServerConfig.standalone().withClientPort(0).withDataDir(dir.resolve("ours")))) {

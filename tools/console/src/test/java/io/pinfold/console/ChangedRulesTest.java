@@ -11,6 +11,7 @@ import io.pinfold.server.PinfoldServer;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -69,6 +70,7 @@ class ChangedRulesTest {
     }
 
     @Test
+    @Tag("slow")
     void openPageShowsTheListThatCountsNow() throws Exception {
         ada.create("/diary", "gold".getBytes(UTF_8));
         try (OpenPage page = eve().open("/diary")) {

@@ -122,6 +122,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("slow")
     void whereOtherMachinesReachTheConsoleEverybodyLogsIn(@TempDir Path dir) throws Exception {
         Path users = Files.writeString(dir.resolve("users"), "ada:secret\n");
         Files.setPosixFilePermissions(users, PosixFilePermissions.fromString("rw-------"));

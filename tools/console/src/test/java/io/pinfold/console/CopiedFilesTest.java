@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whoever copies the data of a server leaves a trace. */
 @Timeout(120)
+@Tag("slow")
 class CopiedFilesTest {
     @Test
     void eachCopiedFileIsInTheAuditLog(@TempDir Path dir) throws Exception {

@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Everybody whom the server knows can log in to the console, and a person who cannot learns why. */
 @Timeout(120)
+@Tag("slow")
 class LoginWaysTest {
     private static final Path TLS = Path.of("../../checks/interop/src/test/resources/tls");
 

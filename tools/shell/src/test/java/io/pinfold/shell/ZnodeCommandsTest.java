@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +84,7 @@ class ZnodeCommandsTest extends ShellScene {
     }
 
     @Test
+    @Tag("slow")
     void findPrintsWhatHasAllProperties() {
         client.create("/find/lock-1", new byte[3_000], CreateOptions.EPHEMERAL.withParents());
         client.create("/find/lock-2", new byte[3_000]);

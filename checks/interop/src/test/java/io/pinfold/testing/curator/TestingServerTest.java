@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What tests written for Curator's own server do works, and so do the faults. */
 @Timeout(240)
+@Tag("slow")
 class TestingServerTest {
     private static CuratorFramework connect(String servers) {
         CuratorFramework client = CuratorFrameworkFactory.newClient(servers, 20_000, 15_000, new RetryForever(50));
@@ -37,7 +38,6 @@ class TestingServerTest {
     }
 
     @Test
-    @Tag("slow")
     void restartedServerKeepsPortDataAndSessions() throws Exception {
         try (TestingServer server = new TestingServer();
                 CuratorFramework client = connect(server.getConnectString())) {
@@ -95,7 +95,6 @@ class TestingServerTest {
     }
 
     @Test
-    @Tag("slow")
     void droppedReplyRepeatsTheCreateOfThisClientOnly() throws Exception {
         try (TestingServer server = new TestingServer();
                 CuratorFramework client = connect(server.getConnectString());
@@ -117,7 +116,6 @@ class TestingServerTest {
     }
 
     @Test
-    @Tag("slow")
     void expiredClientLosesItsEphemeralZnodes() throws Exception {
         try (TestingServer server = new TestingServer();
                 CuratorFramework client = connect(server.getConnectString());

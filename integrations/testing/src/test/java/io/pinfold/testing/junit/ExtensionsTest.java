@@ -18,6 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.platform.engine.TestExecutionResult;
@@ -113,6 +114,7 @@ class ExtensionsTest {
     }
 
     @Test
+    @Tag("slow")
     void eachTestCanHaveItsOwnEnsemble() {
         run(OwnCases.class);
 

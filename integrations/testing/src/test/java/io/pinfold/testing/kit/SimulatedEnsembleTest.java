@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulatedEnsembleTest {
@@ -102,6 +103,7 @@ class SimulatedEnsembleTest {
     }
 
     @SimulatedTest
+    @Tag("slow")
     void callbacksOfABusyProcessAreLateUntilHeal(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         client.create("/a", DATA);
         ensemble.faults().delayCallbacks(client, Duration.ofMinutes(10));
@@ -120,6 +122,7 @@ class SimulatedEnsembleTest {
     }
 
     @SimulatedTest(seeds = 5)
+    @Tag("slow")
     void writesContinueAfterTheLeaderIsKilled(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         client.create("/x", DATA);
 
@@ -133,6 +136,7 @@ class SimulatedEnsembleTest {
     }
 
     @SimulatedTest
+    @Tag("slow")
     void pausedProcessLearnsOfItsLossWhenItResumes(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         client.create("/sign", DATA, CreateMode.EPHEMERAL);
 
