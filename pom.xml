@@ -572,6 +572,9 @@
       <properties>
         <errorprone>-Xplugin:ErrorProne -XepExcludedPaths:.*/(${unchecked.sources}) -Xep:OperatorPrecedence:OFF</errorprone>
       </properties>
+      <modules>
+        <module>checks/solr</module><!-- otherwise only the profile long compiles it -->
+      </modules>
       <build>
         <plugins>
           <plugin>
