@@ -141,8 +141,8 @@ final class EnsembleState {
 
     void unlink(int a, int b) {
         disconnect(a, b);
-        give(a, Fingerprint.mix(-1, b), member -> member.lose(b, false));
-        give(b, Fingerprint.mix(-1, a), member -> member.lose(a, false));
+        give(a, Fingerprint.of("unlink", b), member -> member.lose(b, false));
+        give(b, Fingerprint.of("unlink", a), member -> member.lose(a, false));
     }
 
     /** Ends a process, which its peers notice, and starts the next one without links. */
@@ -151,7 +151,7 @@ final class EnsembleState {
         for (int peer = 1; peer <= size; peer++) {
             if (isLinked(id, peer)) {
                 disconnect(id, peer);
-                give(peer, Fingerprint.mix(-2, id), member -> member.lose(id, true));
+                give(peer, Fingerprint.of("crash", id), member -> member.lose(id, true));
             }
         }
     }
