@@ -1,5 +1,6 @@
 package io.pinfold.testing.scene;
 
+import io.pinfold.Stat;
 import io.pinfold.client.ClientBuilder;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
@@ -175,7 +176,7 @@ public abstract class TwoClients {
 
     /** Waits until a znode has this number of children; a missing znode has none. */
     protected final void awaitChildren(String parent, int count) {
-        eventually(
-                () -> other.exists(parent).isPresent() ? other.children(parent).size() == count : count == 0);
+        // One read, because the server may delete an empty container at any moment.
+        eventually(() -> other.exists(parent).map(Stat::numChildren).orElse(0) == count);
     }
 }
