@@ -36,26 +36,21 @@ public final class FencedTableSample {
     public static void main(String[] args)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         BiConsumer<String, String> say = (who, what) -> System.out.println(who + ": " + what);
-        Database h2 = DriverManager::getConnection;
         if (args.length > 0) {
-            say.accept("ok", run(args[0], h2, PinfoldClient::close, say));
+            say.accept("ok", run(args[0], PinfoldClient::close, say));
             return;
         }
         try (PinfoldServer server = PinfoldServer.start(ServerConfig.standalone())) {
             Consumer<PinfoldClient> endSession =
                     client -> server.expireSession(client.session().id());
-            say.accept("ok", run(server.connectString(), h2, endSession, say));
+            say.accept("ok", run(server.connectString(), endSession, say));
         }
     }
 
-    interface Database {
-        Connection connect(String url) throws SQLException;
-    }
-
-    static String run(String servers, Database h2, Consumer<PinfoldClient> endSession, BiConsumer<String, String> say)
+    static String run(String servers, Consumer<PinfoldClient> endSession, BiConsumer<String, String> say)
             throws InterruptedException, ExecutionException, TimeoutException {
         String path = "/samples/fenced-table";
-        try (Connection database = h2.connect("jdbc:h2:mem:");
+        try (Connection database = DriverManager.getConnection("jdbc:h2:mem:");
                 PinfoldClient ada =
                         PinfoldClient.builder(servers).closeAtShutdown().build();
                 PinfoldClient bob =

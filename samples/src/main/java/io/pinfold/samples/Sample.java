@@ -32,8 +32,10 @@ public final class Sample {
             new Sample(
                     "fenced-table",
                     "a lock protects a database table; a late update changes nothing",
-                    (environment, say) -> FencedTableSample.run(
-                            environment.servers(), H2Loader::connect, environment::endSession, say)),
+                    (environment, say) -> {
+                        H2Loader.register();
+                        return FencedTableSample.run(environment.servers(), environment::endSession, say);
+                    }),
             new Sample(
                     "rw-lock",
                     "shared readers, an exclusive writer, and a downgrade",
