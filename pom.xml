@@ -73,7 +73,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <netty.version>4.2.22.Final</netty.version>
+    <!-- Later ones (up to 4.2.22 at least) register a flight recorder listener that leaks the class loader; see UndeployTest. -->
+    <netty.version>4.2.19.Final</netty.version>
     <!-- The 4.1 that client and server are tested with too: that of Apache ZooKeeper. -->
     <netty41.version>4.1.130.Final</netty41.version>
     <caffeine.version>3.3.1</caffeine.version>
