@@ -46,6 +46,7 @@
     <module>recipes-config</module>
     <module>recipes-groups</module>
     <module>tools/watchdog</module>
+    <module>tools/health</module>
     <module>tools/console</module>
     <module>integrations/embedded</module>
     <module>integrations/spring-boot-starter</module>
@@ -200,6 +201,11 @@
       <dependency>
         <groupId>io.pinfold</groupId>
         <artifactId>pinfold-embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pinfold</groupId>
+        <artifactId>pinfold-health</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -70,6 +70,11 @@
       </dependency>
       <dependency>
         <groupId>io.pinfold</groupId>
+        <artifactId>pinfold-health</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pinfold</groupId>
         <artifactId>pinfold-console</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-health</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.pinfold</groupId>
       <artifactId>pinfold-recipes-locks</artifactId>
     </dependency>
     <dependency>

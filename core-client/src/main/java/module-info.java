@@ -24,11 +24,11 @@ module io.pinfold.client {
     exports io.pinfold.tls;
     exports io.pinfold.evidence to
             io.pinfold.config,
-            io.pinfold.console,
             io.pinfold.election,
             io.pinfold.embedded,
             io.pinfold.engine,
             io.pinfold.groups,
+            io.pinfold.health,
             io.pinfold.locks,
             io.pinfold.migration,
             io.pinfold.queue,
@@ -36,6 +36,7 @@ module io.pinfold.client {
             io.pinfold.watchdog;
     exports io.pinfold.client.net to
             io.pinfold.console,
+            io.pinfold.health,
             io.pinfold.server,
             io.pinfold.testing;
     exports io.pinfold.internal to

@@ -15,11 +15,13 @@ module io.pinfold.engine {
 
     exports io.pinfold.server.consensus to
             io.pinfold.console,
+            io.pinfold.health,
             io.pinfold.migration,
             io.pinfold.server,
             io.pinfold.testing;
     exports io.pinfold.server.engine to
             io.pinfold.console,
+            io.pinfold.health,
             io.pinfold.migration,
             io.pinfold.server,
             io.pinfold.testing;
@@ -39,6 +41,7 @@ module io.pinfold.engine {
             io.pinfold.testing;
     exports io.pinfold.server.tree to
             io.pinfold.console,
+            io.pinfold.health,
             io.pinfold.migration,
             io.pinfold.server,
             io.pinfold.testing;

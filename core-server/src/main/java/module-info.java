@@ -26,7 +26,8 @@ module io.pinfold.server {
 
     exports io.pinfold.server;
     exports io.pinfold.server.admin to
-            io.pinfold.console;
+            io.pinfold.console,
+            io.pinfold.health;
 
     uses io.pinfold.server.admin.ConsoleProvider;
     uses io.pinfold.server.admin.SnapshotProvider;

@@ -1,11 +1,12 @@
 import org.jspecify.annotations.NullMarked;
 
-/** The web console and the alarms of a server. Exports nothing: the server finds them. */
+/** The web console of a server. Exports nothing: the server finds it as a service. */
 @NullMarked
 @SuppressWarnings("requires-automatic") // HdrHistogram has no name of its own
 module io.pinfold.console {
     requires static org.jspecify;
     requires io.pinfold.server;
+    requires io.pinfold.health;
     requires io.pinfold.locks;
     requires io.pinfold.queue;
     requires com.fasterxml.jackson.core;
@@ -19,6 +20,4 @@ module io.pinfold.console {
 
     provides io.pinfold.server.admin.ConsoleProvider with
             io.pinfold.console.WebConsoleProvider;
-    provides io.pinfold.server.admin.MonitorProvider with
-            io.pinfold.console.monitor.MemberMonitorProvider;
 }

@@ -162,7 +162,7 @@ final class OperatorServices {
             monitor = Providers.require(
                             MonitorProvider.class,
                             "alarms are configured, but their module is not there; add"
-                                    + " io.pinfold:pinfold-console to the class path, or remove the settings that begin with pinfold.alarm")
+                                    + " io.pinfold:pinfold-health to the class path, or remove the settings that begin with pinfold.alarm")
                     .start(host);
         }
     }

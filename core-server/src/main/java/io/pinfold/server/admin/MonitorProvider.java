@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
-/** Brings the alarms and the metrics of recipes, which are in the module of the console; found by {@link java.util.ServiceLoader}. */
+/** Brings the alarms and the metrics of recipes, which are in the module {@code pinfold-health}; found by {@link java.util.ServiceLoader}. */
 public interface MonitorProvider {
     /**
      * When alarms are raised. Immutable.
@@ -42,7 +42,7 @@ public interface MonitorProvider {
         Monitor NONE = new Monitor() {
             @Override
             public String unchecked() {
-                return "? Nothing is checked: io.pinfold:pinfold-console is not on the class path.";
+                return "? Nothing is checked: io.pinfold:pinfold-health is not on the class path.";
             }
         };
 
