@@ -264,7 +264,7 @@ class ServerConfigTest {
             server.2=b:x:3          | server.2=b:x:3 is not of the form host:peerPort:electionPort[:participant:observer][;[clientHost:]clientPort]
             server.2=b:1:2:learner  | server.2=b:1:2:learner is not of the form host:peerPort:electionPort[:participant:observer][;[clientHost:]clientPort]
             server.2=b:0:2          | server.2: the port for peers is 1 to 65535, not 0
-            weight.1=2              | weight.1=2 is not supported: every member that votes counts the same; remove the key
+            weight.1=2              | weight.1=2 is not supported: all voting members have the same weight; remove the key
             pinfold.heartbeat=200   | pinfold.heartbeat=200 is more than half of pinfold.electionTimeout=300
             """)
     void aBadLineOfAnEnsembleIsOneSentence(String line, String message) throws IOException {

@@ -40,9 +40,9 @@ public final class ZooKeeperKeys {
     public record Meaning(String reason, Refusal refusal) {}
 
     private static final String PEER_PROOF =
-            "members prove who they are with java.security.auth.login.config for Kerberos, pinfold.peerSecretFile or sslQuorum=true; use one of them";
+            "members authenticate with Kerberos (java.security.auth.login.config), pinfold.peerSecretFile or sslQuorum=true; configure one of them";
     private static final String OWN_TLS =
-            "certificates and authorities are read from files; use keyStore.location and trustStore.location";
+            "certificates and trust stores are read from files; use keyStore.location and trustStore.location";
     private static final Map<String, Meaning> ALL = all();
 
     private ZooKeeperKeys() {}
@@ -120,62 +120,62 @@ public final class ZooKeeperKeys {
 
     private static Map<String, Meaning> all() {
         Map<String, Meaning> all = new TreeMap<>();
-        put(all, Refusal.ALWAYS, "every member that votes counts the same; remove the key", "weight. group.");
+        put(all, Refusal.ALWAYS, "all voting members have the same weight; remove the key", "weight. group.");
         put(all, Refusal.UNPROVEN_MEMBERS, PEER_PROOF, """
             quorum.auth.enableSasl quorum.auth.serverRequireSasl quorum.auth.learnerRequireSasl\
             """);
         put(
                 all,
                 Refusal.UNCHECKED_CLIENTS,
-                "nobody is asked which certificates are revoked; use pinfold.ssl.crlFile",
+                "revocation is not checked online; use pinfold.ssl.crlFile",
                 "ssl.crl ssl.ocsp");
         put(
                 all,
                 Refusal.UNCHECKED_MEMBERS,
-                "nobody is asked which certificates are revoked; use pinfold.ssl.quorum.crlFile",
+                "revocation is not checked online; use pinfold.ssl.quorum.crlFile",
                 "ssl.quorum.crl ssl.quorum.ocsp");
         put(all, Refusal.CLIENT_TLS, OWN_TLS, "ssl.authProvider ssl.context.supplier.class");
         put(all, Refusal.MEMBER_TLS, OWN_TLS, "ssl.quorum.context.supplier.class");
 
-        put(all, "members use their own protocol; its timeout is pinfold.electionTimeout", """
+        put(all, "members use Pinfold's replication protocol, whose timeout is pinfold.electionTimeout", """
             initLimit syncLimit connectToLearnerMasterLimit electionAlg syncEnabled version oraclePath cnxTimeout
             multiAddress. electionPortBindRetry observerMasterPort observerMaster. observer. quorum.cnxn.threads.size
             commitLogCount snapshotSizeFactor learner. leader. follower. fastleader. maxConcurrentSnapSyncs
             maxConcurrentDiffSyncs maxTimeToWaitForEpoch quorumCnxnTimeoutMs messageTracker. forceSnapshotSync
             leaderConnectDelayDuringRetryMs forward_learner_requests_to_commit_processor_disabled\
             """);
-        put(all, "the leader serves clients, too", "leaderServes");
+        put(all, "the leader always serves clients", "leaderServes");
         put(all, "all sessions are known to all members", "localSessionsEnabled localSessionsUpgradingEnabled");
         put(all, "the server.N line of a member says whether it is an observer", "peerType");
-        put(all, "changes of the members need the permission of the list of /zookeeper/config", "skipReconfigACL");
+        put(all, "membership changes always need permission in the access control list of /zookeeper/config", "skipReconfigACL");
         put(all, PEER_PROOF, "quorum.auth.");
 
-        put(all, "changed certificate files are always read again", "sslQuorumReloadCertFiles client.certReload");
+        put(all, "changed certificate files are always reloaded", "sslQuorumReloadCertFiles client.certReload");
         put(all, "members use either TLS or none; stop all of them to change that", "portUnification");
         put(
                 all,
-                "members always compare the host name with the certificate, unless ssl.quorum.hostnameVerification=false",
+                "members always verify host names, unless ssl.quorum.hostnameVerification=false",
                 "ssl.quorum.clientHostnameVerification");
-        put(all, "TLS is that of the JDK, with the keys of the configuration page", "ssl. fips-mode");
+        put(all, "the server uses the JDK's TLS implementation; the configuration page lists its keys", "ssl. fips-mode");
         put(
                 all,
                 "the schemes digest, ip, x509, sasl and ensemble are built in, and others are refused",
                 "authProvider.");
         put(all, "a server needs only its keytab, and has no tickets to renew", "jaasLoginRenew requireKerberosConfig");
-        put(all, "it is for clients and members that ask for tickets", "kerberos.canonicalizeHostNames sasl.");
+        put(all, "it applies only to clients and members that request Kerberos tickets", "kerberos.canonicalizeHostNames sasl.");
         put(all, "clients whose login fails are never served", "allowSaslFailedClients");
-        put(all, "pinfold.saslUsersFile has all users; the user super passes every list of sasl entries", """
+        put(all, "users are defined in pinfold.saslUsersFile, and the user super matches every sasl entry", """
             SASLAuthenticationProvider. letAnySaslUserDoX\
             """);
-        put(all, "the identity ip is the address of the connection", "IPAuthenticationProvider.");
-        put(all, "access control lists are checked once, when the leader decides", "enableEagerACLCheck");
+        put(all, "the ip identity is always the remote address of the connection", "IPAuthenticationProvider.");
+        put(all, "access control lists are checked once, when the leader processes the request", "enableEagerACLCheck");
 
-        put(all, "this part of the port for operators does not exist here", "admin. metricsProvider.");
-        put(all, "there are no statistics of single paths", "pathStats.");
-        put(all, "the logger io.pinfold.audit gets the events", "audit.impl.class");
+        put(all, "the admin port does not have this feature", "admin. metricsProvider.");
+        put(all, "the server keeps no per-path statistics", "pathStats.");
+        put(all, "audit events always go to the logger io.pinfold.audit", "audit.impl.class");
 
-        put(all, "snapshots and logs are deleted as soon as newer ones cover them", "autopurge.purgeInterval");
-        put(all, "znodes with a time to live are written as by ZooKeeper 3.5.4 and later", "emulate353TTLNodes");
+        put(all, "old snapshots and logs are deleted as soon as they are no longer needed", "autopurge.purgeInterval");
+        put(all, "znodes with a time to live always use the format of ZooKeeper 3.5.4 and later", "emulate353TTLNodes");
         put(all, "the files have their own format and sizes", """
             preAllocSize snapSizeLimitInKb txnLogSizeLimitInKb snapshot. digest.enabled closeSessionTxn.enabled
             serializeLastProcessedZxid.enabled db.autocreate datadir.autocreate fsync.warningthresholdms\
@@ -197,7 +197,7 @@ public final class ZooKeeperKeys {
             throttledOpWaitTime throttled_op_wait_time advancedFlowControlEnabled largeRequestMaxBytes
             largeRequestThreshold jute.maxbuffer.extrasize\
             """);
-        put(all, "it tunes a part of ZooKeeper that does not exist here", """
+        put(all, "it tunes a ZooKeeper component that Pinfold does not have", """
             serverCnxnFactory flushDelay maxWriteQueuePollTime maxBatchSize tcpKeepAlive clientTcpKeepAlive netty. nio.
             maxResponseCacheSize maxGetChildrenResponseCacheSize watchManagerName watcherCleanThreadsNum
             watcherCleanThreshold watcherCleanIntervalInSeconds maxInProcessingDeadWatchers bitHashCacheSize

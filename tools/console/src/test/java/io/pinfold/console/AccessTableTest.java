@@ -58,7 +58,7 @@ class AccessTableTest {
     static List<String> rows() throws IOException {
         List<String> lines = Files.readAllLines(Path.of("../../docs/operations/console.md"));
         int head = lines.indexOf(
-                "| Person | Sees names of open znodes | Sees their values | Changes them | Sees and changes ada's |");
+                "| User | Sees names of open znodes | Sees their values | Changes them | Sees and changes ada's znodes |");
         assertTrue(head > 0, "the documentation has no such table");
         return lines.subList(head + 2, lines.size()).stream()
                 .takeWhile(line -> line.startsWith("|"))
@@ -98,7 +98,7 @@ class AccessTableTest {
         Person person = Person.at(server.adminAddress(), HERE);
         switch (who) {
             case "Not logged in" -> {}
-            case "Not logged in, where everybody has to" -> person = Person.at(strict.adminAddress(), HERE);
+            case "Not logged in, where a login is required" -> person = Person.at(strict.adminAddress(), HERE);
             case "Logged in as ada" -> person.login("ada");
             case "Logged in as eve" -> person.login("eve");
             case "Logged out" -> person.login("ada").logout();
@@ -113,7 +113,7 @@ class AccessTableTest {
                 person.login("ada");
                 clock.addAndGet(TimeUnit.MINUTES.toNanos(30));
             }
-            case "With the login of another address" ->
+            case "Using a login from another IP address" ->
                 person = Person.at(server.adminAddress(), Person.ELSEWHERE).withLoginOf(person.login("ada"));
             default -> throw new AssertionError("no such person: " + who);
         }
