@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.pinfold.BadArgumentsException;
 import io.pinfold.client.net.ClientEnvironment;
+import io.pinfold.client.net.ConnectString;
 import io.pinfold.client.session.SaslExchange;
 import io.pinfold.tls.TlsConfig;
 import io.pinfold.wire.FrameLimits;

@@ -1,5 +1,6 @@
 package io.pinfold.client;
 
+import io.pinfold.client.net.ConnectString;
 import io.pinfold.client.session.SaslExchange;
 import io.pinfold.tls.TlsConfig;
 import java.time.Duration;

@@ -15,6 +15,7 @@ import io.pinfold.WatchEvent;
 import io.pinfold.WatchMode;
 import io.pinfold.WatcherType;
 import io.pinfold.ZnodePath;
+import io.pinfold.client.net.ConnectString;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -400,14 +400,14 @@ public final class PinfoldServer implements AutoCloseable {
     }
 
     /**
-     * Waits until requests of clients are carried out. Blocks.
+     * Waits until requests of clients are carried out, and this member has all committed data and its vote. Blocks.
      *
      * @param timeout how long to wait
      * @return whether they are; {@code false} if the time ran out, or the server was closed
      * @throws InterruptedException if the thread is interrupted meanwhile
      */
     public boolean awaitServing(Duration timeout) throws InterruptedException {
-        return status.await(MemberStatus::serving, timeout);
+        return status.await(MemberStatus::inService, timeout);
     }
 
     /**
@@ -486,7 +486,7 @@ public final class PinfoldServer implements AutoCloseable {
 
     /** Waits until clients are served and this member has its vote. */
     boolean awaitVoting(Duration timeout) throws InterruptedException {
-        return status.await(now -> now.serving() && now.voting(), timeout);
+        return status.await(now -> now.inService() && now.voting(), timeout);
     }
 
     /** {@return the highest epoch that this member knows} */

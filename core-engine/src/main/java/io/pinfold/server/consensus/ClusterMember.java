@@ -20,4 +20,21 @@ public record ClusterMember(
     public ClusterMember withIncarnation(long other) {
         return new ClusterMember(id, other, observer, host, peerPort, electionPort, clients);
     }
+
+    /** {@return whether a host is {@code 0.0.0.0} or {@code ::}, which mean "listen on all interfaces" and identify no machine} */
+    public static boolean isWildcard(String host) {
+        return host.matches("[0.:\\[\\]]+");
+    }
+
+    /** {@return the only address on which clients are served, without brackets; empty for all addresses} */
+    public String clientHost() {
+        String name = clients.substring(0, Math.max(0, clients.lastIndexOf(':')));
+        return isWildcard(name) ? "" : name.replaceAll("[\\[\\]]", "");
+    }
+
+    /** {@return the client port; 0 if it is not known} */
+    public int clientPort() {
+        String digits = clients.substring(clients.lastIndexOf(':') + 1);
+        return digits.matches("\\d{1,5}") ? Integer.parseInt(digits) : 0;
+    }
 }

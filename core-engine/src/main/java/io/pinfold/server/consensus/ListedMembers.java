@@ -88,7 +88,7 @@ final class ListedMembers {
                         + value(known) + ": correct the line, or change the member with reconfig -add");
             } else if (member.id() == self
                     && !known.clients().isEmpty()
-                    && !clientHost(known).equals(clientHost(member))) {
+                    && !known.clientHost().equals(member.clientHost())) {
                 parts.add("server." + member.id() + " is listed as " + value(member) + ", but agreed on as "
                         + value(known) + ": this member serves clients at the address in its file until you correct the"
                         + " line and restart it; or change the member with reconfig -add");
@@ -114,12 +114,6 @@ final class ListedMembers {
                 .map(ClusterMember::id)
                 .toList();
         return down.isEmpty() ? "it joins when it has all data" : "it joins when the members " + down + " are up";
-    }
-
-    /** {@return the address at which a member serves clients; empty for all addresses} */
-    private static String clientHost(ClusterMember member) {
-        String host = member.clients().substring(0, Math.max(0, member.clients().lastIndexOf(':')));
-        return host.equals("0.0.0.0") || host.equals("[::]") ? "" : host;
     }
 
     private static String value(ClusterMember member) {

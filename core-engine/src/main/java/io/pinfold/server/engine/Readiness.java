@@ -22,6 +22,7 @@ public final class Readiness {
     private final LeaderChannel leaderChannel;
     private final Set<Integer> addressConflicts = new TreeSet<>();
     private boolean hasBeenReady;
+    private boolean hasCaughtUp;
 
     Readiness(Replica replica, LeaderChannel leaderChannel) {
         this.replica = replica;
@@ -31,6 +32,14 @@ public final class Readiness {
     /** Checks at the end of each turn whether the member has become ready. */
     void turn() {
         hasBeenReady = hasBeenReady || obstacle().isEmpty();
+        hasCaughtUp = hasCaughtUp
+                || leaderChannel.isCaughtUp(replica.durableZxid())
+                        && !replica.status().isRelearning();
+    }
+
+    /** {@return whether this member has, since it started, stored all committed data and regained its vote} */
+    boolean hasCaughtUp() {
+        return hasCaughtUp;
     }
 
     /** Sets whether a peer refuses a link because its configuration has other addresses for the members. */

@@ -21,9 +21,9 @@ record AdminRequest(MemberInfo info, EngineView view, long nowNanos, DataDirecto
         this(info, view, nowNanos, info.directory().get());
     }
 
-    /** {@return whether clients are served, if only with reads} */
+    /** {@return whether clients are served, if only with reads, and this member is not still catching up} */
     boolean isServing() {
-        return view.status().serving() || view.readOnly();
+        return view.status().inService() || view.readOnly();
     }
 
     /** {@return whether this member leads others} */

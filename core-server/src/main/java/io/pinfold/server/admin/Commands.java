@@ -345,7 +345,7 @@ final class Commands {
         json.put("last_zxid", hex(zxid));
         json.put("zab_epoch", zxid >>> 32);
         json.put("zab_counter", zxid & 0xffff_ffffL);
-        json.put("zabstate", view.status().serving() ? "broadcast" : "election");
+        json.put("zabstate", view.status().inService() ? "broadcast" : view.status().serving() ? "synchronization" : "election");
     }
 
     /** A member has one address, which is all that is asked for here under many names. */

@@ -47,7 +47,7 @@ public final class FourLetterWords {
     private static final Map<String, Function<AdminRequest, String>> SHORT = Map.ofEntries(
             Map.entry("ruok", request -> "imok"),
             Map.entry(
-                    "isro", request -> request.view().status().serving() ? "rw" : request.isServing() ? "ro" : "null"),
+                    "isro", request -> request.view().readOnly() ? "ro" : request.isServing() ? "rw" : "null"),
             Map.entry("srvr", request -> version(request) + statistics(request)),
             Map.entry("conf", FourLetterWords::configuration),
             Map.entry("envi", request -> "Environment:\n" + lines(request.environment(), "%s=%s\n")),
@@ -139,6 +139,7 @@ public final class FourLetterWords {
                 + "\nSessions: " + request.view().sessions().size()
                 + "\nEnsemble: " + request.view().ensemble()
                 + "\nMember: " + request.info().memberId()
+                + "\nLeader: " + request.view().status().leader()
                 + "\nObstacle: " + request.view().readiness().reason() + "\n"
                 + request.view().membership().members().stream()
                         .filter(other -> other.id() != request.info().memberId())

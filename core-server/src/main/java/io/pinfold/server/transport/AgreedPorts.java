@@ -70,12 +70,9 @@ public final class AgreedPorts {
                 self.peerPort(),
                 peerPorts,
                 () -> peers.listen(new InetSocketAddress(peerAddress.getAddress(), self.peerPort())));
-        int colon = self.clients().lastIndexOf(':');
-        String host = self.clients().substring(0, Math.max(0, colon));
-        String digits = self.clients().substring(colon + 1);
-        int port = digits.matches("\\d{1,5}") ? Integer.parseInt(digits) : 0;
+        int port = self.clientPort();
         if (port > 0 && plain != null) {
-            openAgreed(port, clientPorts, () -> clients.open(plain.at(host, port)));
+            openAgreed(port, clientPorts, () -> clients.open(plain.at(self.clientHost(), port)));
         }
     }
 

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberStatusMonitor implements Consumer<MemberStatus> {
     private static final Logger LOG = LoggerFactory.getLogger(MemberStatusMonitor.class);
-    private static final MemberStatus UNKNOWN = new MemberStatus(Role.FOLLOWER, 0, -1, false, false, 0);
+    private static final MemberStatus UNKNOWN = new MemberStatus(Role.FOLLOWER, 0, -1, false, false, false, 0);
 
     private final String member;
     private final ReentrantLock guard = new ReentrantLock();

@@ -44,7 +44,7 @@ record PeerView(long lastZxid, List<Address> addresses, String host, String sign
     /** {@return the view of this member} */
     static PeerView of(int self, long lastZxid, KnownMembers known, byte[] clusterKey) {
         List<Address> addresses = known.entries().stream()
-                .filter(member -> !isWildcard(member.host()))
+                .filter(member -> !ClusterMember.isWildcard(member.host()))
                 .map(Address::of)
                 .distinct()
                 .limit(MAX_ADDRESSES)
@@ -54,11 +54,6 @@ record PeerView(long lastZxid, List<Address> addresses, String host, String sign
                 .findFirst()
                 .orElse("");
         return new PeerView(lastZxid, addresses, host, sign(clusterKey, self, host));
-    }
-
-    /** In containers, a member often lists itself as 0.0.0.0, which says nothing about where the others reach it. */
-    private static boolean isWildcard(String host) {
-        return host.matches("[0.:\\[\\]]*");
     }
 
     private static String sign(byte[] clusterKey, int id, String host) {

@@ -13,16 +13,16 @@ class MemberStatusMonitorTest {
 
     @Test
     void formerLeaderFollowsOnceItsSuccessorAnswersRequests() {
-        monitor.accept(new MemberStatus(Role.LEADER, 1, 1, true, true, 0));
+        monitor.accept(new MemberStatus(Role.LEADER, 1, 1, true, true, true, 0));
         assertFalse(monitor.awaitFollowing(Duration.ZERO));
 
-        monitor.accept(new MemberStatus(Role.FOLLOWER, 0, 2, false, true, 0));
+        monitor.accept(new MemberStatus(Role.FOLLOWER, 0, 2, false, true, true, 0));
         assertFalse(monitor.awaitFollowing(Duration.ZERO), "the successor is not elected yet");
 
-        monitor.accept(new MemberStatus(Role.FOLLOWER, 2, 2, false, true, 0));
+        monitor.accept(new MemberStatus(Role.FOLLOWER, 2, 2, false, true, true, 0));
         assertFalse(monitor.awaitFollowing(Duration.ZERO), "the successor has not committed its barrier yet");
 
-        monitor.accept(new MemberStatus(Role.FOLLOWER, 2, 2, true, true, 0));
+        monitor.accept(new MemberStatus(Role.FOLLOWER, 2, 2, true, true, true, 0));
         assertTrue(monitor.awaitFollowing(Duration.ZERO));
     }
 }

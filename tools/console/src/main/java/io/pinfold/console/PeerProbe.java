@@ -39,16 +39,13 @@ final class PeerProbe {
     }
 
     private static Map<String, String> ask(ClusterMember member) {
-        String clients = member.clients();
-        int colon = clients.lastIndexOf(':');
-        String port = clients.substring(colon + 1);
-        if (!port.matches("[0-9]{1,5}")) {
+        if (member.clientPort() == 0) {
             return Map.of(); // it listens to clients with TLS only, or does not say where
         }
-        String host = colon < 0 || clients.startsWith("0.0.0.0:") ? member.host() : clients.substring(0, colon);
+        String host = member.clientHost().isEmpty() ? member.host() : member.clientHost();
         try {
             Map<String, String> shown = new HashMap<>();
-            FourLetterClient.ask(new InetSocketAddress(host, Integer.parseInt(port)), PATIENCE_MILLIS, "srvr", "load")
+            FourLetterClient.ask(new InetSocketAddress(host, member.clientPort()), PATIENCE_MILLIS, "srvr", "load")
                     .forEach((name, value) -> {
                         if (SHOWN.containsKey(name)) {
                             shown.put(SHOWN.get(name), value.replaceFirst("^0x", ""));

@@ -1,7 +1,8 @@
 package io.pinfold.move;
 
+import io.pinfold.client.net.ConnectString;
+import io.pinfold.client.net.FourLetterClient;
 import io.pinfold.shell.Connector;
-import io.pinfold.shell.FourLetterWordClient;
 import io.pinfold.shell.HelpOption;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -42,6 +43,8 @@ import picocli.CommandLine.Spec;
             "Exit code 1: a copy is not proven to be identical yet, or something has to be changed before clients can move."
         })
 final class FollowStatusCommand implements Callable<Integer> {
+    private static final int TIMEOUT_MILLIS = 3_000;
+
     @Option(names = "--json", description = "Print one line of JSON for each server.")
     private boolean json;
 
@@ -62,10 +65,11 @@ final class FollowStatusCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         boolean areReady = true;
-        for (String address : FourLetterWordClient.addresses(connector.servers())) {
+        for (String address : ConnectString.parse(connector.servers()).addresses()) {
             String answer;
             try {
-                answer = FourLetterWordClient.ask(address, "move").trim();
+                answer = FourLetterClient.say("move", ConnectString.resolve(address), TIMEOUT_MILLIS)
+                        .trim();
             } catch (IOException e) {
                 throw new IOException(address + " does not answer: " + e.getMessage(), e);
             }

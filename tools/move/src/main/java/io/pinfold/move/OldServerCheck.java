@@ -2,6 +2,8 @@ package io.pinfold.move;
 
 import io.pinfold.PinfoldException;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.client.net.ConnectString;
+import io.pinfold.client.session.ServerAddress;
 import io.pinfold.evidence.Checklist;
 import io.pinfold.evidence.Verdict;
 import io.pinfold.server.learner.OldEnsemble;
@@ -62,15 +64,8 @@ final class OldServerCheck {
     }
 
     private static boolean isStopped(String address) {
-        return Sockets.LIVE.isRefused(host(address), port(address), LOOK_MILLIS);
-    }
-
-    private static String host(String address) {
-        return address.substring(0, address.lastIndexOf(':')).replaceAll("[\\[\\]]", "");
-    }
-
-    private static int port(String address) {
-        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+        ServerAddress server = ConnectString.parse(address).servers().get(0);
+        return Sockets.LIVE.isRefused(server.host(), server.port(), LOOK_MILLIS);
     }
 
     private static void checkVoters(OldEnsemble actual, String configured, Checklist checks) {
@@ -114,10 +109,11 @@ final class OldServerCheck {
 
     private static boolean isAmong(OldEnsemble.Server server, List<String> configured) throws UnknownHostException {
         List<InetAddress> actual = Arrays.asList(InetAddress.getAllByName(server.host()));
-        for (String address : configured) {
-            boolean isSamePort = server.clientPort() == 0 || server.clientPort() == port(address);
+        for (ServerAddress address :
+                ConnectString.parse(String.join(",", configured)).servers()) {
+            boolean isSamePort = server.clientPort() == 0 || server.clientPort() == address.port();
             if (isSamePort
-                    && Arrays.stream(InetAddress.getAllByName(host(address))).anyMatch(actual::contains)) {
+                    && Arrays.stream(InetAddress.getAllByName(address.host())).anyMatch(actual::contains)) {
                 return true;
             }
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pinfold.PinfoldException;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.client.net.ConnectString;
 import io.pinfold.evidence.Checklist;
 import io.pinfold.evidence.Finding;
 import io.pinfold.evidence.Verdict;
@@ -68,7 +69,7 @@ public final class EnsembleStatus {
 
     private static EnsembleStatus examineOnce(Connector connector) {
         List<MemberProbe> given = probe(
-                FourLetterWordClient.addresses(connector.servers()).stream()
+                ConnectString.parse(connector.servers()).addresses().stream()
                         .map(address -> Map.entry("", address))
                         .toList(),
                 connector);
@@ -102,6 +103,9 @@ public final class EnsembleStatus {
         // An address such as 127.0.0.1 may be that of another member for this machine.
         members.removeIf(
                 member -> !member.ownName().isEmpty() && !member.ownName().equals(member.name()));
+        List<MemberProbe> witnesses =
+                members.stream().anyMatch(member -> member.state() != State.DOWN) ? List.copyOf(members) : given;
+        members.replaceAll(member -> member.seenBy(witnesses));
         addresses.keySet().forEach(name -> {
             if (members.stream().noneMatch(member -> member.name().equals(name))) {
                 members.add(MemberProbe.withoutAddress(name, neighbours.get(name)));
@@ -120,7 +124,7 @@ public final class EnsembleStatus {
             Matcher member = MEMBER.matcher(data == null ? "" : new String(data, UTF_8));
             while (member.find()) {
                 String host = member.group(3);
-                boolean isAny = host == null || host.equals("0.0.0.0") || host.equals("[::]");
+                boolean isAny = host == null || host.matches("[0.:\\[\\]]*");
                 String port = member.group(4);
                 addresses.put(member.group(1), port == null ? "" : (isAny ? member.group(2) : host) + ":" + port);
             }
@@ -181,7 +185,7 @@ public final class EnsembleStatus {
 
     /** {@return the lines that the first server of the command line answers that serves clients; none if no server does} */
     public static Map<String, String> firstAnswer(Connector connector) {
-        for (String address : FourLetterWordClient.addresses(connector.servers())) {
+        for (String address : ConnectString.parse(connector.servers()).addresses()) {
             MemberProbe member = MemberProbe.of("", address, connector);
             if (member.state() == State.SERVING) {
                 return member.facts();
@@ -245,7 +249,12 @@ public final class EnsembleStatus {
         switch (member.state()) {
             case DOWN -> checks.bad(SERVES, title(member) + " does not answer; start it, or read its log");
             case WAITING ->
-                checks.bad(SERVES, title(member) + " cannot reach the leader; check the network, or read its log");
+                checks.bad(
+                        SERVES,
+                        title(member)
+                                + (member.isCatchingUp()
+                                        ? " is not ready: " + member.obstacle()
+                                        : " cannot reach the leader; check the network, or read its log"));
             case UNKNOWN -> checks.unknown(SERVES, title(member) + " " + member.reason());
             case SERVING -> {
                 if (member.obstacle().isEmpty()) {
@@ -326,7 +335,7 @@ public final class EnsembleStatus {
         for (MemberProbe member : members) {
             String role = switch (member.state()) {
                 case SERVING -> member.role().isEmpty() ? "serving" : member.role();
-                case WAITING -> "without quorum";
+                case WAITING -> member.isCatchingUp() ? "catching up" : "without quorum";
                 case DOWN -> "no answer";
                 case UNKNOWN -> "not checked";
             };

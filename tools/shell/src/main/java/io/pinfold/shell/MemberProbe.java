@@ -1,18 +1,20 @@
 package io.pinfold.shell;
 
+import io.pinfold.BadArgumentsException;
 import io.pinfold.PinfoldException;
+import io.pinfold.client.net.ConnectString;
 import io.pinfold.client.net.FourLetterClient;
 import io.pinfold.tls.TlsConfig;
 import io.pinfold.tls.netty.ReloadingSslContext;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLParameters;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param address where clients find it; empty if nobody says that
  * @param state what it is doing
  * @param facts what it says, by name; nothing if it does not answer questions
- * @param reason why nothing is known of it; otherwise empty
+ * @param reason why nothing is known of it; may be empty
  */
 record MemberProbe(String name, String address, State state, Map<String, String> facts, String reason) {
     /** Whether it is of use to clients. */
@@ -52,6 +54,8 @@ record MemberProbe(String name, String address, State state, Map<String, String>
 
     private static final int PATIENCE_MILLIS = 3_000;
     private static final String WITHOUT_QUORUM = "This ZooKeeper instance is not currently serving requests";
+    private static final String UNREACHABLE = "is running, but this machine cannot reach it at that address:"
+            + " name it with --connect, or run this command on its host";
     private static final String MODE = "Mode";
     private static final String READ_ONLY = "read-only";
     private static final String SPACE = "Disk free MB";
@@ -61,11 +65,21 @@ record MemberProbe(String name, String address, State state, Map<String, String>
     static MemberProbe of(String name, String address, Connector connector) {
         Map<String, String> facts;
         String trouble = "";
+        AtomicBoolean isReachable = new AtomicBoolean(true);
         try {
-            facts = ask(address, security(address, connector.tls()));
-        } catch (ConnectException | UnknownHostException | SocketTimeoutException e) {
-            return new MemberProbe(name, address, State.DOWN, Map.of(), "");
-        } catch (IOException e) {
+            FourLetterClient.Security security = security(address, connector.tls());
+            isReachable.set(false);
+            facts = ask(address, connected -> {
+                isReachable.set(true);
+                return security.around(connected);
+            });
+        } catch (IOException | BadArgumentsException e) {
+            if (!isReachable.get()) {
+                return new MemberProbe(name, address, State.DOWN, Map.of(), UNREACHABLE);
+            }
+            if (e instanceof SocketTimeoutException) {
+                return new MemberProbe(name, address, State.DOWN, Map.of(), "");
+            }
             facts = Map.of();
             trouble = " (" + e.getMessage() + ")";
         }
@@ -85,7 +99,7 @@ record MemberProbe(String name, String address, State state, Map<String, String>
 
     /** Apache ZooKeeper logs a warning for the word {@code load}, which it does not know. */
     private static Map<String, String> ask(String address, FourLetterClient.Security security) throws IOException {
-        InetSocketAddress server = socketAddress(address);
+        InetSocketAddress server = ConnectString.resolve(address);
         Map<String, String> facts =
                 new LinkedHashMap<>(FourLetterClient.ask(server, PATIENCE_MILLIS, security, "srvr"));
         String version = facts.get("Zookeeper version");
@@ -107,19 +121,13 @@ record MemberProbe(String name, String address, State state, Map<String, String>
                         "cannot be examined, because nobody says where it serves clients: name it with --connect");
     }
 
-    private static InetSocketAddress socketAddress(String address) {
-        int colon = address.lastIndexOf(':');
-        return new InetSocketAddress(
-                address.substring(0, colon).replaceAll("[\\[\\]]", ""), Integer.parseInt(address.substring(colon + 1)));
-    }
-
     private static FourLetterClient.Security security(String address, @Nullable TlsConfig tls) throws IOException {
         if (tls == null) {
             return socket -> socket;
         }
         ReloadingSslContext keys = ReloadingSslContext.forClient(tls);
         return socket -> {
-            InetSocketAddress server = socketAddress(address);
+            InetSocketAddress server = ConnectString.resolve(address);
             SSLSocket secured = (SSLSocket) keys.javaContext()
                     .getSocketFactory()
                     .createSocket(socket, server.getHostString(), server.getPort(), true);
@@ -130,6 +138,24 @@ record MemberProbe(String name, String address, State state, Map<String, String>
             }
             return secured;
         };
+    }
+
+    /**
+     * {@return this probe, corrected by what the other members report} An address can be private to a container or a host, so a member
+     * that accepts no connection from here is not down while its peers are connected to it.
+     */
+    MemberProbe seenBy(List<MemberProbe> others) {
+        boolean isLinked = others.stream()
+                .map(other -> other.neighbours().get(name))
+                .anyMatch(neighbour -> neighbour != null && neighbour.isLinked());
+        return isLinked && reason.equals(UNREACHABLE)
+                ? new MemberProbe(name, address, State.UNKNOWN, facts, reason)
+                : this;
+    }
+
+    /** {@return whether it has a leader, but does not have all data or its vote yet} */
+    boolean isCatchingUp() {
+        return state == State.WAITING && number("Leader") > 0 && !obstacle().isEmpty();
     }
 
     /** {@return whether a client would wait for it in vain} */

@@ -161,6 +161,40 @@ class EnsembleStatusTest {
     }
 
     @Test
+    void memberThatOnlyItsPeersCanReachIsNotReportedAsDown() throws Exception {
+        int closed;
+        try (ServerSocket unused = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            closed = unused.getLocalPort();
+        }
+        try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String load = "Member: 1\nMember 2: linked plain=127.0.0.1:" + closed + " secure=\n";
+            serve(() -> answer(server, "Mode: leader\nZxid: 0x1\n", load));
+
+            String verdict = firstLine(EnsembleStatus.examine(new Unreachable("127.0.0.1:" + server.getLocalPort())));
+
+            assertTrue(verdict.startsWith("unknown: member 2 (127.0.0.1:" + closed + ") is running, but"), verdict);
+        }
+    }
+
+    @Test
+    void memberThatCatchesUpIsNotSaidToLackALeader() throws Exception {
+        try (ServerSocket leader = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                ServerSocket copying = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            serve(() -> answer(leader, "Mode: leader\nZxid: 0x1\n", ""));
+            serve(() -> answer(
+                    copying,
+                    "This ZooKeeper instance is not currently serving requests\n",
+                    "Leader: 1\nObstacle: it has no vote yet\n"));
+            String address = "127.0.0.1:" + copying.getLocalPort();
+
+            EnsembleStatus status =
+                    EnsembleStatus.examine(new Unreachable("127.0.0.1:" + leader.getLocalPort() + "," + address));
+
+            assertEquals("degraded: " + address + " is not ready: it has no vote yet", firstLine(status));
+        }
+    }
+
+    @Test
     void littleSpaceIsNamedWithWhatToDo() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             serve(() -> answer(server, "Mode: standalone\nZxid: 0x1\n", "Disk free MB: 100\nSessions: 3\n"));

@@ -1,10 +1,12 @@
-package io.pinfold.client;
+package io.pinfold.client.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.BadArgumentsException;
+import io.pinfold.client.PinfoldClient;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,15 +47,15 @@ class ConnectStringTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "a:0            | \"0\" is no port",
-                "a:65536        | \"65536\" is no port",
-                "a:             | \"\" is no port",
-                "a:x            | \"x\" is no port",
+                "a:0            | \"0\" is not a valid port",
+                "a:65536        | \"65536\" is not a valid port",
+                "a:             | \"\" is not a valid port",
+                "a:x            | \"x\" is not a valid port",
                 "a,             | an empty server",
                 ",a             | an empty server",
                 "/app           | an empty server",
-                ":2181          | \"\" is no host name",
-                "a*b:1          | \"a*b\" is no host name",
+                ":2181          | \"\" is not a valid host name",
+                "a*b:1          | \"a*b\" is not a valid host name",
                 "::1:2181       | [::1]:2181 if 2181 is the port, else [::1:2181]:2181",
                 "2001:db8::7:80 | [2001:db8::7]:80 if 80 is the port",
                 "a:1:2          | neither host:port nor an IPv6 address",
@@ -82,5 +84,13 @@ class ConnectStringTest {
         assertThrows(BadArgumentsException.class, () -> ConnectString.parse(""));
         assertThrows(BadArgumentsException.class, () -> ConnectString.parse("  "));
         assertThrows(BadArgumentsException.class, () -> ConnectString.parse(null));
+    }
+
+    @Test
+    void addressesAlwaysHaveAPortAndCanBeResolved() {
+        assertEquals(
+                List.of("[::1]:2181", "a:7"), ConnectString.parse("::1,a:7/app").addresses());
+        assertEquals(2181, ConnectString.resolve("::1").getPort());
+        assertTrue(ConnectString.resolve("[::1]:7").getAddress().isLoopbackAddress());
     }
 }

@@ -1,9 +1,10 @@
-package io.pinfold.client;
+package io.pinfold.client.net;
 
 import io.pinfold.BadArgumentsException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.session.ServerAddress;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,15 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param servers at least one
  * @param chroot a path without trailing slash, or empty for none
  */
-record ConnectString(List<ServerAddress> servers, String chroot) {
-    static final int DEFAULT_PORT = 2181;
+public record ConnectString(List<ServerAddress> servers, String chroot) {
+    private static final int DEFAULT_PORT = 2181;
 
     private static final Pattern SERVER_IN_CHROOT = Pattern.compile(",[^/,]+:\\d+(/|$)");
     /** Text that the JVM may parse as an IPv6 address without a name lookup. */
     private static final Pattern LITERAL = Pattern.compile("[0-9a-fA-F:][0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
 
     /** {@return the parsed connect string; fails with a {@link BadArgumentsException} that names the mistake} */
-    static ConnectString parse(@Nullable String text) {
+    public static ConnectString parse(@Nullable String text) {
         if (text == null || text.isBlank()) {
             throw new BadArgumentsException(null, "The connect string is empty; wanted host:port,host:port/chroot");
         }
@@ -53,6 +54,17 @@ record ConnectString(List<ServerAddress> servers, String chroot) {
         return new ConnectString(List.copyOf(servers), chroot);
     }
 
+    /** {@return each server as {@code host:port}, with an IPv6 address in brackets} */
+    public List<String> addresses() {
+        return servers.stream().map(ServerAddress::toString).toList();
+    }
+
+    /** {@return the socket address of one {@code host:port}, which is unresolved if the host is unknown} Blocks during the lookup. */
+    public static InetSocketAddress resolve(String hostAndPort) {
+        ServerAddress server = server(hostAndPort, hostAndPort);
+        return new InetSocketAddress(server.host(), server.port());
+    }
+
     private static ServerAddress server(String text, String server) {
         if (server.isEmpty()) {
             throw flaw(text, "it names an empty server");
@@ -78,7 +90,7 @@ record ConnectString(List<ServerAddress> servers, String chroot) {
         }
         String host = colon < 0 ? server : server.substring(0, colon);
         if (host.isEmpty() || !host.chars().allMatch(ConnectString::isHostCharacter)) {
-            throw flaw(text, '"' + host + "\" is no host name");
+            throw flaw(text, '"' + host + "\" is not a valid host name");
         }
         return new ServerAddress(host, colon < 0 ? DEFAULT_PORT : port(text, server.substring(colon + 1)));
     }
@@ -130,7 +142,7 @@ record ConnectString(List<ServerAddress> servers, String chroot) {
         } catch (NumberFormatException e) {
             // reported below, with the text of the connect string
         }
-        throw flaw(text, "\"" + digits + "\" is no port between 1 and 65535");
+        throw flaw(text, "\"" + digits + "\" is not a valid port (1 to 65535)");
     }
 
     private static BadArgumentsException flaw(String text, String flaw) {
