@@ -68,28 +68,28 @@ class WatchdogStatesTest {
     void watchdogDoesWhatTheManualSays(String state, boolean locked) throws Exception {
         isLocked = locked;
         switch (state) {
-            case "The process runs" -> {
+            case "The process is running" -> {
                 machine.watch();
                 launch(ZNODE);
                 assertStays(ZNODE);
             }
-            case "The process has ended" -> {
+            case "The process has exited" -> {
                 machine.watch();
                 assertEndsWith(launch(ZNODE));
             }
-            case "The process ended while the watchdog was down" -> {
+            case "The process exited while the watchdog was down" -> {
                 kill(launch(ZNODE));
                 machine.watch();
                 machine.awaitEnd(ZNODE);
             }
-            case "Another process has got its number" -> anotherProcessHasItsNumber();
+            case "Another process has reused its PID" -> anotherProcessHasItsNumber();
             case "`/proc` hides the process (`hidepid`, `ProtectProc`)" -> procHidesTheProcess();
             case "The process is in another container" -> processIsInAnotherContainer();
             case "The process is in another time namespace" -> processIsInAnotherTimeNamespace();
             case "Another process has taken over the file" -> anotherProcessHasTakenOverTheFile();
-            case "Somebody has deleted the file or the directory" -> directoryWasDeleted();
-            case "The file cannot be read, or has another form" -> fileCannotBeRead();
-            case "No server answers" -> noServerAnswers();
+            case "The file or the directory was deleted" -> directoryWasDeleted();
+            case "The file cannot be read, or has an unknown format" -> fileCannotBeRead();
+            case "No server is reachable" -> noServerAnswers();
             case "The servers refuse the login, or a TLS file is missing" -> {
                 retriesUntil(() -> machine.settings().sasl("nobody", () -> new char[] {'x'}));
                 retriesUntil(() -> {
