@@ -106,7 +106,7 @@ public abstract sealed class PinfoldException extends RuntimeException
                         ErrorCode.NO_ROOM,
                         path,
                         "The server refused the call" + on
-                                + ", because its disk is full or one of its limits is reached; nothing was changed");
+                                + ", because its disk is full or it has reached its data limit or another limit; nothing was changed");
             case REQUEST_TIMEOUT -> new OperationTimeoutException(path, "The call timed out");
             case NOT_READ_ONLY ->
                 new ServerException(

@@ -148,4 +148,12 @@ final class ConfigValues {
                 ? "has characters that paths rarely have: write the path alone"
                 : "no shell reads this file: write the whole path, as " + written;
     }
+
+    /** {@return a number of bytes, which must be at least 1 MiB} */
+    static long bytes(String key, String text) {
+        if (!text.matches("\\d{1,18}") || Long.parseLong(text) < 1 << 20) {
+            throw new ConfigException(key + "=" + text + " is not valid; expected a number of bytes, at least 1048576");
+        }
+        return Long.parseLong(text);
+    }
 }

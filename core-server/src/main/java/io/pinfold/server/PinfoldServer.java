@@ -287,6 +287,8 @@ public final class PinfoldServer implements AutoCloseable {
         EngineOptions options =
                 ServerConfigMapper.engine(config, storage.metadata().sessionKey());
         Engine engine = new Engine(options, node, start, node.nowNanos(), System.currentTimeMillis());
+        engine.limits().setDataLimit(config.memberId(), ServerConfigMapper.budget(config).dataBytes());
+        engine.limits().setMaxConnections(ServerConfigMapper.clients(config).maxConnections());
         engine.acceptZooKeeperPasswords(takenOver);
         if (config.zooKeeperPasswords()) {
             engine.useZooKeeperPasswords();

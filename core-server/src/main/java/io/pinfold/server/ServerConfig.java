@@ -143,6 +143,11 @@ public final class ServerConfig {
         return values.get(Setting.CONNECTION_MEMORY);
     }
 
+    /** {@return the logical size of the data in bytes above which writes that grow it are rejected; 0 for half of the heap} */
+    public long dataLimit() {
+        return values.get(Setting.DATA_LIMIT);
+    }
+
     /** {@return how many bytes of the end of the log stay in memory; 0 for a sixteenth of the heap, at most 32 MiB} */
     public long logMemory() {
         return values.get(Setting.LOG_MEMORY);
@@ -345,6 +350,15 @@ public final class ServerConfig {
      */
     public ServerConfig withConnectionMemory(long bytes) {
         return with(Setting.CONNECTION_MEMORY, bytes == 0 ? 0 : Setting.CONNECTION_MEMORY.check(bytes));
+    }
+
+    /**
+     * {@return a copy with the given data limit} In an ensemble, the smallest limit of the voters applies.
+     *
+     * @param bytes 1 MiB or more; 0 for half of the heap
+     */
+    public ServerConfig withDataLimit(long bytes) {
+        return with(Setting.DATA_LIMIT, bytes == 0 ? 0 : ConfigValues.bytes("pinfold.dataLimit", Long.toString(bytes)));
     }
 
     /**

@@ -141,8 +141,9 @@ final class ServerConfigMapper {
         return Stream.concat(Stream.ofNullable(peerAddress(config)), furtherPeerAddresses(config).stream());
     }
 
-    private static HeapBudget budget(ServerConfig config) {
-        return HeapBudget.of(Runtime.getRuntime().maxMemory(), config.connectionMemory(), config.logMemory());
+    static HeapBudget budget(ServerConfig config) {
+        return HeapBudget.of(
+                Runtime.getRuntime().maxMemory(), config.connectionMemory(), config.logMemory(), config.dataLimit());
     }
 
     static ReplicaOptions replica(ServerConfig config, long incarnation) {

@@ -67,6 +67,7 @@ class Setting<T extends @Nullable Object> {
     static final Range MAX_PER_ADDRESS = new Range("maxClientCnxns", FILE, 60, 0, MAX);
     static final Range MAX_CONNECTIONS = new Range("maxCnxns", PROPERTY, 0, 0, MAX);
     static final Range CONNECTION_MEMORY = new Range("pinfold.connectionMemory", PROPERTY, 0, MIB, MAX);
+    static final Setting<Long> DATA_LIMIT = new Setting<>("pinfold.dataLimit", PROPERTY, 0L, ConfigValues::bytes);
     static final Range MAX_FRAME =
             new Range("jute.maxbuffer", BARE, ServerConfig.DEFAULT_MAX_FRAME_BYTES, 1024, 64 * MIB);
     static final Range MAX_OUTSTANDING = new Range("globalOutstandingLimit", PROPERTY, 1000, 1, MAX);

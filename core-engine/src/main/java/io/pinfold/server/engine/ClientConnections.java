@@ -5,6 +5,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +18,7 @@ final class ClientConnections {
 
     private final ReplyBuffer replies;
     private final TrafficStats traffic = new TrafficStats(null);
-    private final LinkedHashMap<Long, Connection> all = new LinkedHashMap<>();
+    private final TreeMap<Long, Connection> all = new TreeMap<>();
     /** The connections that carry sessions, by session. */
     private final LinkedHashMap<Long, Connection> attached = new LinkedHashMap<>();
 
@@ -93,6 +95,12 @@ final class ClientConnections {
     /** {@return all connections, the oldest first} */
     Collection<Connection> all() {
         return all.values();
+    }
+
+    @Nullable
+    Connection after(@Nullable Connection older) {
+        Map.Entry<Long, Connection> next = all.higherEntry(older == null ? 0 : older.number);
+        return next == null ? null : next.getValue();
     }
 
     boolean isEmpty() {

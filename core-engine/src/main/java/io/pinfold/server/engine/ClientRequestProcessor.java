@@ -5,6 +5,7 @@ import io.pinfold.ErrorCode;
 import io.pinfold.OpResult;
 import io.pinfold.server.engine.PendingRequest.Kind;
 import io.pinfold.server.tree.DataTree;
+import io.pinfold.server.tree.Limit;
 import io.pinfold.server.tree.Txn;
 import io.pinfold.wire.ConnectRequest;
 import io.pinfold.wire.JuteReader;
@@ -30,6 +31,7 @@ final class ClientRequestProcessor {
     private final Effects effects;
     private final DataTree tree;
     private final Latencies latencies;
+    private final Limits limits;
     private final ReplyBuffer replies;
     private final WatchManager watches;
     private final Authentication authentication;
@@ -50,19 +52,20 @@ final class ClientRequestProcessor {
     /** When the leader was last told that the clients of paused connections are alive. */
     private long pausedToldNanos;
 
-    ClientRequestProcessor(EngineOptions options, DataTree tree, Latencies latencies, Effects effects) {
+    ClientRequestProcessor(EngineOptions options, DataTree tree, Latencies latencies, Limits limits, Effects effects) {
         this.options = options;
         this.effects = effects;
         this.tree = tree;
         this.latencies = latencies;
+        this.limits = limits;
         this.audit = new Audit(effects);
         this.outstanding = new OutstandingRequests(options);
         this.replies = new ReplyBuffer(tree);
         this.connections = new ClientConnections(replies);
-        this.watches = new WatchManager(tree, replies, options.policy().authorizer(), options.maxWatches());
+        this.watches = new WatchManager(tree, replies, options.policy().authorizer(), options.maxWatches(), limits);
         this.authentication = new Authentication(options.policy().login(), replies, audit);
         this.handshakes = new Handshakes(options, replies);
-        ReadResponder reads = new ReadResponder(tree, watches, replies, options);
+        ReadResponder reads = new ReadResponder(tree, watches, replies, options, limits);
         this.responder = new RequestResponder(tree, replies, reads, authentication, handshakes, audit, latencies);
         this.commits = new CommitProcessor(tree, effects, replies, connections, handshakes, responder, outstanding);
         this.leaderChannel = new LeaderChannel(options, tree, commits, connections);
@@ -186,7 +189,9 @@ final class ClientRequestProcessor {
         } else if (request.readOnly() && leaderChannel.isReadOnly() && isReadable(request)) {
             handshakes.welcomeToReadsOnly(connection, request.sessionId());
         } else if (request.sessionId() == 0 && tree.sessions().size() >= options.maxSessions()) {
-            replies.close(connection, "there are " + tree.sessions().size() + " sessions, which is the limit");
+            limits.reject(Limit.SESSIONS);
+            latencies.connectionRejected();
+            replies.close(connection, "the session limit of " + options.maxSessions() + " is reached");
         } else if (request.sessionId() == 0) {
             return new PendingRequest(Kind.CREATE_SESSION, connection, 0, null, heapBytes());
         } else if (handshakes.isKnown(request)) {

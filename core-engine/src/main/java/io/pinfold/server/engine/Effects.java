@@ -3,6 +3,7 @@ package io.pinfold.server.engine;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.ClusterWarning;
 import io.pinfold.server.storage.DiskCommand;
+import io.pinfold.server.tree.Limit;
 
 /**
  * The engine's requests to its environment, besides sending to clients and peers. No call blocks; the results are inputs of the
@@ -44,6 +45,9 @@ public interface Effects {
      * @param isRefused whether the change was refused; a soft quota lets it pass
      */
     default void quotaExceeded(String path, String unit, long used, long limit, boolean isRefused) {}
+
+    /** Reports that requests or clients are rejected at a limit, and how many were since the start. */
+    default void limitReached(Limit limit, long rejections) {}
 
     /** A client's request caused an unexpected exception. Only that client is affected, and developers should know. */
     default void requestFailed(String client, Throwable cause) {}

@@ -6,9 +6,11 @@ import io.pinfold.server.consensus.PeerHello;
 import io.pinfold.server.consensus.Replica;
 import io.pinfold.server.tree.Authorizer;
 import io.pinfold.server.tree.DataTree;
+import io.pinfold.server.tree.Limit;
 import io.pinfold.server.tree.QuotaUse;
 import io.pinfold.server.tree.SessionTable;
 import io.pinfold.server.tree.Znode;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -22,12 +24,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EngineView {
     private final Engine engine;
+    private final EngineOptions options;
     private final Replica replica;
     private final DataTree tree;
     private final ClientRequestProcessor processor;
 
-    EngineView(Engine engine, Replica replica, DataTree tree, ClientRequestProcessor processor) {
+    EngineView(Engine engine, EngineOptions options, Replica replica, DataTree tree, ClientRequestProcessor processor) {
         this.engine = engine;
+        this.options = options;
         this.replica = replica;
         this.tree = tree;
         this.processor = processor;
@@ -164,7 +168,7 @@ public final class EngineView {
 
     /** {@return what decides who may read a znode; may be used by any thread} */
     public Authorizer authorizer() {
-        return engine.authorizer();
+        return options.policy().authorizer();
     }
 
     /**
@@ -196,6 +200,20 @@ public final class EngineView {
         return processor.connections().all();
     }
 
+    /**
+     * {@return the next connection, or null after the newest one} Lets a reader pause between two connections.
+     *
+     * @param older the previous connection, which may have closed meanwhile; null for the oldest one
+     */
+    public @Nullable Connection connectionAfter(@Nullable Connection older) {
+        return processor.connections().after(older);
+    }
+
+    /** {@return the connection of a session; null if it has none to this member} */
+    public @Nullable Connection connectionOf(long sessionId) {
+        return processor.connections().ofSession(sessionId);
+    }
+
     /** {@return the number of client connections since the start} */
     public long connectionsEver() {
         return processor.connections().opened();
@@ -219,6 +237,32 @@ public final class EngineView {
     /** {@return the approximate size of all paths and data in bytes} */
     public long approximateDataSize() {
         return tree.approximateDataSize();
+    }
+
+    /** {@return the logical size of the data in bytes, which estimates its heap} */
+    public long dataSize() {
+        return tree.dataSize();
+    }
+
+    /** {@return the smallest data limit of the voters that this member has been connected to, in bytes} */
+    public long dataLimit() {
+        return engine.limits().dataLimit(membership());
+    }
+
+    /** {@return the use of every limit} */
+    public List<LimitUse> limits() {
+        return Arrays.stream(Limit.values()).map(this::use).toList();
+    }
+
+    private LimitUse use(Limit limit) {
+        Limits limits = engine.limits();
+        return switch (limit) {
+            case DATA -> limits.use(limit, dataSize(), dataLimit());
+            case SESSIONS -> limits.use(limit, sessions().size(), options.maxSessions());
+            case WATCHES -> limits.use(limit, processor.watches().index().weight(), options.maxWatches());
+            case CONNECTIONS -> limits.use(limit, connections().size(), limits.maxConnections());
+            default -> limits.use(limit, 0, 0);
+        };
     }
 
     /** {@return the sessions of the whole cluster} */

@@ -26,6 +26,7 @@ final class LeaderConnector {
     private final EngineOptions options;
     private final Effects effects;
     private final Latencies latencies;
+    private final Limits limits;
     private final Replica replica;
     private final DataTree tree;
     private final TreeMap<Integer, PeerLink> links;
@@ -52,6 +53,7 @@ final class LeaderConnector {
             EngineOptions options,
             Effects effects,
             Latencies latencies,
+            Limits limits,
             Replica replica,
             DataTree tree,
             TreeMap<Integer, PeerLink> links,
@@ -59,6 +61,7 @@ final class LeaderConnector {
         this.options = options;
         this.effects = effects;
         this.latencies = latencies;
+        this.limits = limits;
         this.replica = replica;
         this.tree = tree;
         this.links = links;
@@ -162,8 +165,8 @@ final class LeaderConnector {
     private void lead() {
         Ages datedByLeaders = observeClock(replica.lastZxid(), wallMillis, !replica.servesAlone());
         DecisionSender decisions = new DecisionSender(options.memberId(), replica, links, channel);
-        LocalLeader serving =
-                new LocalLeader(options, effects, latencies, replica, tree, decisions, datedByLeaders, now, wallMillis);
+        LocalLeader serving = new LocalLeader(
+                options, effects, latencies, limits, replica, tree, decisions, datedByLeaders, now, wallMillis);
         serving.diskSpaceLow(diskSpaceLow);
         leader = serving;
         remoteLeader = null;

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalLeader implements LeaderEndpoint {
     private final EngineOptions options;
     private final Effects effects;
+    private final Limits limits;
     private final Replica replica;
     private final DataTree tree;
     private final DecisionSender decisions;
@@ -58,6 +59,7 @@ final class LocalLeader implements LeaderEndpoint {
             EngineOptions options,
             Effects effects,
             Latencies latencies,
+            Limits limits,
             Replica replica,
             DataTree tree,
             DecisionSender decisions,
@@ -66,6 +68,7 @@ final class LocalLeader implements LeaderEndpoint {
             long wallMillis) {
         this.options = options;
         this.effects = effects;
+        this.limits = limits;
         this.replica = replica;
         this.tree = tree;
         this.decisions = decisions;
@@ -263,6 +266,7 @@ final class LocalLeader implements LeaderEndpoint {
                 && sessions.beginStepwiseClose(forwarded.sessionId(), forwarded.xid())) {
             return null;
         }
+        preparer.dataLimit(limits.dataLimit(replica.membership()));
         PrepareResult result;
         try {
             result = preparer.prepare(
@@ -274,6 +278,9 @@ final class LocalLeader implements LeaderEndpoint {
         Txn txn = result.txn();
         if (txn != null) {
             return propose(txn);
+        }
+        if (result.limit() != null) {
+            limits.reject(result.limit());
         }
         return new Decision(
                 preparer.lastZxid(), false, result.refusal(), result.failedMulti(), forwarded.sessionId(), 0);

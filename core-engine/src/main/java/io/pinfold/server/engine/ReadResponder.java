@@ -5,6 +5,7 @@ import io.pinfold.AuthId;
 import io.pinfold.ErrorCode;
 import io.pinfold.server.tree.Authorizer;
 import io.pinfold.server.tree.DataTree;
+import io.pinfold.server.tree.Limit;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MultiReplyCodec;
@@ -33,14 +34,16 @@ final class ReadResponder {
     private final WatchManager watches;
     private final ReplyBuffer replies;
     private final Authorizer authorizer;
+    private final Limits limits;
     private final int mostBytes;
     /** The identities of the client whose request is being answered. */
     private List<AuthId> identities = List.of();
 
-    ReadResponder(DataTree tree, WatchManager watches, ReplyBuffer replies, EngineOptions options) {
+    ReadResponder(DataTree tree, WatchManager watches, ReplyBuffer replies, EngineOptions options, Limits limits) {
         this.tree = tree;
         this.watches = watches;
         this.replies = replies;
+        this.limits = limits;
         this.authorizer = options.policy().authorizer();
         this.mostBytes = (int) Math.min(MULTI_READ_BYTES, options.maxOutstandingBytes() / 2);
     }
@@ -85,7 +88,7 @@ final class ReadResponder {
             case CHECK_WATCHES -> watches.check(connection, xid, (Request.CheckWatches) request);
             case REMOVE_WATCHES -> watches.remove(connection, xid, (Request.RemoveWatches) request);
             case SET_WATCHES, SET_WATCHES2 -> watches.restore(connection, xid, (Request.SetWatches) request);
-            default -> throw new IllegalStateException(request.opCode() + " is no read");
+            default -> throw new IllegalStateException(request.opCode() + " is not a read");
         }
     }
 
@@ -243,6 +246,7 @@ final class ReadResponder {
             read(out, op);
             if (out.size() > most) {
                 out.truncate(mark);
+                limits.reject(Limit.REPLY_SIZE);
                 replies.reply(connection, xid, ErrorCode.NO_ROOM);
                 return;
             }

@@ -10,6 +10,7 @@ import io.pinfold.ErrorCode;
 import io.pinfold.WatchEvent;
 import io.pinfold.server.tree.Authorizer;
 import io.pinfold.server.tree.DataTree;
+import io.pinfold.server.tree.Limit;
 import io.pinfold.server.tree.TreeListener;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.server.watch.EventSink;
@@ -41,6 +42,7 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     private final ReplyBuffer replies;
     private final Authorizer authorizer;
     private final int limit;
+    private final Limits limits;
     private final WatchIndex<Connection> index = new WatchIndex<>();
     private final RecentChanges recent = new RecentChanges();
 
@@ -57,11 +59,12 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     /** How many more watches of closed connections this turn may remove. */
     private int allowance = SWEPT_AT_ONCE;
 
-    WatchManager(DataTree tree, ReplyBuffer replies, Authorizer authorizer, int limit) {
+    WatchManager(DataTree tree, ReplyBuffer replies, Authorizer authorizer, int limit, Limits limits) {
         this.tree = tree;
         this.replies = replies;
         this.authorizer = authorizer;
         this.limit = limit;
+        this.limits = limits;
     }
 
     WatchIndex<Connection> index() {
@@ -79,6 +82,9 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
         while (beyond && index.isSweeping()) {
             index.sweep(SWEPT_AT_ONCE);
             beyond = index.isBeyond(limit, paths);
+        }
+        if (beyond) {
+            limits.reject(Limit.WATCHES);
         }
         return beyond;
     }

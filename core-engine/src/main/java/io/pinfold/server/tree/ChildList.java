@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It is a linked list through the children themselves: making and deleting one costs the same whether it has two siblings or a
  * million. The list is circular backwards only: the first child's {@code previousSibling} is the last child.
+ *
+ * <p>A removed child is its own {@code nextSibling}, and keeps its predecessor, so that a paused reader finds its position again.
  */
 final class ChildList {
     @Nullable
@@ -49,6 +51,8 @@ final class ChildList {
     void remove(Znode child) {
         Znode before = requireLinked(child.previousSibling);
         Znode after = child.nextSibling;
+        child.previousSibling = child == first ? null : before;
+        child.nextSibling = child;
         if (child == first) {
             first = after;
         } else {
@@ -59,8 +63,6 @@ final class ChildList {
         } else if (first != null) {
             first.previousSibling = before;
         }
-        child.previousSibling = null;
-        child.nextSibling = null;
         size--;
     }
 

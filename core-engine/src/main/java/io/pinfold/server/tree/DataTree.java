@@ -36,6 +36,8 @@ public final class DataTree {
     private Znode root;
     private long lastZxid;
     private long dataSize;
+    /** The part of the {@linkplain #dataSize() logical size} that is not in the znodes' data. */
+    private long overhead;
     /** The last membership that was committed, as its entry in the log has it; empty before the first. */
     private byte[] membership = new byte[0];
 
@@ -60,6 +62,7 @@ public final class DataTree {
         this.root = root;
         nodes.add(root);
         dataSize = ZnodePath.ROOT.length() + root.dataLength();
+        overhead = DataSize.of(ZnodePath.ROOT, root) - root.dataLength();
     }
 
     private static Znode systemNode(String path, List<Acl> acl, int ordinal) {
@@ -90,6 +93,11 @@ public final class DataTree {
         return dataSize;
     }
 
+    /** {@return the logical size of all znodes in bytes, which estimates their heap} */
+    public long dataSize() {
+        return overhead + root.subtreeBytes();
+    }
+
     /** {@return the number of znodes below this one at any depth; 0 if it does not exist} */
     public int countDescendants(String path) {
         Znode top = get(path);
@@ -105,7 +113,7 @@ public final class DataTree {
 
     /** {@return the paths of a session's ephemeral znodes that start with a prefix, the oldest first} */
     public List<String> ephemerals(long sessionId, String prefix) {
-        List<String> paths = new ArrayList<>(sessions.ephemeralsOf(sessionId));
+        List<String> paths = new ArrayList<>(sessions.ephemerals(sessionId));
         paths.removeIf(path -> !path.startsWith(prefix));
         return paths;
     }
@@ -203,6 +211,7 @@ public final class DataTree {
         root = other.root;
         lastZxid = other.lastZxid;
         dataSize = other.dataSize;
+        overhead = other.overhead;
         membership = other.membership;
         captureGeneration = other.captureGeneration;
     }
@@ -231,7 +240,7 @@ public final class DataTree {
         String path = op.path();
         Znode parent = require(ZnodePath.parent(path), txn);
         long owner = op.kind() == NodeKind.EPHEMERAL ? txn.sessionId() : 0;
-        if (owner != 0 && !sessions.addEphemeral(owner, path)) {
+        if (owner != 0 && !sessions.isRecorded(owner)) {
             throw broken(txn, "creates " + path + " for a session that does not exist");
         }
         List<Acl> acl = shared(op.acl(), parent);
@@ -242,6 +251,9 @@ public final class DataTree {
         insert(path, node, parent);
         if (!nodes.add(node)) {
             throw broken(txn, "creates " + path + ", which exists");
+        }
+        if (owner != 0) {
+            sessions.addEphemeral(node, path);
         }
         parent.children().created = op.parentCreated();
         parent.children().pzxid = txn.zxid();
@@ -266,8 +278,9 @@ public final class DataTree {
         }
         parent.children().pzxid = txn.zxid();
         dataSize -= path.length() + node.dataLength();
+        overhead -= overheadOf(path, node, parent);
         if (node.ephemeralOwner() != 0) {
-            sessions.removeEphemeral(node.ephemeralOwner(), path);
+            sessions.removeEphemeral(node, path);
         }
         listener.deleted(path, node, parent);
     }
@@ -291,6 +304,7 @@ public final class DataTree {
         beforeChange(node);
         List<Acl> before = node.acl;
         node.acl = shared(op.acl(), node.parent);
+        overhead += DataSize.of(node.acl) - DataSize.of(before);
         node.aversion = op.aversion();
         listener.aclChanged(op.path(), node, before);
         return new OpResult.DataSet(node.stat());
@@ -345,11 +359,17 @@ public final class DataTree {
 
     /** Adds a znode as the last child of its parent, but not to the index. */
     void insert(String path, Znode node, Znode parent) {
+        overhead += overheadOf(path, node, parent);
         parent.append(node);
         dataSize += path.length() + node.dataLength();
         if (node.kind().isRemovable()) {
             removable.put(path, node);
         }
+    }
+
+    /** {@return the overhead that a znode adds to a parent that does not have it} */
+    private static long overheadOf(String path, Znode node, Znode parent) {
+        return DataSize.of(path, node) - node.dataLength() + (parent.childCount() == 0 ? DataSize.CHILD_LIST : 0);
     }
 
     /** {@return whether there was no other znode with this path} */

@@ -34,6 +34,11 @@ final class PendingTree {
 
     private final ArrayList<@Nullable PendingNode> before = new ArrayList<>();
 
+    /** The logical size after all transactions that were committed here. */
+    private long dataSize;
+    /** What the current transaction adds to it. */
+    private long growth;
+
     PendingTree(DataTree tree) {
         this.tree = tree;
         sessions = new PendingSessions(tree.sessions());
@@ -46,6 +51,16 @@ final class PendingTree {
 
     PendingQuotas quotas() {
         return quotas;
+    }
+
+    /** {@return the logical size of the data after the current transaction} */
+    long dataSize() {
+        return dataSize + growth;
+    }
+
+    /** {@return the bytes that the current transaction adds to the logical size; negative if it frees some} */
+    long growth() {
+        return growth;
     }
 
     @Nullable
@@ -62,17 +77,19 @@ final class PendingTree {
     /** The paths of the ephemeral znodes that a session will own, not more than so many. */
     List<String> ephemerals(long sessionId, int most) {
         List<String> paths = new ArrayList<>();
-        for (String path : tree.sessions().ephemeralsOf(sessionId)) {
+        for (Znode node : tree.sessions().ephemeralsOf(sessionId)) {
             if (paths.size() == most) {
                 return paths;
             }
+            String path = node.path();
             PendingNode pending = nodes.get(path);
             if (pending == null || pending.exists && pending.ephemeralOwner == sessionId) {
                 paths.add(path);
             }
         }
         for (String path : sessions.pendingEphemerals(sessionId)) {
-            if (!tree.sessions().ownsEphemeral(sessionId, path)) {
+            Znode committed = tree.get(path);
+            if (committed == null || committed.ephemeralOwner() != sessionId) {
                 paths.add(path);
             }
         }
@@ -140,6 +157,7 @@ final class PendingTree {
         node.dataLength = dataLength;
         node.childCount = 0;
         node.childrenCreated = 0;
+        growth += DataSize.of(path, node) + (changedParent.childCount == 1 ? DataSize.CHILD_LIST : 0);
         quotas.note(path, 1, dataLength);
         sessions.ephemeralPending(node);
     }
@@ -149,8 +167,9 @@ final class PendingTree {
     }
 
     void delete(String path, @Nullable NodeView parent, @Nullable NodeView seen) {
-        change(ZnodePath.parent(path), parent).childCount--;
+        int siblings = --change(ZnodePath.parent(path), parent).childCount;
         PendingNode node = change(path, seen);
+        growth -= DataSize.of(path, node) + (siblings == 0 ? DataSize.CHILD_LIST : 0);
         sessions.ephemeralNotPending(node);
         node.exists = false;
         quotas.note(path, -1, -node.dataLength);
@@ -159,12 +178,14 @@ final class PendingTree {
     void setData(String path, NodeView seen, int dataLength, int version) {
         PendingNode node = change(path, seen);
         quotas.note(path, 0, dataLength - node.dataLength);
+        growth += dataLength - node.dataLength;
         node.dataLength = dataLength;
         node.version = version;
     }
 
     void setAcl(String path, NodeView seen, List<Acl> acl, int aversion) {
         PendingNode node = change(path, seen);
+        growth += DataSize.of(acl) - DataSize.of(node.acl);
         node.acl = IndexedAcl.of(acl);
         node.aversion = aversion;
     }
@@ -173,6 +194,10 @@ final class PendingTree {
     void begin() {
         if (!touched.isEmpty()) {
             throw new IllegalStateException("The last transaction was neither committed nor rolled back");
+        }
+        growth = 0;
+        if (oldest == null) {
+            dataSize = tree.dataSize(); // includes what the server writes itself, such as the usage of quotas
         }
     }
 
@@ -188,6 +213,7 @@ final class PendingTree {
         }
         touched.clear();
         before.clear();
+        dataSize += growth;
         quotas.commit(zxid);
     }
 

@@ -12,14 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param refusal why; {@link ErrorCode#OK} if there is a transaction
  * @param failedMulti if the request was a transaction of the client's, the results that tell which operation failed: such
  *     a request is answered without an error in the header; else {@code null}
+ * @param limit the limit that the request exceeded; {@code null} if there was none
  */
 public record PrepareResult(
-        @Nullable Txn txn, ErrorCode refusal, @Nullable List<OpResult> failedMulti) {
+        @Nullable Txn txn, ErrorCode refusal, @Nullable List<OpResult> failedMulti, @Nullable Limit limit) {
     static PrepareResult of(Txn txn) {
-        return new PrepareResult(txn, ErrorCode.OK, null);
+        return new PrepareResult(txn, ErrorCode.OK, null, null);
     }
 
     static PrepareResult refused(ErrorCode refusal) {
-        return new PrepareResult(null, refusal, null);
+        return new PrepareResult(null, refusal, null, null);
     }
 }

@@ -1,11 +1,12 @@
 package io.pinfold.server.tree;
 
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.NoSuchElementException;
-import java.util.Set;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,11 @@ public final class SessionTable {
      */
     private static final int OVER = Integer.MIN_VALUE;
 
+    /** Imported znodes of one transaction can have the same ordinal, so the path decides last. */
+    private static final Comparator<Znode> BY_CREATION = Comparator.comparingLong(Znode::czxid)
+            .thenComparingInt(node -> node.ordinal)
+            .thenComparing((one, other) -> one == other ? 0 : one.path().compareTo(other.path()));
+
     private final TreeMap<Long, Session> sessions = new TreeMap<>();
     /** The sessions that are over, but still own znodes. */
     private final TreeSet<Long> ending = new TreeSet<>();
@@ -39,7 +45,7 @@ public final class SessionTable {
         final int timeoutMillis;
 
         @Nullable
-        LinkedHashSet<String> ephemerals;
+        TreeSet<Znode> ephemerals;
 
         long ephemeralBytes;
 
@@ -123,14 +129,23 @@ public final class SessionTable {
 
     /** {@return the paths of a session's ephemeral znodes, the oldest first; empty for an unknown session} */
     public List<String> ephemerals(long sessionId) {
-        Session session = sessions.get(sessionId);
-        return session == null || session.ephemerals == null ? List.of() : new ArrayList<>(session.ephemerals);
+        return ephemeralsOf(sessionId).stream().map(Znode::path).toList();
+    }
+
+    /**
+     * {@return the next ephemeral znode of a session, or null after the last one} Lets a reader pause between two znodes.
+     *
+     * @param older the previous znode, which may have been deleted meanwhile; null for the oldest one
+     */
+    public @Nullable Znode ephemeralAfter(long sessionId, @Nullable Znode older) {
+        NavigableSet<Znode> all = ephemeralsOf(sessionId);
+        return all.isEmpty() ? null : older == null ? all.first() : all.higher(older);
     }
 
     /** As {@link #ephemerals}, without a copy: valid until the next change. */
-    Set<String> ephemeralsOf(long sessionId) {
+    NavigableSet<Znode> ephemeralsOf(long sessionId) {
         Session session = sessions.get(sessionId);
-        return session == null || session.ephemerals == null ? Set.of() : session.ephemerals;
+        return session == null || session.ephemerals == null ? Collections.emptyNavigableSet() : session.ephemerals;
     }
 
     /** {@return how many ephemeral znodes a session owns} */
@@ -141,10 +156,6 @@ public final class SessionTable {
     /** {@return how many ephemeral znodes all sessions own} */
     public int ephemeralCount() {
         return ephemeralTotal;
-    }
-
-    boolean ownsEphemeral(long sessionId, String path) {
-        return ephemeralsOf(sessionId).contains(path);
     }
 
     /** How many bytes the paths of a session's ephemeral znodes take in the transaction that ends the session. */
@@ -173,24 +184,21 @@ public final class SessionTable {
         ending.remove(sessionId);
     }
 
-    boolean addEphemeral(long sessionId, String path) {
-        Session session = sessions.get(sessionId);
-        if (session == null) {
-            return false;
-        }
+    /** The owner must be {@linkplain #isRecorded recorded}. */
+    void addEphemeral(Znode node, String path) {
+        Session session = Objects.requireNonNull(sessions.get(node.ephemeralOwner()));
         if (session.ephemerals == null) {
-            session.ephemerals = new LinkedHashSet<>(4);
+            session.ephemerals = new TreeSet<>(BY_CREATION);
         }
-        if (session.ephemerals.add(path)) {
+        if (session.ephemerals.add(node)) {
             session.ephemeralBytes += TxnCodec.size(path);
             ephemeralTotal++;
         }
-        return true;
     }
 
-    void removeEphemeral(long sessionId, String path) {
-        Session session = sessions.get(sessionId);
-        if (session == null || session.ephemerals == null || !session.ephemerals.remove(path)) {
+    void removeEphemeral(Znode node, String path) {
+        Session session = sessions.get(node.ephemeralOwner());
+        if (session == null || session.ephemerals == null || !session.ephemerals.remove(node)) {
             return;
         }
         session.ephemeralBytes -= TxnCodec.size(path);

@@ -195,12 +195,12 @@ public final class TreeBuilder {
 
     private void restoreSessions(DataTree built) throws MalformedFrameException {
         sessions.forEach(built.sessions()::add);
-        ephemerals.sort(BY_BIRTH);
         for (Znode node : ephemerals) {
             String path = node.path();
-            if (!built.sessions().addEphemeral(node.ephemeralOwner(), path)) {
+            if (!built.sessions().isRecorded(node.ephemeralOwner())) {
                 throw new MalformedFrameException("There is the ephemeral " + path + " without its session");
             }
+            built.sessions().addEphemeral(node, path);
         }
     }
 }

@@ -26,6 +26,7 @@ public final class TxnPreparer {
 
     private final PendingTree pending;
     private final WriteRules rules;
+    private final DataBudget budget;
     private final int maxTxnBytes;
     private long lastZxid;
 
@@ -35,6 +36,7 @@ public final class TxnPreparer {
         this.maxTxnBytes = options.maxTxnBytes();
         pending = new PendingTree(tree);
         rules = new WriteRules(pending, options);
+        budget = new DataBudget(tree, pending);
     }
 
     /** {@return the last zxid that was assigned} */
@@ -55,6 +57,11 @@ public final class TxnPreparer {
     /** Sets whether the disk is nearly full. Then only deletions are accepted. */
     public void diskSpaceLow(boolean low) {
         rules.diskSpaceLow(low);
+    }
+
+    /** Sets the logical size above which writes that grow the data are rejected, except those that may use the reserve. */
+    public void dataLimit(long bytes) {
+        budget.setLimit(bytes);
     }
 
     /** {@return how many znodes have changes that are not applied yet} */
@@ -93,9 +100,16 @@ public final class TxnPreparer {
         if (request instanceof Request.Multi multi) {
             return prepareMulti(multi, caller, cxid, timeMillis);
         }
-        Txn.Body body = request instanceof Request.Check ? null : rules.prepare(request, caller);
+        if (request instanceof Request.Check) {
+            return PrepareResult.refused(ErrorCode.UNIMPLEMENTED);
+        }
+        Txn.Body body = rules.prepare(request, caller);
         if (body == null) {
-            return PrepareResult.refused(request instanceof Request.Check ? ErrorCode.UNIMPLEMENTED : rules.refusal());
+            return new PrepareResult(null, rules.refusal(), null, rules.limit());
+        }
+        if (!budget.admits(body, caller.sessionId())) {
+            pending.rollback();
+            return new PrepareResult(null, ErrorCode.NO_ROOM, null, Limit.DATA);
         }
         return PrepareResult.of(accept(body, caller.sessionId(), cxid, timeMillis));
     }
@@ -104,27 +118,33 @@ public final class TxnPreparer {
         List<Request> requests = multi.ops();
         List<Txn.Body> ops = new ArrayList<>(requests.size());
         long size = TxnCodec.HEADER_BYTES;
+        int firstGrowing = 0;
         for (Request request : requests) {
             Txn.Body op = rules.prepare(request, caller);
             if (op == null) {
-                return refuseMulti(ops.size(), rules.refusal(), requests.size());
+                return refuseMulti(ops.size(), rules.refusal(), rules.limit(), requests.size());
             }
             size += TxnCodec.size(op);
             if (size > maxTxnBytes) {
-                return refuseMulti(ops.size(), ErrorCode.BAD_ARGUMENTS, requests.size());
+                return refuseMulti(ops.size(), ErrorCode.BAD_ARGUMENTS, Limit.TRANSACTION_SIZE, requests.size());
             }
             ops.add(op);
+            firstGrowing = pending.growth() <= 0 ? ops.size() : firstGrowing;
         }
-        return PrepareResult.of(accept(new Txn.Multi(ops), caller.sessionId(), cxid, timeMillis));
+        Txn.Body body = new Txn.Multi(ops);
+        if (!budget.admits(body, caller.sessionId())) { // only the net growth counts
+            return refuseMulti(firstGrowing, ErrorCode.NO_ROOM, Limit.DATA, requests.size());
+        }
+        return PrepareResult.of(accept(body, caller.sessionId(), cxid, timeMillis));
     }
 
-    private PrepareResult refuseMulti(int place, ErrorCode refusal, int size) {
+    private PrepareResult refuseMulti(int place, ErrorCode refusal, @Nullable Limit limit, int size) {
         pending.rollback();
         List<OpResult> results = new ArrayList<>(size);
         results.addAll(Collections.nCopies(place, new OpResult.Failed(ErrorCode.OK)));
         results.add(new OpResult.Failed(refusal));
         results.addAll(Collections.nCopies(size - place - 1, new OpResult.Failed(ErrorCode.RUNTIME_INCONSISTENCY)));
-        return new PrepareResult(null, refusal, results);
+        return new PrepareResult(null, refusal, results, limit);
     }
 
     /**

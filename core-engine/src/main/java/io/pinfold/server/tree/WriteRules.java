@@ -23,6 +23,7 @@ final class WriteRules {
     private final int maxTxnBytes;
     private final TxnPreparerOptions options;
     private ErrorCode refusal = ErrorCode.OK;
+    private @Nullable Limit limit;
     private boolean diskSpaceLow;
 
     WriteRules(PendingTree pending, TxnPreparerOptions options) {
@@ -41,7 +42,14 @@ final class WriteRules {
         return refusal;
     }
 
+    /** {@return the limit at which the last call of {@link #prepare} refused; null if there was none} */
+    @Nullable
+    Limit limit() {
+        return limit;
+    }
+
     Txn.@Nullable Body prepare(Request request, Caller caller) {
+        limit = null;
         if (request instanceof Request.SetData set) {
             return setData(set, caller);
         }
@@ -110,7 +118,7 @@ final class WriteRules {
         }
         if (CreateRules.isSequential(request) && created > Integer.MAX_VALUE) {
             boolean restarts = CreateRules.kind(request) == NodeKind.EPHEMERAL;
-            return refuse(restarts ? ErrorCode.NO_ROOM : ErrorCode.NODE_EXISTS);
+            return refuse(restarts ? ErrorCode.NO_ROOM : ErrorCode.NODE_EXISTS, Limit.SEQUENCE_NUMBERS);
         }
         if (pending.view(path) != null) {
             return refuse(ErrorCode.NODE_EXISTS);
@@ -120,19 +128,19 @@ final class WriteRules {
         }
         int dataLength = length(request.data());
         if (diskSpaceLow) {
-            return refuse(ErrorCode.NO_ROOM);
+            return refuse(ErrorCode.NO_ROOM, Limit.DISK);
         }
         if (isBeyondQuota(path, 1, dataLength)) {
-            return refuse(ErrorCode.QUOTA_EXCEEDED);
+            return refuse(ErrorCode.QUOTA_EXCEEDED, Limit.QUOTA);
         }
         NodeKind kind = CreateRules.kind(request);
         if (kind == NodeKind.EPHEMERAL && !mayOwnAnother(path, caller.sessionId())) {
-            return refuse(ErrorCode.NO_ROOM);
+            return refuse(ErrorCode.NO_ROOM, Limit.EPHEMERALS);
         }
         long ttlMillis = kind == NodeKind.TTL ? request.ttlMillis() : 0;
         Txn.Body body = new Txn.Create(path, request.data(), acl, kind, created + 1, ttlMillis);
         if (isTooLong(body)) {
-            return refuse(ErrorCode.BAD_ARGUMENTS);
+            return refuse(ErrorCode.BAD_ARGUMENTS, Limit.TRANSACTION_SIZE);
         }
         long owner = kind == NodeKind.EPHEMERAL ? caller.sessionId() : 0;
         pending.create(path, parent, created + 1, acl, kind, owner, dataLength);
@@ -186,17 +194,17 @@ final class WriteRules {
         }
         int dataLength = length(request.data());
         if (diskSpaceLow) {
-            return refuse(ErrorCode.NO_ROOM);
+            return refuse(ErrorCode.NO_ROOM, Limit.DISK);
         }
         if (isBeyondQuota(path, 0, dataLength - node.dataLength())) {
-            return refuse(ErrorCode.QUOTA_EXCEEDED);
+            return refuse(ErrorCode.QUOTA_EXCEEDED, Limit.QUOTA);
         }
         if (differs(request.version(), node.version())) {
             return refuse(ErrorCode.BAD_VERSION);
         }
         Txn.SetData txn = new Txn.SetData(path, request.data(), node.version() + 1);
         if (isTooLong(txn)) {
-            return refuse(ErrorCode.BAD_ARGUMENTS);
+            return refuse(ErrorCode.BAD_ARGUMENTS, Limit.TRANSACTION_SIZE);
         }
         pending.setData(path, node, dataLength, txn.version());
         return txn;
@@ -233,7 +241,7 @@ final class WriteRules {
         }
         Txn.SetAcl txn = new Txn.SetAcl(path, acl, node.aversion() + 1);
         if (isTooLong(txn)) {
-            return refuse(ErrorCode.BAD_ARGUMENTS);
+            return refuse(ErrorCode.BAD_ARGUMENTS, Limit.TRANSACTION_SIZE);
         }
         pending.setAcl(path, node, txn.acl(), txn.aversion());
         return txn;
@@ -276,6 +284,11 @@ final class WriteRules {
 
     private static boolean differs(int expected, int actual) {
         return expected != -1 && expected != actual;
+    }
+
+    private Txn.@Nullable Body refuse(ErrorCode code, Limit exceeded) {
+        limit = exceeded;
+        return refuse(code);
     }
 
     private Txn.@Nullable Body refuse(ErrorCode code) {

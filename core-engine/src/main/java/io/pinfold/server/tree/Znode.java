@@ -157,6 +157,11 @@ public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource, ReplyB
                 && Arrays.equals(nameAndData, 0, nameLength, other.nameAndData, 0, other.nameLength);
     }
 
+    /** {@return the parent; null for the root} */
+    public @Nullable Znode parent() {
+        return parent;
+    }
+
     /** {@return the last element of the path} */
     public String name() {
         return new String(nameAndData, 0, nameLength, StandardCharsets.UTF_8);
@@ -203,12 +208,12 @@ public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource, ReplyB
     }
 
     /** {@return how many znodes there are below this one, at any depth} */
-    int descendants() {
+    public int descendants() {
         return children == null ? 0 : children.descendants;
     }
 
     /** {@return what the data of this one and of all below it take} */
-    long subtreeBytes() {
+    public long subtreeBytes() {
         return dataLength() + (children == null ? 0 : children.bytes);
     }
 
@@ -355,9 +360,14 @@ public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource, ReplyB
      * @param older a child, which may have been deleted meanwhile; null for the oldest child
      */
     public @Nullable Znode childAfter(@Nullable Znode older) {
-        if (older != null && older.previousSibling != null) {
-            return older.nextSibling;
+        if (older != null && older.parent == this) {
+            Znode kept = older;
+            while (kept != null && kept.nextSibling == kept) {
+                kept = kept.previousSibling;
+            }
+            return kept == null ? firstChild() : kept.nextSibling;
         }
+        // This znode was created again since, or a snapshot has replaced the tree.
         Znode child = firstChild();
         while (older != null
                 && child != null

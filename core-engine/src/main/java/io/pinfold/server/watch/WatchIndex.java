@@ -249,11 +249,16 @@ public final class WatchIndex<W> {
      * @param more the paths of the watches to come; those that are there already count again
      */
     public boolean isBeyond(int limit, List<String> more) {
-        long wanted = count() + longPaths + more.size();
+        long wanted = weight() + more.size();
         for (int i = 0; i < more.size() && wanted <= limit; i++) {
             wanted += more.get(i).length() / CHARACTERS;
         }
         return wanted > limit;
+    }
+
+    /** {@return the number of watches as their limit counts them, with long paths as several} */
+    public long weight() {
+        return count() + longPaths;
     }
 
     /** {@return the number of paths that are watched} */

@@ -141,7 +141,7 @@ class SessionsTest {
         Client second = small.connect();
         second.greet(0, 0, new byte[16], 4000);
         small.settle();
-        assertEquals("there are 1 sessions, which is the limit", second.closedBecause);
+        assertEquals("the session limit of 1 is reached", second.closedBecause);
         assertTrue(second.received().isEmpty(), "a client that is told nothing tries again");
 
         Client again = small.connect();

@@ -14,7 +14,8 @@ final class TreeDump {
                 .forEach((id, timeout) -> out.append("session " + id + " " + timeout + " "
                         + tree.sessions().ephemerals(id) + " " + tree.sessions().ephemeralBytes(id) + "\n"));
         append(tree, "/", out);
-        return out.append(tree.nodeCount() + " znodes, " + tree.approximateDataSize() + " bytes\n")
+        return out.append(tree.nodeCount() + " znodes, " + tree.approximateDataSize() + " bytes, logically "
+                        + tree.dataSize() + "\n")
                 .toString();
     }
 

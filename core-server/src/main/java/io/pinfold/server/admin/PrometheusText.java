@@ -1,7 +1,9 @@
 package io.pinfold.server.admin;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.Latencies;
+import io.pinfold.server.engine.LimitUse;
 import io.pinfold.server.engine.MemberStatus;
 import io.pinfold.server.tree.QuotaUse;
 import java.lang.management.GarbageCollectorMXBean;
@@ -30,6 +32,7 @@ final class PrometheusText extends Metrics {
     private static final List<Double> QUANTILES = List.of(0.5, 0.9, 0.95, 0.99, 0.999);
 
     private static final String PHASES = "pinfold_phase_seconds";
+    private static final String REJECTIONS = "pinfold_limit_rejections_total";
 
     private final StringBuilder text = new StringBuilder(32 * 1024);
 
@@ -39,6 +42,7 @@ final class PrometheusText extends Metrics {
         PrometheusText all = new PrometheusText();
         all.collect(request);
         all.member(request);
+        all.limits(request.view());
         all.phases(request.view().latencies());
         all.jvm();
         return all.text + request.info().monitor().get().metrics();
@@ -64,6 +68,18 @@ final class PrometheusText extends Metrics {
                 "use",
                 request.info().certificates().get(),
                 Instant::getEpochSecond);
+    }
+
+    private void limits(EngineView view) {
+        gauge("pinfold_data_size_bytes", view.dataSize());
+        gauge("pinfold_data_limit_bytes", view.dataLimit());
+        Map<String, LimitUse> uses = new TreeMap<>();
+        view.limits().forEach(use -> uses.put(use.limit().label(), use));
+        type(REJECTIONS, "counter");
+        uses.forEach((name, use) -> sample(REJECTIONS, label("limit", name), use.rejections()));
+        uses.values().removeIf(use -> use.maximum() == 0);
+        gauges("pinfold_limit_used", "limit", uses, LimitUse::used);
+        gauges("pinfold_limit_max", "limit", uses, LimitUse::maximum);
     }
 
     private void phases(Latencies latencies) {

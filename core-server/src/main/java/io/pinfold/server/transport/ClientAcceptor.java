@@ -10,6 +10,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.pinfold.server.engine.AuditLine;
 import io.pinfold.server.engine.EngineView;
+import io.pinfold.server.tree.Limit;
 import io.pinfold.tls.netty.ReloadingSslContext;
 import io.pinfold.tls.netty.TlsReadyHandler;
 import java.io.IOException;
@@ -172,20 +173,23 @@ public final class ClientAcceptor implements AutoCloseable {
         int ofHost = perAddress.merge(host, 1, Integer::sum);
         int all = connections.incrementAndGet();
         if (limits.maxPerAddress() > 0 && ofHost > limits.maxPerAddress()) {
-            refuse(host, "maxClientCnxns", limits.maxPerAddress());
+            refuse(host, Limit.CONNECTIONS_PER_ADDRESS, "maxClientCnxns", limits.maxPerAddress());
             return false;
         }
         if (all > limits.maxConnections()) {
-            refuse(host, limits.connectionReason(), limits.maxConnections());
+            refuse(host, Limit.CONNECTIONS, limits.connectionReason(), limits.maxConnections());
             return false;
         }
         return true;
     }
 
-    private void refuse(String host, String reason, int limit) {
+    private void refuse(String host, Limit kind, String reason, int limit) {
         leave(host);
         LOG.warn("connection-refused client={} reason={} limit={}", host, reason, limit);
-        node.inputLater(engine -> engine.latencies().connectionRejected());
+        node.inputLater(engine -> {
+            engine.latencies().connectionRejected();
+            engine.limits().reject(kind);
+        });
     }
 
     /** An admitted connection has ended. Any thread. */

@@ -10,6 +10,7 @@ import io.pinfold.AuthId;
 import io.pinfold.server.engine.ClientLink;
 import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.SaslStep;
+import io.pinfold.server.tree.Limit;
 import io.pinfold.wire.FrameDecoder;
 import io.pinfold.wire.FrameLimits;
 import io.pinfold.wire.MalformedFrameException;
@@ -111,7 +112,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void giveUp(String reason) {
-        abort(reason, false);
+        reject(Limit.CONNECTION_MEMORY, reason);
     }
 
     private void hold(long bytes) {
@@ -153,7 +154,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
             }
         } catch (MalformedFrameException e) {
             if (!answeredWord(frames.excessiveLength())) {
-                abort(String.valueOf(e.getMessage()), false);
+                malformed(e);
             }
         } finally {
             in.release();
@@ -163,6 +164,22 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
                 countHeld();
             }
         }
+    }
+
+    /** Before the handshake, a wrong length is more likely a port scan or another protocol than a large request. */
+    private void malformed(MalformedFrameException e) {
+        if (greeted && frames.excessiveLength() > 0) {
+            reject(Limit.REQUEST_SIZE, String.valueOf(e.getMessage()));
+        } else {
+            abort(String.valueOf(e.getMessage()), false);
+        }
+    }
+
+    private void reject(Limit limit, String reason) {
+        if (!aborted) {
+            node.inputLater(engine -> engine.limits().reject(limit));
+        }
+        abort(reason, false);
     }
 
     /** What would be a length may be the question of an operator. {@return whether it was} */
@@ -280,7 +297,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
                 try {
                     frames.resume(this);
                 } catch (MalformedFrameException e) {
-                    abort(String.valueOf(e.getMessage()), false);
+                    malformed(e);
                 }
             }
             readOn();
@@ -330,7 +347,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
         try {
             socket().send(bytes, length);
         } catch (OutOfMemoryError e) {
-            abort("there is no memory for a reply of " + length + " bytes", false);
+            reject(Limit.CONNECTION_MEMORY, "there is no memory for a reply of " + length + " bytes");
             return;
         }
         socket().ifPending(SMALL_BYTES, this::countUnread);
@@ -338,7 +355,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
 
     private void countUnread() {
         if (socket().pendingBytes() > acceptor.maxQueuedBytes()) {
-            abort("the client does not read what it asked for", false);
+            reject(Limit.UNREAD_REPLIES, "the client does not read what it asked for");
         } else {
             watchProgress();
             countHeld();

@@ -332,7 +332,8 @@ public final class PeerConnectionManager implements AutoCloseable {
 
     /** {@return what this member tells a peer about its ensemble} */
     PeerView view() {
-        return PeerView.of(memberId, node.turn().lastZxid(), known, node.turn().sessionKey());
+        long dataLimit = node.turn().limits().dataLimitOf(memberId);
+        return PeerView.of(memberId, node.turn().lastZxid(), known, node.turn().sessionKey(), dataLimit);
     }
 
     /** {@return whether a server without data looks for this member, whose ensemble does not know it} */
@@ -415,6 +416,7 @@ public final class PeerConnectionManager implements AutoCloseable {
         lastTroubles.remove(Integer.toString(peer));
         LOG.info("peer-linked peer={} address={}", peer, link.remote());
         audit(Integer.toString(peer), "", AuditLine.Result.SUCCESS);
+        node.input(engine -> engine.limits().setDataLimit(peer, hello.view().dataLimit()));
         node.input(engine -> engine.onPeerUp(peer, hello.state(), key, link));
         link.sendMembers(known.agreed());
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.engine.KnownMembers;
+import io.pinfold.server.engine.Limits;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
@@ -24,10 +25,11 @@ import java.util.zip.CRC32C;
  * @param addresses the peer addresses that the sender knows, including its own
  * @param host the sender's host
  * @param signature a MAC of the sender's server ID and host, which only a member of the cluster can compute
+ * @param dataLimit the data limit of the sender in bytes
  */
-record PeerView(long lastZxid, List<Address> addresses, String host, String signature) {
+record PeerView(long lastZxid, List<Address> addresses, String host, String signature, long dataLimit) {
     /** The view of an earlier version, which sends none. */
-    static final PeerView UNKNOWN = new PeerView(KnownMembers.UNKNOWN_ZXID, List.of(), "", "");
+    static final PeerView UNKNOWN = new PeerView(KnownMembers.UNKNOWN_ZXID, List.of(), "", "", Limits.UNLIMITED);
 
     /** Keeps the handshake below the frame limit of all versions. */
     private static final int MAX_ADDRESSES = 255;
@@ -42,7 +44,7 @@ record PeerView(long lastZxid, List<Address> addresses, String host, String sign
     }
 
     /** {@return the view of this member} */
-    static PeerView of(int self, long lastZxid, KnownMembers known, byte[] clusterKey) {
+    static PeerView of(int self, long lastZxid, KnownMembers known, byte[] clusterKey, long dataLimit) {
         List<Address> addresses = known.entries().stream()
                 .filter(member -> !ClusterMember.isWildcard(member.host()))
                 .map(Address::of)
@@ -53,7 +55,7 @@ record PeerView(long lastZxid, List<Address> addresses, String host, String sign
                 .map(ClusterMember::host)
                 .findFirst()
                 .orElse("");
-        return new PeerView(lastZxid, addresses, host, sign(clusterKey, self, host));
+        return new PeerView(lastZxid, addresses, host, sign(clusterKey, self, host), dataLimit);
     }
 
     private static String sign(byte[] clusterKey, int id, String host) {
@@ -102,6 +104,7 @@ record PeerView(long lastZxid, List<Address> addresses, String host, String sign
         }
         out.writeString(host);
         out.writeString(signature);
+        out.writeLong(dataLimit); // earlier versions read no further
     }
 
     static PeerView read(JuteReader in) throws MalformedFrameException {
@@ -114,6 +117,7 @@ record PeerView(long lastZxid, List<Address> addresses, String host, String sign
                 lastZxid,
                 List.copyOf(addresses),
                 Objects.requireNonNullElse(in.readString(), ""),
-                Objects.requireNonNullElse(in.readString(), ""));
+                Objects.requireNonNullElse(in.readString(), ""),
+                in.remaining() > 0 ? in.readLong() : Limits.UNLIMITED);
     }
 }

@@ -27,6 +27,6 @@ class ConnectionLimitTest {
 
     @Test
     void aSmallHeapSufficesForTheConnectionsThatAreUsual() {
-        assertTrue(HeapBudget.of(64 << 20, 0, 0).connections() > 10_000);
+        assertTrue(HeapBudget.of(64 << 20, 0, 0, 0).maxConnections() > 10_000);
     }
 }

@@ -11,14 +11,14 @@ class HeapBudgetTest {
 
     @Test
     void theEndOfTheLogTakesLittleOfASmallHeap() {
-        assertEquals(4 * MIB, HeapBudget.of(64 * MIB, 0, 0).recentBytes());
-        assertEquals(32 * MIB, HeapBudget.of(4096 * MIB, 0, 0).recentBytes());
-        assertEquals(2 * MIB, HeapBudget.of(4096 * MIB, 0, 2 * MIB).recentBytes());
+        assertEquals(4 * MIB, HeapBudget.of(64 * MIB, 0, 0, 0).recentBytes());
+        assertEquals(32 * MIB, HeapBudget.of(4096 * MIB, 0, 0, 0).recentBytes());
+        assertEquals(2 * MIB, HeapBudget.of(4096 * MIB, 0, 2 * MIB, 0).recentBytes());
     }
 
     @Test
     void whatAClientCanMakeGrowLeavesHalfOfASmallHeapToTheRest() {
-        HeapBudget budget = HeapBudget.of(64 * MIB, 0, 0);
+        HeapBudget budget = HeapBudget.of(64 * MIB, 0, 0, 0);
         assertTrue(budget.heldBytes() + budget.outstandingBytes() + budget.recentBytes() <= 32 * MIB);
     }
 }

@@ -77,7 +77,7 @@ class PeerHandshakeFrameTest {
         PeerHello reachable = HELLO.state().withClients(new ClientAddresses("[::1]:2181", "2281"));
         Hello whole = new Hello(3, 1, reachable, true, 5, 6, false, PeerView.UNKNOWN);
         assertEquals(whole, read(bytes(whole)));
-        PeerView view = new PeerView(9, List.of(new PeerView.Address(254, -1)), "host", "0a");
+        PeerView view = new PeerView(9, List.of(new PeerView.Address(254, -1)), "host", "0a", 1 << 20);
         Hello withAlarms = new Hello(3, 1, reachable, true, 5, 6, true, view);
         assertEquals(withAlarms, read(bytes(withAlarms)));
         PeerHandshakeFrame.Refusal refusal = new PeerHandshakeFrame.Refusal("why", true, true, 5);

@@ -56,7 +56,7 @@ class PeerViewTest {
         assertTrue(view.isSigned(1, KEY));
         assertFalse(view.isSigned(2, KEY));
         assertFalse(view.isSigned(1, new byte[] {4}));
-        assertFalse(new PeerView(0, view.addresses(), "b", view.signature()).isSigned(1, KEY));
+        assertFalse(new PeerView(0, view.addresses(), "b", view.signature(), 0).isSigned(1, KEY));
         assertFalse(view(1, new byte[0], "a").isSigned(1, new byte[0]));
     }
 
@@ -80,6 +80,6 @@ class PeerViewTest {
         ClusterMembership configured = ClusterMembership.of(IntStream.range(0, hosts.length)
                 .mapToObj(i -> new ClusterMember(i + 1, 0, false, hosts[i], 2888, 0, ""))
                 .toList());
-        return PeerView.of(self, 0, new KnownMembers(configured), key);
+        return PeerView.of(self, 0, new KnownMembers(configured), key, 0);
     }
 }

@@ -1,0 +1,13 @@
+package io.pinfold.server.engine;
+
+import io.pinfold.server.tree.Limit;
+
+/**
+ * How close a member is to one limit, and how often it has rejected a request or a client there. Immutable.
+ *
+ * @param used the current amount; 0 for a limit that applies to each request, connection or path
+ * @param maximum the limit; 0 in the same case
+ * @param rejections the number of rejections since the start; only the leader rejects writes
+ * @param lastRejectionNanos the time of the last rejection on the engine's clock, if there was one
+ */
+public record LimitUse(Limit limit, long used, long maximum, long rejections, long lastRejectionNanos) {}

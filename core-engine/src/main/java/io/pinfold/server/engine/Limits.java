@@ -1,0 +1,85 @@
+package io.pinfold.server.engine;
+
+import io.pinfold.server.consensus.ClusterMembership;
+import io.pinfold.server.tree.Limit;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Counts and logs the rejections at each {@link Limit}, and finds the data limit of the ensemble. Confined to the node loop. */
+public final class Limits {
+    /** The data limit of a member that has none, such as one of an earlier version. */
+    public static final long UNLIMITED = Long.MAX_VALUE;
+
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Effects effects;
+    private final long[] rejections = new long[Limit.values().length];
+    private final long[] rejectedNanos = new long[rejections.length];
+    private final long[] loggedNanos = new long[rejections.length];
+    /** By server ID. A member that is down keeps its entry, because it has to load the data when it returns. */
+    private final Map<Integer, Long> dataLimits = new TreeMap<>();
+
+    /** The membership for which {@link #dataLimit} was computed. */
+    private @Nullable ClusterMembership voters;
+
+    private long dataLimit;
+    private int maxConnections;
+    private long now;
+
+    Limits(Effects effects) {
+        this.effects = effects;
+    }
+
+    void advance(long nowNanos) {
+        now = nowNanos;
+    }
+
+    /** Counts a rejection. Each limit is logged at most once in ten seconds. */
+    public void reject(Limit limit) {
+        int i = limit.ordinal();
+        rejectedNanos[i] = now;
+        if (++rejections[i] == 1 || now - loggedNanos[i] >= LOG_INTERVAL_NANOS) {
+            loggedNanos[i] = now;
+            effects.limitReached(limit, rejections[i]);
+        }
+    }
+
+    LimitUse use(Limit limit, long used, long maximum) {
+        return new LimitUse(limit, used, maximum, rejections[limit.ordinal()], rejectedNanos[limit.ordinal()]);
+    }
+
+    /** Records the limit of connections, which the transport enforces. */
+    public void setMaxConnections(int count) {
+        maxConnections = count;
+    }
+
+    int maxConnections() {
+        return maxConnections;
+    }
+
+    /** Records the data limit of this member or of a peer. */
+    public void setDataLimit(int member, long bytes) {
+        dataLimits.put(member, bytes);
+        voters = null;
+    }
+
+    /** {@return the data limit that a member has announced} */
+    public long dataLimitOf(int member) {
+        return dataLimits.getOrDefault(member, UNLIMITED);
+    }
+
+    /** {@return the smallest data limit of the voters} */
+    @SuppressWarnings("ReferenceEquality") // called in each turn; a membership is immutable
+    long dataLimit(ClusterMembership membership) {
+        if (membership != voters) {
+            voters = membership;
+            dataLimit = membership.voters().stream()
+                    .mapToLong(this::dataLimitOf)
+                    .min()
+                    .orElse(UNLIMITED);
+        }
+        return dataLimit;
+    }
+}

@@ -1,0 +1,45 @@
+package io.pinfold.server.tree;
+
+import io.pinfold.Acl;
+import java.util.List;
+
+/**
+ * The logical size of znodes: an estimate of their heap that depends only on their state. It is therefore the same on all members
+ * and after a restart, and it falls as soon as a znode is deleted, whatever the garbage collector does.
+ */
+final class DataSize {
+    /** The additional bytes of a znode that has children. */
+    static final int CHILD_LIST = 48;
+
+    private static final int ZNODE = 120;
+    /** An entry in the index of ephemeral znodes, or in that of containers and znodes with a time to live. */
+    private static final int INDEX_ENTRY = 96;
+
+    private static final int ACL_ENTRY = 128;
+
+    private DataSize() {}
+
+    /** {@return the size of a znode without its children} */
+    static long of(String path, NodeView node) {
+        long size = (long) ZNODE + node.dataLength() + of(node.acl());
+        for (int i = path.length() - 1; i >= 0 && path.charAt(i) != '/'; i--) {
+            char c = path.charAt(i);
+            size += c < 0x80 ? 1 : c < 0x800 ? 2 : 3;
+        }
+        if (node.kind() != NodeKind.PERSISTENT) {
+            size += INDEX_ENTRY + (node.kind().isRemovable() ? path.length() : 0);
+        }
+        return size;
+    }
+
+    /** A list that is shared with the parent counts too, because the sharing ends when the parent gets another one. */
+    static long of(List<Acl> acl) {
+        long size = 0;
+        if (!acl.equals(Acl.OPEN)) {
+            for (Acl entry : acl) {
+                size += (long) ACL_ENTRY + entry.scheme().length() + entry.id().length();
+            }
+        }
+        return size;
+    }
+}
