@@ -39,7 +39,6 @@
     <dependency>
       <groupId>io.pinfold</groupId>
       <artifactId>pinfold-watchdog</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.pinfold</groupId>
@@ -80,27 +79,28 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Examples of the manual use these four. The scope keeps them out of pinfold.jar. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-x-discovery</artifactId>
       <version>${curator.version}</version>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <version>${jackson.version}</version>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
@@ -121,6 +121,18 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- The examples of the manual are compiled and tested, but pinfold.jar does not need them. -->
+          <excludes>
+            <exclude>com/example/*.class</exclude>
+            <exclude>com/example/migration/</exclude>
+            <exclude>com/example/registry/</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -207,6 +219,8 @@
           <compilerArgs combine.children="append">
             <!-- Holding a lock for the length of a block without naming it again is what samples show. -->
             <arg>-Xlint:-try</arg>
+            <!-- ZooKeeper's classes refer to annotations that are not on the class path. -->
+            <arg>-Xlint:-classfile</arg>
           </compilerArgs>
         </configuration>
       </plugin>

@@ -5,25 +5,42 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.example.CallPayments;
 import com.example.ChangeSettings;
+import com.example.ChangeSettingsAsync;
 import com.example.CloseTheDay;
 import com.example.CountHits;
+import com.example.CountHitsAsync;
+import com.example.ExploreZnodes;
 import com.example.FindScheduler;
 import com.example.FirstLock;
+import com.example.FollowRoutes;
 import com.example.FollowSettings;
 import com.example.ImportTogether;
 import com.example.JoinWorkers;
+import com.example.JoinWorkersAsync;
 import com.example.OwnShards;
+import com.example.OwnShardsAsync;
 import com.example.PackManyOrders;
 import com.example.PackOrders;
+import com.example.PackOrdersAsync;
 import com.example.PostPayment;
 import com.example.PrintReports;
+import com.example.PrintReportsAsync;
 import com.example.PublishAddress;
+import com.example.QueueJson;
+import com.example.RegisterPaymentsAsync;
 import com.example.RunScheduler;
+import com.example.RunSchedulerAsync;
+import com.example.SendRemindersAsync;
 import com.example.ShipOrders;
+import com.example.ShipOrdersAsync;
 import com.example.TrainTogether;
+import com.example.TrainTogetherAsync;
 import com.example.TransferMoney;
+import com.example.TransferMoneyAsync;
 import com.example.UpdateCatalog;
+import com.example.UpdateCatalogAsync;
 import com.example.UseZnodes;
+import com.example.UseZnodesAsync;
 import com.example.WriteReport;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
@@ -39,10 +56,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -62,7 +75,7 @@ class DocumentedCodeTest {
 
     private final PrintStream console = System.out;
     private final BlockingQueue<String> printed = new LinkedBlockingQueue<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<Thread> threads = new ArrayList<>();
 
     /** A program of {@code com.example}. */
     @FunctionalInterface
@@ -98,8 +111,10 @@ class DocumentedCodeTest {
 
     @AfterEach
     void endPrograms() throws Exception {
-        threads.shutdownNow(); // some run until they are interrupted
-        assertTrue(threads.awaitTermination(1, TimeUnit.MINUTES));
+        threads.forEach(Thread::interrupt); // some run until they are interrupted
+        for (Thread thread : threads) {
+            thread.join();
+        }
         System.setOut(console);
     }
 
@@ -115,6 +130,34 @@ class DocumentedCodeTest {
         expect("Event: NODE_DATA_CHANGED", "Znodes: .*farewell.*");
         run(PublishAddress::main);
         expect("Published /addresses/worker-7");
+        run(UseZnodesAsync::main);
+        expect("Motto: one at a time");
+    }
+
+    @Test
+    void dataModel() throws Exception {
+        run(ExploreZnodes::main);
+        expect(
+                "open, version 0",
+                "The status has changed since it was read",
+                "Created /shop/till-0000000001",
+                "Event: NODE_DATA_CHANGED");
+    }
+
+    @Test
+    void jsonCodec() throws Exception {
+        run(QueueJson::main);
+        expect("Received Order\\[id=42, quantity=3]");
+    }
+
+    @Test
+    void watchedTree() throws Exception {
+        run(FollowRoutes::main);
+        expect("Has a route to the EU: false");
+        try (PinfoldClient client = PinfoldClient.connect(server.connectString())) {
+            client.create("/routes/eu", new byte[0], CreateOptions.PERSISTENT.withParents());
+        }
+        expect("Changed: /routes/eu");
     }
 
     @Test
@@ -127,6 +170,8 @@ class DocumentedCodeTest {
     void lock() throws Exception {
         run(ShipOrders::main, "42", "43");
         expect("Shipping 42 with token \\d+", "Shipping 43 with token \\d+");
+        run(ShipOrdersAsync::main);
+        expect("Shipped with token \\d+");
     }
 
     @Test
@@ -139,18 +184,24 @@ class DocumentedCodeTest {
     void readWriteLock() throws Exception {
         run(UpdateCatalog::main);
         expect("Searching the catalog", "Updating the catalog with token \\d+", "Checking the new catalog");
+        run(UpdateCatalogAsync::main);
+        expect("Updated the catalog with token \\d+");
     }
 
     @Test
     void semaphore() throws Exception {
         run(PrintReports::main);
         expect("Printing a report on 1 printer", "Printing a book on 3 printers");
+        run(PrintReportsAsync::main);
+        expect("Printed the report");
     }
 
     @Test
     void lockSet() throws Exception {
         run(TransferMoney::main);
         expect("Transfer with tokens \\d+ and \\d+");
+        run(TransferMoneyAsync::main);
+        expect("Transferred 100");
     }
 
     @Test
@@ -159,6 +210,8 @@ class DocumentedCodeTest {
         CloseTheDay.main(new String[0]); // finds that the day is closed
         assertTrue(printed.size() == 1, printed::toString);
         expect("Closing the day of .*Z");
+        SendRemindersAsync.main(new String[0]);
+        expect("Sending reminders with token \\d+");
     }
 
     @Test
@@ -171,6 +224,10 @@ class DocumentedCodeTest {
             run(FindScheduler::main);
             expect(leadership.candidate());
         }
+        Thread asynchronous = run(RunSchedulerAsync::main);
+        expect("Starting the scheduler in term \\d+");
+        asynchronous.interrupt();
+        expect("Stopping the scheduler");
         run(RunScheduler::main);
         expect("Starting backup in term \\d+", "Starting report in term \\d+");
     }
@@ -185,12 +242,16 @@ class DocumentedCodeTest {
             orders.put("43");
         }
         expect("Packing 43");
+        run(PackOrdersAsync::main);
+        expect("Packed order 44");
     }
 
     @Test
     void group() throws Exception {
         run(JoinWorkers::main);
         expect("Members: \\[worker-7]");
+        run(JoinWorkersAsync::main);
+        expect("Workers: \\[worker-8]");
     }
 
     @Test
@@ -198,12 +259,16 @@ class DocumentedCodeTest {
     void partitions() throws Exception {
         run(OwnShards::main);
         expect("Opening shard-\\d", "Opening shard-\\d");
+        run(OwnShardsAsync::main);
+        expect("Opening shard-\\d", "Opening shard-\\d");
     }
 
     @Test
     void services() throws Exception {
         run(CallPayments::main);
         expect("Called http://10.0.0.7:8080/balance");
+        run(RegisterPaymentsAsync::main);
+        expect("Drained and removed");
     }
 
     @Test
@@ -211,6 +276,8 @@ class DocumentedCodeTest {
         List<String> names = List.of("a", "b", "c");
         names.forEach(name -> run(TrainTogether::main));
         expectThreeTimes("All three finished round 0");
+        names.forEach(name -> run(TrainTogetherAsync::main));
+        expectThreeTimes("Passed round 0");
         names.forEach(name -> run(ImportTogether::main, name));
         expectThreeTimes("Preparing");
         expectThreeTimes("Importing");
@@ -231,26 +298,29 @@ class DocumentedCodeTest {
         expect("New limit: 70");
         ChangeSettings.main(new String[0]);
         assertTrue(printed.contains("Migrated: [1-tax]"), printed::toString);
+        run(ChangeSettingsAsync::main);
+        expect("Raised the limit to 60");
     }
 
     @Test
     void counters() throws Exception {
         run(CountHits::main);
         expect("Hits: 1", "Plan: 3 replicas", "Order id: \\d+");
+        run(CountHitsAsync::main);
+        expect("Visits: 1");
     }
 
-    private void run(Program program, String... args) {
-        Runnable task = () -> {
+    private Thread run(Program program, String... args) {
+        Thread thread = new Thread(() -> {
             try {
                 program.main(args);
             } catch (Exception e) {
-                throw new CompletionException(e);
+                printed.add(e.toString());
             }
-        };
-        CompletableFuture.runAsync(task, threads).exceptionally(failure -> {
-            printed.add(failure.toString());
-            return null;
         });
+        threads.add(thread);
+        thread.start();
+        return thread;
     }
 
     /** Others may be printed between them: the program of the test before may still say that it ends. */

@@ -74,6 +74,11 @@ class TidyTest {
             "Partitioner.java",
             "Life.java",
             "LifeProcess.java",
+            "CuratorPayments.java", // examples of the migration guide: Curator's methods declare Exception
+            "CuratorScheduler.java",
+            "CuratorRegistry.java",
+            "PinfoldRegistry.java",
+            "Registry.java",
             "spring-boot-starter");
 
     /** Modules whose commands write to a terminal, and what tells beginners without a logger of their mistakes. */

@@ -19,8 +19,8 @@ public class ChangeSettings {
             change.undo(); // restores both keys
 
             Rollout<Integer> rollout = config.rollout("cart/limit", Codec.INT_TEXT);
-            rollout.stage(80, 10); // for 10 of 100 members
-            rollout.finish(); // for all; withdraw() cancels
+            rollout.stage(80, 10); // for 10% of the processes
+            rollout.finish(); // for all processes; withdraw() cancels the rollout instead
 
             List<String> done = Migrations.at(client, "/config/shop-migrations")
                     .step("1-tax", List.of(Op.create("/config/shop/tax", Codec.INT_TEXT.encode(19))))

@@ -20,7 +20,7 @@ public class ImportTogether {
             entry.leave(); // waits until all three are done
 
             DistributedLatch parts = DistributedLatch.open(client, "/latches/import-17", 3);
-            parts.countDown(args[0]); // each name counts once
+            parts.countDown(args[0]); // a name is counted only once
             parts.await(); // waits until three names are counted
             System.out.println("All parts are imported");
         }

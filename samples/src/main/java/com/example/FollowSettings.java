@@ -12,7 +12,7 @@ public class FollowSettings {
                 ConfigTree config = ConfigTree.at(client, "/config/shop")) {
             config.ready().join(); // the settings are in memory
             ConfigValue<Integer> limit = config.value("cart/limit", Codec.INT_TEXT, 50, n -> n > 0); // 50 if not set
-            System.out.println("Limit: " + limit.get()); // reads a field
+            System.out.println("Limit: " + limit.get()); // never blocks
             limit.onChange((old, now) -> System.out.println("New limit: " + now));
             new CountDownLatch(1).await(); // until the thread is interrupted
         }

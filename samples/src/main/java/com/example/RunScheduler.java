@@ -11,7 +11,7 @@ public class RunScheduler {
         BlockingQueue<String> jobs = new LinkedBlockingQueue<>(List.of("backup", "report"));
         try (PinfoldClient client = PinfoldClient.connect("127.0.0.1:2181");
                 LeaderElection election = LeaderElection.at(client, "/services/scheduler/leader")) {
-            // Calls the body for each term that this process leads.
+            // The body runs each time this process becomes the leader.
             election.run(leadership -> {
                 while (!leadership.isOver()) {
                     String job = jobs.take(); // interrupted when the term ends

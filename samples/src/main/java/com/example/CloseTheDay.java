@@ -11,7 +11,7 @@ public class CloseTheDay {
             ZonedDateTime first = ZonedDateTime.parse("2026-01-01T02:00+01:00[Europe/Berlin]");
             JobGuard nightly = JobGuard.builder(client, "/jobs/close-the-day")
                     .period(Period.ofDays(1), first) // each day at 02:00 in Berlin
-                    .catchUp(3) // runs up to three missed days
+                    .catchUp(3) // also runs up to three missed days
                     .build();
             // Call this in every process, from any scheduler, as often as you like.
             while (nightly.runIfDue(run -> System.out.println("Closing the day of " + run.slotBegin()))) {}

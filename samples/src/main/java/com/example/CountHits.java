@@ -14,7 +14,7 @@ public class CountHits {
                 IdGenerator ids = IdGenerator.blocksOf(1_000, client, "/ids/orders")) {
             System.out.println("Hits: " + hits.incrementAndGet());
             System.out.println("Plan: " + plan.update(old -> "3 replicas").value());
-            System.out.println("Order id: " + ids.next()); // asks the server once per 1,000 ids
+            System.out.println("Order id: " + ids.next()); // one request per 1,000 IDs
         }
     }
 }

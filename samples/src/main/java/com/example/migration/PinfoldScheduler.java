@@ -13,7 +13,7 @@ final class PinfoldScheduler implements AutoCloseable {
 
     PinfoldScheduler(PinfoldClient client, Consumer<String> status) {
         election = LeaderElection.at(client, "/scheduler");
-        election.start(new LeadershipListener() {
+        LeadershipListener listener = new LeadershipListener() {
             @Override
             public void elected(Leadership leadership) {
                 status.accept("active");
@@ -23,6 +23,10 @@ final class PinfoldScheduler implements AutoCloseable {
             public void revoked(TermEnd end) {
                 status.accept("standby");
             }
+        };
+        election.start(listener).exceptionally(failure -> {
+            status.accept("failed: " + failure);
+            return null;
         });
     }
 

@@ -13,7 +13,7 @@ public class CallPayments {
             ServiceRegistry registry = ServiceRegistry.at(client, "/services");
             try (Registration self = registry.register(ServiceInstance.of("payments", "10.0.0.7", 8080));
                     ServicePool payments = registry.pool("payments").build()) {
-                payments.ready().join(); // the instances are known
+                payments.ready().join(); // the instances have been loaded
                 URI uri = payments.call(instance -> instance.uri("/balance")); // send the request here
                 System.out.println("Called " + uri);
             }

@@ -9,12 +9,12 @@ public class UpdateCatalog {
     public static void main(String[] args) throws InterruptedException {
         try (PinfoldClient client = PinfoldClient.connect("127.0.0.1:2181")) {
             DistributedReadWriteLock lock = DistributedReadWriteLock.at(client, "/locks/catalog");
-            try (Lease reading = lock.read().acquire()) { // together with other readers
+            try (Lease reading = lock.read().acquire()) { // shared with other readers
                 System.out.println("Searching the catalog");
             }
-            try (WriteLease writing = lock.write().acquire()) { // alone
+            try (WriteLease writing = lock.write().acquire()) { // exclusive
                 System.out.println("Updating the catalog with token " + writing.fencingToken());
-                try (Lease reading = writing.downgrade()) { // no other writer in between
+                try (Lease reading = writing.downgrade()) { // no other writer can get in between
                     System.out.println("Checking the new catalog");
                 }
             }

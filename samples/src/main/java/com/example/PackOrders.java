@@ -9,10 +9,10 @@ public class PackOrders {
     public static void main(String[] args) throws InterruptedException {
         try (PinfoldClient client = PinfoldClient.connect("127.0.0.1:2181");
                 WorkQueue<String> orders = WorkQueue.at(client, "/queues/orders", Codec.TEXT)) {
-            orders.put("42"); // the queue has it once when this returns
+            orders.put("42"); // adds the item exactly once
             try (Delivery<String> order = orders.take()) { // waits for an item
                 System.out.println("Packing order " + order.item() + " with token " + order.fencingToken());
-                order.ack(); // removes it; without this call it is delivered again
+                order.ack(); // removes the item; without this call it is redelivered
             }
         }
     }
