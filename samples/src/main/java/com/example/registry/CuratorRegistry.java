@@ -81,7 +81,7 @@ public final class CuratorRegistry implements Registry {
         try {
             return Optional.of(new String(client.getData().forPath(key), UTF_8));
         } catch (KeeperException.NoNodeException e) {
-            return Optional.empty();
+            return Optional.empty(); // the key does not exist
         }
     }
 
@@ -90,7 +90,7 @@ public final class CuratorRegistry implements Registry {
         try {
             return client.getChildren().forPath(key);
         } catch (KeeperException.NoNodeException e) {
-            return List.of();
+            return List.of(); // a missing key has no children
         }
     }
 

@@ -64,7 +64,7 @@ public final class PinfoldRegistry implements Registry {
         try {
             return Optional.of(new String(client.get(key).data(), UTF_8));
         } catch (NoNodeException e) {
-            return Optional.empty();
+            return Optional.empty(); // the key does not exist
         }
     }
 
@@ -73,7 +73,7 @@ public final class PinfoldRegistry implements Registry {
         try {
             return client.children(key);
         } catch (NoNodeException e) {
-            return List.of();
+            return List.of(); // a missing key has no children
         }
     }
 
