@@ -187,7 +187,7 @@ class DocsTest {
 
     @Test
     void pagesOfRecipesHaveTheSameHeadings() {
-        List<String> headings = List.of("## Example", "## Failure behaviour", "## Limits");
+        List<String> headings = List.of("## Example", "### Asynchronous form", "## Failure behaviour", "## Limits");
 
         assertAll(documents.stream()
                 .filter(document -> document.getParent().endsWith("recipes"))

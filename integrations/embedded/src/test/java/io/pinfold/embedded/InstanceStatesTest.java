@@ -59,14 +59,14 @@ class InstanceStatesTest {
         String shared = directory.resolve("shared").toString();
         switch (state) {
             case "It is a member" -> assertSays(startMembers(list).get(2), "member 3");
-            case "It is a member, and another one is missing" -> memberIsNotReadyWhileAnotherOneIsMissing();
-            case "It is no member" -> {
+            case "It is a member, and another member is down" -> memberIsNotReadyWhileAnotherOneIsMissing();
+            case "It is not a member" -> {
                 startMembers(list);
                 ServerProcess client = start(list, addresses.get(3));
                 assertSays(client, "member 0");
                 assertSays(client, "\nready");
             }
-            case "It is no member, and a member is missing" -> clientIsNotReadyWhileAMemberIsMissing();
+            case "It is not a member, and a member is down" -> clientIsNotReadyWhileAMemberIsMissing();
             case "No instance finds itself in the list" -> {
                 ServerProcess one = start(list, addresses.get(3));
                 ServerProcess another = start(list, addresses.get(4));
@@ -76,7 +76,7 @@ class InstanceStatesTest {
             case "An instance is listed twice" ->
                 assertSays(
                         start(addresses.get(0) + "," + list, addresses.get(0)), "refused: An instance is listed twice");
-            case "Several members are on its machine, and `self` is missing" ->
+            case "Several members are on its machine, and `self` is not set" ->
                 assertSays(start(list, ""), "refused: Several of ");
             case "It has a new address and an empty disk, and the shared directory has the old address" -> {
                 startMembers(shared).get(0).stop();

@@ -62,15 +62,15 @@ class StatesTest {
     Stream<DynamicTest> applicationsBehaveAsTheDocumentationSays() throws IOException {
         Map<String, ThrowingRunnable> states = new LinkedHashMap<>();
         states.put("`pinfold.servers` is missing or misspelled", this::withoutServers);
-        states.put("The same with `pinfold.allow-unprotected=true`", this::unprotected);
-        states.put("No server answers at the start", this::serversAway);
+        states.put("`pinfold.servers` is missing, and `pinfold.allow-unprotected` is `true`", this::unprotected);
+        states.put("No server is reachable at startup", this::serversAway);
         states.put("Connected", this::connected);
         states.put("The connection is lost during a run", this::connectionLost);
         states.put("The session is lost during a run", this::sessionLost);
-        states.put("The leadership ends while the bean starts", this::leadershipEndsDuringStart);
-        states.put("The bean throws at its start", this::startThrows);
+        states.put("The leadership ends while the bean is starting", this::leadershipEndsDuringStart);
+        states.put("The bean throws while starting", this::startThrows);
         states.put("The bean stops by itself", this::stopsByItself);
-        states.put("The instance may not use the znodes", this::refused);
+        states.put("The instance lacks permission for the znodes", this::refused);
         List<String> documented = Files.readAllLines(PAGE).stream()
                 .dropWhile(line -> !line.startsWith(HEADER))
                 .takeWhile(line -> line.startsWith("|"))
