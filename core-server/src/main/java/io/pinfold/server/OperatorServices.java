@@ -1,6 +1,7 @@
 package io.pinfold.server;
 
 import io.pinfold.server.admin.AdminHttpServer;
+import io.pinfold.server.admin.Answer;
 import io.pinfold.server.admin.ConsoleProvider;
 import io.pinfold.server.admin.DataDirectoryScanner;
 import io.pinfold.server.admin.FileDownload;
@@ -124,7 +125,11 @@ final class OperatorServices {
 
     /** {@return what answers four-letter words at the ports for clients} */
     ClientAcceptor.Words words() {
-        return new FourLetterWords(info, member)::answer;
+        FourLetterWords words = new FourLetterWords(info, member);
+        return (word, view, nowNanos) -> {
+            Answer answer = words.answer(word, view, nowNanos);
+            return answer == null ? null : channel -> answer.send(channel, part -> part, channel::close);
+        };
     }
 
     /** {@return what this member answers when another one asks for its health} */

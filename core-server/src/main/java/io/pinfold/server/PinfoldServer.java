@@ -287,7 +287,7 @@ public final class PinfoldServer implements AutoCloseable {
         EngineOptions options =
                 ServerConfigMapper.engine(config, storage.metadata().sessionKey());
         Engine engine = new Engine(options, node, start, node.nowNanos(), System.currentTimeMillis());
-        engine.limits().setDataLimit(config.memberId(), ServerConfigMapper.budget(config).dataBytes());
+        engine.limitData(ServerConfigMapper.budget(config).dataBytes(), zxid -> Recovery.load(storage, zxid));
         engine.limits().setMaxConnections(ServerConfigMapper.clients(config).maxConnections());
         engine.acceptZooKeeperPasswords(takenOver);
         if (config.zooKeeperPasswords()) {

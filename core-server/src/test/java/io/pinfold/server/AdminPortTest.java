@@ -469,7 +469,7 @@ class AdminPortTest {
             IOException refused =
                     assertThrows(IOException.class, () -> PinfoldServer.start(CONFIG.withAdminAddress(taken)));
 
-            assertTrue(refused.getMessage().startsWith("The port for operators, "), refused.getMessage());
+            assertTrue(refused.getMessage().startsWith("Cannot open the admin port "), refused.getMessage());
             assertFalse(refused.getMessage().contains("null"));
         }
     }

@@ -1,5 +1,7 @@
 package io.pinfold.server;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
@@ -10,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.pinfold.server.tree.Limit;
 import org.junit.jupiter.api.Test;
 
 /** Which packages of the server and its engine may depend on each other. */
@@ -85,6 +88,7 @@ class ArchitectureTest {
                         "server", "admin", "transport", "recovery", "engine", "learner", "move", "migration")
                 .whereLayer("tree")
                 .mayOnlyBeAccessedByLayers("server", "admin", "migration", "recovery", "engine", "learner")
+                .ignoreDependency(resideInAPackage("..transport"), equivalentTo(Limit.class)) // it enforces some
                 .check(CLASSES);
     }
 

@@ -12,10 +12,10 @@ import io.pinfold.server.tree.SessionTable;
 import io.pinfold.server.tree.Znode;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,11 +154,6 @@ public final class EngineView {
     /** {@return the znode with this path, without checking access; null if there is none} */
     public @Nullable Znode znode(String path) {
         return tree.get(path);
-    }
-
-    /** {@return the quotas, by the name of the child of the root that contains their subtrees} */
-    public SortedMap<String, QuotaUse> quotas() {
-        return tree.quotaUses();
     }
 
     /** {@return the use of the quota of a subtree; null if it has none with an effect} */
@@ -311,11 +306,20 @@ public final class EngineView {
     }
 
     /**
-     * {@return the paths of the listed watches of a connection, those first that it watched last}
-     *
-     * @param connection one of {@link #connections}
+     * {@return a scan of the paths of a connection's listed watches} Each call of a scan takes one short step, and returns whether
+     * there are more. Watches may come and go between the calls.
      */
-    public Iterator<String> watchedBy(Connection connection) {
-        return processor.watches().index().pathsOf(connection);
+    public BooleanSupplier watchedBy(Connection connection, Consumer<String> visitor) {
+        return processor.watches().index().pathsOf(connection, visitor);
+    }
+
+    /** {@return a {@linkplain #watchedBy scan} of the paths that have listed watches} */
+    public BooleanSupplier scanWatchedPaths(Consumer<String> visitor) {
+        return processor.watches().index().paths(visitor);
+    }
+
+    /** {@return a {@linkplain #watchedBy scan} of the connections that have a listed watch on a path} */
+    public BooleanSupplier scanWatchers(String path, Consumer<Connection> visitor) {
+        return processor.watches().index().watchersOf(path, visitor);
     }
 }

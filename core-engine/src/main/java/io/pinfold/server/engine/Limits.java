@@ -2,6 +2,7 @@ package io.pinfold.server.engine;
 
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.tree.Limit;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -15,9 +16,7 @@ public final class Limits {
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Effects effects;
-    private final long[] rejections = new long[Limit.values().length];
-    private final long[] rejectedNanos = new long[rejections.length];
-    private final long[] loggedNanos = new long[rejections.length];
+    private final Map<Limit, Rejections> rejections = new EnumMap<>(Limit.class);
     /** By server ID. A member that is down keeps its entry, because it has to load the data when it returns. */
     private final Map<Integer, Long> dataLimits = new TreeMap<>();
 
@@ -27,6 +26,12 @@ public final class Limits {
     private long dataLimit;
     private int maxConnections;
     private long now;
+
+    private static final class Rejections {
+        long count;
+        long lastNanos;
+        long loggedNanos;
+    }
 
     Limits(Effects effects) {
         this.effects = effects;
@@ -38,16 +43,20 @@ public final class Limits {
 
     /** Counts a rejection. Each limit is logged at most once in ten seconds. */
     public void reject(Limit limit) {
-        int i = limit.ordinal();
-        rejectedNanos[i] = now;
-        if (++rejections[i] == 1 || now - loggedNanos[i] >= LOG_INTERVAL_NANOS) {
-            loggedNanos[i] = now;
-            effects.limitReached(limit, rejections[i]);
+        Rejections at = at(limit);
+        at.lastNanos = now;
+        if (++at.count == 1 || now - at.loggedNanos >= LOG_INTERVAL_NANOS) {
+            at.loggedNanos = now;
+            effects.limitReached(limit, at.count);
         }
     }
 
+    private Rejections at(Limit limit) {
+        return rejections.computeIfAbsent(limit, first -> new Rejections());
+    }
+
     LimitUse use(Limit limit, long used, long maximum) {
-        return new LimitUse(limit, used, maximum, rejections[limit.ordinal()], rejectedNanos[limit.ordinal()]);
+        return new LimitUse(limit, used, maximum, at(limit).count, at(limit).lastNanos);
     }
 
     /** Records the limit of connections, which the transport enforces. */

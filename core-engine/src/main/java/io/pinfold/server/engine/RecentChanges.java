@@ -74,6 +74,10 @@ public final class RecentChanges {
     /** Nobody can look at more, and a busy server has no time to note them. */
     private static final int MOST_WITH_DATA = 1_000;
 
+    /** Paths can be long, so the number of changes alone does not limit the memory. */
+    private static final int MAX_PATH_CHARS = 2 << 20;
+
+    private int pathChars;
     private List<Change> recorded = new ArrayList<>();
     private boolean isComplete;
     private long zxid;
@@ -93,7 +97,8 @@ public final class RecentChanges {
         if (!isComplete || type == Type.DATA_CHANGED && recorded.size() >= MOST_WITH_DATA) {
             return;
         }
-        if (recorded.size() == MOST) {
+        pathChars += path.length();
+        if (recorded.size() == MOST || pathChars > MAX_PATH_CHARS) {
             forget();
             return;
         }
@@ -112,6 +117,7 @@ public final class RecentChanges {
     public Changes take() {
         Changes taken = new Changes(recorded, isComplete);
         recorded = new ArrayList<>();
+        pathChars = 0;
         isComplete = true;
         return taken;
     }

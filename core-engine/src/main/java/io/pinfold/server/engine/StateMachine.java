@@ -11,6 +11,8 @@ import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.TxnCodec;
 import io.pinfold.wire.MalformedFrameException;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +27,16 @@ final class StateMachine {
     private final LeaderConnector connector;
     private final SnapshotTaker snapshots;
     private final Latencies latencies;
+    private long dataLimit = Limits.UNLIMITED;
+    private @Nullable LongFunction<DataTree> loader;
     private @Nullable SnapshotRestore incoming;
+    /** Whether the leader's snapshot fits into memory beside the current tree. */
+    private boolean fits;
     /** A snapshot of the leader that is complete, while the disk stores it. */
     private @Nullable Received received;
 
-    private record Received(DataTree tree, ClusterMembership membership) {}
+    /** @param tree null if it has to be loaded from the disk */
+    private record Received(@Nullable DataTree tree, ClusterMembership membership) {}
 
     StateMachine(
             DataTree tree,
@@ -46,6 +53,11 @@ final class StateMachine {
         this.connector = connector;
         this.snapshots = snapshots;
         this.latencies = latencies;
+    }
+
+    void limitData(long bytes, LongFunction<DataTree> storedSnapshots) {
+        dataLimit = bytes;
+        loader = storedSnapshots;
     }
 
     void apply(LogEntry entry, long now) {
@@ -95,15 +107,21 @@ final class StateMachine {
     boolean receive(DiskCommand.StoreSnapshot block) {
         if (block.index() == 0) {
             incoming = new SnapshotRestore();
+            fits = true;
         }
         if (incoming == null) {
             return true;
         }
         try {
             incoming.add(block.block(), 0, block.block().length);
+            if (fits && tree.dataSize() + incoming.dataSize() > dataLimit) {
+                fits = false;
+                incoming.discardTree();
+            }
             if (block.last()) {
-                DataTree state = incoming.finish();
-                received = new Received(state, ClusterMembership.fromPayload(state.membership()));
+                incoming.requireComplete();
+                DataTree state = fits ? incoming.finish() : null;
+                received = new Received(state, ClusterMembership.fromPayload(incoming.membership()));
                 incoming = null;
             }
             return true;
@@ -121,7 +139,10 @@ final class StateMachine {
         }
         received = null;
         snapshots.abandon();
-        tree.replaceBy(snapshot.tree);
+        if (snapshot.tree == null) {
+            tree.clear();
+        }
+        tree.replaceBy(snapshot.tree == null ? Objects.requireNonNull(loader).apply(zxid) : snapshot.tree);
         processor.watches().recent().forget();
         // Their watches missed changes that are not known individually.
         processor.connections().closeAll("this server's state was replaced by a snapshot");

@@ -20,6 +20,7 @@ import io.pinfold.server.tree.TreeListener;
 import io.pinfold.server.tree.TxnCodec;
 import io.pinfold.wire.MalformedFrameException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
 
@@ -128,6 +129,15 @@ public final class Recovery {
             return ClusterMembership.fromPayload(tree.membership());
         } catch (MalformedFrameException e) {
             throw new StorageException("The membership in the newest snapshot is not readable: " + e.getMessage());
+        }
+    }
+
+    /** {@return the tree in a snapshot that the leader has sent} */
+    public static DataTree load(Storage storage, long zxid) {
+        try (SnapshotReader snapshot = storage.openSnapshot(zxid)) {
+            return restore(snapshot);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot load the snapshot that the leader has sent", e);
         }
     }
 

@@ -129,6 +129,11 @@ public final class Storage implements AutoCloseable {
         return identity;
     }
 
+    /** {@return a snapshot that is known to exist} Any thread. */
+    public SnapshotReader openSnapshot(long zxid) throws IOException {
+        return SnapshotReader.open(disk, zxid, identity);
+    }
+
     /**
      * {@return the newest snapshot that can be read, verified from end to end; null when the log holds everything} A damaged
      * snapshot is passed over with a warning as long as an older one and the log suffice, and refused otherwise.

@@ -6,7 +6,6 @@ import io.pinfold.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -216,6 +215,13 @@ public final class DataTree {
         captureGeneration = other.captureGeneration;
     }
 
+    /** Makes this an empty tree. A reader that still refers to a znode no longer keeps all the others in memory. */
+    public void clear() {
+        ZnodesByPath former = nodes;
+        replaceBy(new DataTree());
+        former.forEach(Znode::detach);
+    }
+
     private OpResult applyOperation(Txn.Body op, Txn txn, int ordinal, TreeListener listener) {
         if (op instanceof Txn.SetData set) {
             return setData(set, txn, listener);
@@ -312,11 +318,6 @@ public final class DataTree {
 
     Quotas quotas() {
         return quotas;
-    }
-
-    /** {@return the quotas with an effect, by the name of the child of the root that contains their subtrees} */
-    public SortedMap<String, QuotaUse> quotaUses() {
-        return quotas.byChildOfRoot();
     }
 
     /** {@return the use of the quota of a subtree; null if it has none with an effect} */

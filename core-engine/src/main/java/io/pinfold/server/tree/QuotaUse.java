@@ -9,7 +9,8 @@ package io.pinfold.server.tree;
  * @param bytesLimit how many they may have; -1 without a limit
  */
 public record QuotaUse(long count, long countLimit, long bytes, long bytesLimit) {
-    QuotaUse plus(QuotaUse other) {
+    /** {@return the sum of two quotas} */
+    public QuotaUse plus(QuotaUse other) {
         return new QuotaUse(
                 count + other.count,
                 limit(countLimit, other.countLimit),

@@ -3,8 +3,6 @@ package io.pinfold.server.tree;
 import io.pinfold.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,17 +103,6 @@ final class Quotas {
 
     boolean isEmpty() {
         return byPath.isEmpty();
-    }
-
-    /** {@return the quotas with an effect, by the name of the child of the root that contains their subtrees} */
-    SortedMap<String, QuotaUse> byChildOfRoot() {
-        TreeMap<String, QuotaUse> uses = new TreeMap<>();
-        for (Quota quota : byPath.values()) {
-            if (quota.stats != null && !quota.path.isEmpty()) {
-                uses.merge(quota.path.split("/", 3)[1], quota.use(), QuotaUse::plus);
-            }
-        }
-        return uses;
     }
 
     /** {@return the use of the quota of a subtree; null if it has none with an effect} */

@@ -35,6 +35,7 @@ public final class SessionTable {
     private final TreeSet<Long> ending = new TreeSet<>();
 
     private int ephemeralTotal;
+    private int ownerCount;
 
     /** Receives one session after the other. */
     public interface Visitor {
@@ -158,6 +159,11 @@ public final class SessionTable {
         return ephemeralTotal;
     }
 
+    /** {@return how many sessions own ephemeral znodes} */
+    public int ownerCount() {
+        return ownerCount;
+    }
+
     /** How many bytes the paths of a session's ephemeral znodes take in the transaction that ends the session. */
     long ephemeralBytes(long sessionId) {
         Session session = sessions.get(sessionId);
@@ -180,6 +186,7 @@ public final class SessionTable {
 
     void remove(long sessionId) {
         ephemeralTotal -= ephemeralCount(sessionId);
+        ownerCount -= Math.min(1, ephemeralCount(sessionId));
         sessions.remove(sessionId);
         ending.remove(sessionId);
     }
@@ -189,6 +196,7 @@ public final class SessionTable {
         Session session = Objects.requireNonNull(sessions.get(node.ephemeralOwner()));
         if (session.ephemerals == null) {
             session.ephemerals = new TreeSet<>(BY_CREATION);
+            ownerCount++;
         }
         if (session.ephemerals.add(node)) {
             session.ephemeralBytes += TxnCodec.size(path);
@@ -205,6 +213,7 @@ public final class SessionTable {
         ephemeralTotal--;
         if (session.ephemerals.isEmpty()) {
             session.ephemerals = null;
+            ownerCount--;
         }
     }
 }

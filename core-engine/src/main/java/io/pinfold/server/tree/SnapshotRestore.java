@@ -15,11 +15,12 @@ public final class SnapshotRestore {
     /** The beginning of a record whose end is in a later piece. */
     private final JuteWriter rest = new JuteWriter();
 
-    private final TreeBuilder tree = new TreeBuilder();
-    private final ObjIntConsumer<ZnodeState> visitor;
+    private TreeBuilder tree = new TreeBuilder();
+    private ObjIntConsumer<ZnodeState> visitor;
     private long zxid = -1;
     private byte[] membership = new byte[0];
     private int nodes;
+    private int sessions;
     private boolean ended;
 
     /** Makes a tree. */
@@ -34,6 +35,17 @@ public final class SnapshotRestore {
      */
     public SnapshotRestore(Consumer<ZnodeState> visitor) {
         this.visitor = (node, ordinal) -> visitor.accept(node);
+    }
+
+    /** {@return the logical size of the tree so far} */
+    public long dataSize() {
+        return tree.dataSize();
+    }
+
+    /** Frees the tree. The rest of the snapshot is only checked, so {@link #finish} must not be called. */
+    public void discardTree() {
+        tree = new TreeBuilder();
+        visitor = (node, ordinal) -> {};
     }
 
     /** Takes the next piece, which may be reused afterwards. */
@@ -110,6 +122,7 @@ public final class SnapshotRestore {
     private void readSession() throws MalformedFrameException {
         long id = in.readLong();
         tree.session(id, in.readInt());
+        sessions++;
     }
 
     private void readMembership() throws MalformedFrameException {
@@ -134,9 +147,9 @@ public final class SnapshotRestore {
     private void readEnd() throws MalformedFrameException {
         int sessionCount = in.readInt();
         int nodeCount = in.readInt();
-        if (sessionCount != tree.sessions() || nodeCount != nodes) {
+        if (sessionCount != sessions || nodeCount != nodes) {
             throw new MalformedFrameException("The snapshot should hold " + nodeCount + " znodes and " + sessionCount
-                    + " sessions, and holds " + nodes + " and " + tree.sessions());
+                    + " sessions, and holds " + nodes + " and " + sessions);
         }
         ended = true;
     }

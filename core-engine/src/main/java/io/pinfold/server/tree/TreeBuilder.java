@@ -149,8 +149,9 @@ public final class TreeBuilder {
         unindexed.clear();
     }
 
-    int sessions() {
-        return sessions.size();
+    /** {@return the logical size of the znodes that have their parent} */
+    long dataSize() {
+        return tree == null ? 0 : tree.dataSize();
     }
 
     /**

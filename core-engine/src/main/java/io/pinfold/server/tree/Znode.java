@@ -404,6 +404,14 @@ public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource, ReplyB
         child.countAbove(-1 - child.descendants(), -child.subtreeBytes());
     }
 
+    /** Forgets all other znodes except the parent, because the whole tree is discarded. */
+    void detach() {
+        children = null;
+        nextSibling = null;
+        previousSibling = null;
+        nextInBucket = null;
+    }
+
     @Nullable
     Znode firstChild() {
         return children == null ? null : children.first;

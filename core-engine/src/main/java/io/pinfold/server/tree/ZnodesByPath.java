@@ -6,6 +6,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,6 +94,18 @@ final class ZnodesByPath {
         }
         node.nextInBucket = null;
         size--;
+    }
+
+    /** Visits all znodes in no particular order; the visitor may detach them. */
+    void forEach(Consumer<Znode> visitor) {
+        for (int bucket = 0; bucket < buckets; bucket++) {
+            Znode node = page(bucket)[bucket & IN_PAGE];
+            while (node != null) {
+                Znode next = node.nextInBucket;
+                visitor.accept(node);
+                node = next;
+            }
+        }
     }
 
     private void link(Znode node, int bucket) {

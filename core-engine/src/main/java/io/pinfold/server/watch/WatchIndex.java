@@ -6,10 +6,10 @@ import io.pinfold.wire.Ancestors;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.NoSuchElementException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +41,7 @@ public final class WatchIndex<W> {
     private final WatchTable<W> table = new WatchTable<>();
     private final int[] countByKind = new int[Watch.ALL + 1];
     private final WatchCounts counts = new WatchCounts();
+    private @Nullable WatchedPath<W> newestPath;
     private int nextNumber;
     private long longPaths;
     private long change;
@@ -68,7 +69,8 @@ public final class WatchIndex<W> {
     private void add(String path, W watcher, int kind) {
         WatchedPath<W> watched = paths.get(path);
         if (watched == null) {
-            watched = new WatchedPath<>(path, nextNumber++);
+            watched = new WatchedPath<>(path, nextNumber++, newestPath);
+            newestPath = watched;
             paths.put(path, watched);
             longPaths += path.length() / CHARACTERS;
         }
@@ -276,33 +278,33 @@ public final class WatchIndex<W> {
         return counts;
     }
 
-    /**
-     * {@return the paths of the watches that operators see, those first that were watched last} Other watches may come and go before
-     * the last path was taken. A watch that went still leads to the next one, and new ones are before the first.
-     */
-    public Iterator<String> pathsOf(W watcher) {
+    /** {@return a scan of the paths of a watcher's listed watches, the newest first} */
+    public BooleanSupplier pathsOf(W watcher, Consumer<String> visitor) {
         WatcherEntry<W> entry = watchers.get(watcher);
-        return new Iterator<>() {
-            private @Nullable Watch<W> next = entry == null ? null : entry.first;
-
-            @Override
-            public boolean hasNext() {
-                while (next != null && !WatchCounts.isListed(next.kinds)) {
-                    next = next.nextOfWatcher;
-                }
-                return next != null;
+        return new Scan<Watch<W>>(entry == null ? null : entry.first, watch -> watch.nextOfWatcher, watch -> {
+            if (WatchCounts.isListed(watch.kinds)) {
+                visitor.accept(watch.path.path);
             }
+        });
+    }
 
-            @Override
-            public String next() {
-                Watch<W> watch = hasNext() ? next : null;
-                if (watch == null) {
-                    throw new NoSuchElementException();
-                }
-                next = watch.nextOfWatcher;
-                return watch.path.path;
+    /** {@return a scan of the watchers that have a listed watch on a path, the oldest first} */
+    public BooleanSupplier watchersOf(String path, Consumer<W> visitor) {
+        WatchedPath<W> watched = paths.get(path);
+        return new Scan<Watch<W>>(watched == null ? null : watched.first, watch -> watch.nextOfPath, watch -> {
+            if (WatchCounts.isListed(watch.kinds) && !watch.watcher.gone) {
+                visitor.accept(watch.watcher.watcher);
             }
-        };
+        });
+    }
+
+    /** {@return a scan of the paths that have listed watches, the newest first} */
+    public BooleanSupplier paths(Consumer<String> visitor) {
+        return new Scan<WatchedPath<W>>(newestPath, watched -> watched.older, watched -> {
+            if (watched.listed > 0) {
+                visitor.accept(watched.path);
+            }
+        });
     }
 
     /** {@return how many watches operators see of a watcher} */
@@ -351,6 +353,8 @@ public final class WatchIndex<W> {
         watch.path.remove(watch);
         if (watch.path.first == null) {
             paths.remove(watch.path.path);
+            newestPath = watch.path == newestPath ? watch.path.older : newestPath;
+            watch.path.unlink();
             longPaths -= watch.path.path.length() / CHARACTERS;
         }
         watch.watcher.remove(watch);

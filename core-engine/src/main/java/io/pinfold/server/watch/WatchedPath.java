@@ -15,9 +15,29 @@ final class WatchedPath<W> {
 
     private @Nullable Watch<W> last;
 
-    WatchedPath(String path, int number) {
+    /** The list of all watched paths. */
+    @Nullable
+    WatchedPath<W> older;
+
+    private @Nullable WatchedPath<W> newer;
+
+    WatchedPath(String path, int number, @Nullable WatchedPath<W> older) {
         this.path = path;
         this.number = number;
+        this.older = older;
+        if (older != null) {
+            older.newer = this;
+        }
+    }
+
+    /** Leaves the list of all watched paths. */
+    void unlink() {
+        if (older != null) {
+            older.newer = newer;
+        }
+        if (newer != null) {
+            newer.older = older;
+        }
     }
 
     void append(Watch<W> watch) {

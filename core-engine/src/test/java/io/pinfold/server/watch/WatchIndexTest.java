@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,18 +22,23 @@ class WatchIndexTest {
         for (String path : List.of("/a", "/b", "/c", "/d", "/e")) {
             changing.addData(path, "x");
         }
-        Iterator<String> paths = changing.pathsOf("x");
-        assertEquals("/e", paths.next());
-        assertTrue(paths.hasNext());
+        List<String> ofWatcher = new ArrayList<>();
+        List<String> ofAll = new ArrayList<>();
+        List<BooleanSupplier> scans = List.of(changing.pathsOf("x", ofWatcher::add), changing.paths(ofAll::add));
+        scans.forEach(scan -> assertTrue(scan.getAsBoolean()));
 
         for (String path : List.of("/d", "/c", "/e", "/a")) {
             assertTrue(changing.remove(path, "x", 3));
         }
         changing.addData("/f", "x");
 
-        List<String> rest = new ArrayList<>();
-        paths.forEachRemaining(rest::add);
-        assertEquals(List.of("/b"), rest);
+        for (BooleanSupplier scan : scans) {
+            while (scan.getAsBoolean()) {
+                // the visitor collects the paths
+            }
+        }
+        assertEquals(List.of("/e", "/b"), ofWatcher);
+        assertEquals(List.of("/e", "/b"), ofAll);
         assertEquals(2, changing.countOf("x"));
     }
 

@@ -22,6 +22,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -33,6 +34,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.stream.ChunkedStream;
@@ -50,7 +52,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -120,7 +121,6 @@ public final class AdminHttpServer implements AutoCloseable {
     private final Content content;
     private final @Nullable Tls tls;
     private final EventLoopGroup group;
-    private final Executor answers = AnswerThread.create();
     private final ChannelGroup connections;
     /** The open connections, the oldest first. Confined to the thread of this server. */
     private final Set<Channel> accepted = new LinkedHashSet<>();
@@ -157,7 +157,7 @@ public final class AdminHttpServer implements AutoCloseable {
         ChannelFuture bound = bootstrap.bind(wanted).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             close();
-            throw new IOException("The port for operators, " + wanted + ", cannot be opened: "
+            throw new IOException("Cannot open the admin port " + wanted + ": "
                     + bound.cause().getMessage());
         }
         connections.add(bound.channel());
@@ -225,10 +225,11 @@ public final class AdminHttpServer implements AutoCloseable {
         protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
             boolean keep =
                     HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess();
+            boolean isChunked = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
             context.channel().config().setAutoRead(false);
             answer(context, request)
                     .exceptionally(problem -> text(SERVICE_UNAVAILABLE, why(problem)))
-                    .thenAcceptAsync(response -> send(context, keep, response), context.executor());
+                    .thenAcceptAsync(response -> send(context, keep, isChunked, response), context.executor());
         }
 
         @Override
@@ -237,14 +238,35 @@ public final class AdminHttpServer implements AutoCloseable {
             context.close();
         }
 
-        private void send(ChannelHandlerContext context, boolean keep, FullHttpResponse response) {
-            response.headers()
-                    .setInt(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes());
+        private void send(ChannelHandlerContext context, boolean keep, boolean isChunked, FullHttpResponse response) {
+            Channel channel = context.channel();
+            Runnable next = keep ? () -> channel.config().setAutoRead(true) : channel::close;
+            if (response instanceof FirstPart first && !first.answer.isComplete()) {
+                HttpUtil.setTransferEncodingChunked(response, isChunked);
+                HttpUtil.setKeepAlive(response, keep && isChunked);
+                context.write(new DefaultHttpResponse(response.protocolVersion(), response.status(), response.headers()));
+                context.write(new DefaultHttpContent(response.content()));
+                first.answer.send(channel, DefaultHttpContent::new, () -> context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT)
+                        .addListener(isChunked ? sent -> next.run() : ChannelFutureListener.CLOSE));
+                return;
+            }
             HttpUtil.setKeepAlive(response, keep);
+            HttpUtil.setContentLength(response, response.content().readableBytes());
             context.write(new DefaultHttpResponse(response.protocolVersion(), response.status(), response.headers()));
             ChannelFuture sent = context.writeAndFlush(
                     new HttpChunkedInput(new ChunkedStream(new ByteBufInputStream(response.content(), true))));
-            sent.addListener(keep ? done -> context.channel().config().setAutoRead(true) : ChannelFutureListener.CLOSE);
+            sent.addListener(done -> next.run());
+        }
+    }
+
+    /** The beginning of an answer, which may be all of it. */
+    private static final class FirstPart extends DefaultFullHttpResponse {
+        final Answer answer;
+
+        FirstPart(HttpResponseStatus status, String type, byte[] part, Answer answer) {
+            super(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(part));
+            headers().set(HttpHeaderNames.CONTENT_TYPE, type).set(HttpHeaderNames.CACHE_CONTROL, "no-store");
+            this.answer = answer;
         }
     }
 
@@ -257,7 +279,7 @@ public final class AdminHttpServer implements AutoCloseable {
 
     private CompletableFuture<FullHttpResponse> answer(ChannelHandlerContext context, FullHttpRequest request) {
         if (!request.decoderResult().isSuccess()) {
-            return now(BAD_REQUEST, "that is no request");
+            return now(BAD_REQUEST, "malformed request");
         }
         if (content.console != null && request.uri().startsWith(ConsoleProvider.PATH)) {
             return content.console.answer(context, request);
@@ -268,7 +290,7 @@ public final class AdminHttpServer implements AutoCloseable {
         QueryStringDecoder query = new QueryStringDecoder(request.uri());
         String path = query.path().equals(PREFIX + "/") ? PREFIX : query.path();
         if (path.startsWith(PREFIX) && address.getAddress().isLoopbackAddress() && !LocalHost.isNamed(request)) {
-            return now(FORBIDDEN, "this port serves only its own machine; call it localhost");
+            return now(FORBIDDEN, "this port serves only local requests; use the host name localhost");
         }
         String command =
                 content.hasCommands && path.startsWith(PREFIX + "/") ? path.substring(PREFIX.length() + 1) : "";
@@ -277,23 +299,31 @@ public final class AdminHttpServer implements AutoCloseable {
             return now(METHOD_NOT_ALLOWED, "only GET and HEAD are allowed");
         }
         if (!content.hasCommands && path.startsWith(PREFIX)) {
-            return now(NOT_FOUND, "there are /metrics, /livez, /readyz, /startz, /status and /alarms");
+            return now(NOT_FOUND, "not found; the paths are /metrics, /livez, /readyz, /startz, /status and /alarms");
         }
         return command.isEmpty() ? page(path) : command(command, query.parameters());
     }
 
-    /** The node loop collects what is asked for; a long text is made of it beside the loop. */
     private CompletableFuture<FullHttpResponse> command(String name, Map<String, List<String>> arguments) {
         HttpResponseStatus status = Commands.isRefused(name) ? SERVICE_UNAVAILABLE : OK;
-        return ask(request -> new Commands(request, arguments, new LongLists(member)).answer(name))
-                .thenApplyAsync(json -> response(status, "application/json", json.get()), answers);
+        return stream(status, "application/json", (request, answer) -> new Commands(request, arguments, answer).answer(name));
+    }
+
+    private CompletableFuture<FullHttpResponse> stream(HttpResponseStatus status, String type, BiConsumer<AdminRequest, Answer> content) {
+        Answer answer = new Answer(member);
+        return ask(request -> {
+                    content.accept(request, answer);
+                    return answer;
+                })
+                .thenCompose(Answer::next)
+                .thenApply(part -> new FirstPart(status, type, part, answer));
     }
 
     private CompletableFuture<FullHttpResponse> page(String path) {
         return switch (path) {
             case PREFIX -> CompletableFuture.completedFuture(response(OK, "text/html; charset=utf-8", index()));
             case "/metrics" ->
-                ask(request -> response(OK, "text/plain; version=0.0.4; charset=utf-8", PrometheusText.of(request)));
+                stream(OK, "text/plain; version=0.0.4; charset=utf-8", (request, answer) -> new PrometheusText(request, answer).collect());
             case "/livez" -> ask(request -> text(OK, "ok"));
             case "/readyz" -> ask(AdminHttpServer::ready);
             case "/startz" ->
@@ -305,7 +335,7 @@ public final class AdminHttpServer implements AutoCloseable {
                         info.monitor().get().alarms() + info.monitor().get().unchecked();
                 yield problems.isEmpty() ? now(OK, "no alarms") : now(SERVICE_UNAVAILABLE, problems.stripTrailing());
             }
-            default -> now(NOT_FOUND, "there are /commands, /metrics, /livez, /readyz, /startz, /status and /alarms");
+            default -> now(NOT_FOUND, "not found; the paths are /commands, /metrics, /livez, /readyz, /startz, /status and /alarms");
         };
     }
 

@@ -2,6 +2,7 @@ package io.pinfold.server.admin;
 
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.Role;
+import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.EngineView;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,8 +56,8 @@ record AdminRequest(MemberInfo info, EngineView view, long nowNanos, DataDirecto
         return (nowNanos - info.startNanos()) / 1_000_000;
     }
 
-    void resetConnectionStats() {
-        view.connections().forEach(connection -> connection.traffic().reset());
+    void resetConnectionStats(Answer answer) {
+        answer.<Connection>each(view::connectionAfter, connection -> connection.traffic().reset());
     }
 
     static String hex(long number) {

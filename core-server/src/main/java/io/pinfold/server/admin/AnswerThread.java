@@ -6,7 +6,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Writes long answers one at a time, for anybody may ask. Ends when there is nothing to write for a while. */
+/** Runs tasks for operators one at a time, because anybody may ask. The thread ends when it has been idle for a while. */
 final class AnswerThread {
     private static final int IDLE_SECONDS = 10;
 

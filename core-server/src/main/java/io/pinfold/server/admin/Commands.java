@@ -13,12 +13,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the commands of Apache ZooKeeper's HTTP interface for operators, with its names and fields, as JSON. Confined to the node loop,
- * except for {@link Kind#LONG} answers.
+ * Answers the commands of Apache ZooKeeper's HTTP interface for operators, with its names and fields, as JSON. Confined to the node loop.
  */
 final class Commands {
     /** When and where a command is answered. */
@@ -27,8 +25,6 @@ final class Commands {
         ALWAYS,
         /** Only while clients are served. */
         SERVING,
-        /** The same, beside the node loop, which it asks through {@link LongLists}. */
-        LONG,
         /** Never: it is left to a {@link SnapshotProvider}. */
         REFUSED
     }
@@ -40,33 +36,33 @@ final class Commands {
 
     static {
         add(Kind.SERVING, Commands::configuration, "configuration", "conf", "config");
-        add(Kind.LONG, answer -> answer.connections(true), "connections", "cons");
-        add(Kind.SERVING, answer -> answer.request.resetConnectionStats(), "connection_stat_reset", "crst");
+        add(Kind.SERVING, call -> call.connections(true), "connections", "cons");
+        add(Kind.SERVING, call -> call.request.resetConnectionStats(call.answer), "connection_stat_reset", "crst");
         add(Kind.SERVING, Commands::directories, "dirs");
-        add(Kind.LONG, Commands::sessions, "dump");
-        add(Kind.ALWAYS, answer -> answer.json.putAll(answer.request.environment()), "environment", "env", "envi");
-        add(Kind.ALWAYS, answer -> answer.json.put("tracemask", FourLetterWords.TRACE_MASK), "get_trace_mask", "gtmk");
+        add(Kind.SERVING, Commands::sessions, "dump");
+        add(Kind.ALWAYS, call -> call.json.putAll(call.request.environment()), "environment", "env", "envi");
+        add(Kind.ALWAYS, call -> call.json.put("tracemask", FourLetterWords.TRACE_MASK), "get_trace_mask", "gtmk");
         // Checksums and chains protect what the members agree on, not digests at some points.
-        add(Kind.SERVING, answer -> answer.json.put("digests", List.of()), "hash");
+        add(Kind.SERVING, call -> call.json.put("digests", List.of()), "hash");
         add(Kind.ALWAYS, Commands::initialConfiguration, "initial_configuration", "icfg");
-        add(Kind.ALWAYS, answer -> answer.json.put("read_only", answer.view.readOnly()), "is_read_only", "isro");
+        add(Kind.ALWAYS, call -> call.json.put("read_only", call.view.readOnly()), "is_read_only", "isro");
         add(Kind.SERVING, Commands::lastSnapshot, "last_snapshot", "lsnp");
         add(Kind.ALWAYS, Commands::leader, "leader", "lead");
-        add(Kind.SERVING, answer -> answer.json.putAll(FlatMetrics.of(answer.request)), "monitor", "mntr");
-        add(Kind.ALWAYS, answer -> {}, "observer_connection_stat_reset", "orst");
+        add(Kind.SERVING, call -> new FlatMetrics(call.request, call.answer, call.json::put).collect(), "monitor", "mntr");
+        add(Kind.ALWAYS, call -> {}, "observer_connection_stat_reset", "orst");
         add(Kind.ALWAYS, Commands::observers, "observers", "obsr");
         add(Kind.REFUSED, Commands::refuse, "restore", "rest");
-        add(Kind.ALWAYS, answer -> {}, "ruok");
+        add(Kind.ALWAYS, call -> {}, "ruok");
         add(Kind.SERVING, Commands::statistics, "server_stats", "srvr");
         add(Kind.ALWAYS, Commands::setTraceMask, "set_trace_mask", "stmk");
         add(Kind.REFUSED, Commands::refuse, "snapshot", "snap");
-        add(Kind.SERVING, answer -> answer.view.traffic().reset(), "stat_reset", "srst");
-        add(Kind.LONG, Commands::statisticsAndConnections, "stats", "stat");
+        add(Kind.SERVING, call -> call.view.traffic().reset(), "stat_reset", "srst");
+        add(Kind.SERVING, Commands::statisticsAndConnections, "stats", "stat");
         add(Kind.ALWAYS, Commands::systemProperties, "system_properties", "sysp");
         add(Kind.ALWAYS, Commands::votingView, "voting_view");
         add(Kind.SERVING, Commands::watchSummary, "watch_summary", "wchs");
-        add(Kind.LONG, Commands::watchesBySession, "watches", "wchc");
-        add(Kind.LONG, Commands::watchesByPath, "watches_by_path", "wchp");
+        add(Kind.SERVING, call -> call.json.object("session_id_to_watched_paths", call.lists::watchesBySession), "watches", "wchc");
+        add(Kind.SERVING, call -> call.json.object("path_to_session_ids", call.lists::watchesByPath), "watches_by_path", "wchp");
         add(Kind.ALWAYS, Commands::state, "zabstate");
     }
 
@@ -75,7 +71,8 @@ final class Commands {
     private final EngineView view;
     private final Map<String, List<String>> arguments;
     private final LongLists lists;
-    private final Json json = new Json();
+    private final Answer answer;
+    private final Json json;
     /** Why the command has nothing to tell. */
     private @Nullable String error;
 
@@ -84,12 +81,14 @@ final class Commands {
      *
      * @param arguments what the query says, by name
      */
-    Commands(AdminRequest request, Map<String, List<String>> arguments, LongLists lists) {
+    Commands(AdminRequest request, Map<String, List<String>> arguments, Answer answer) {
         this.request = request;
         this.info = request.info();
         this.view = request.view();
         this.arguments = arguments;
-        this.lists = lists;
+        this.answer = answer;
+        this.json = new Json(answer);
+        this.lists = new LongLists(view, answer, json::array, json::element);
     }
 
     private static void add(Kind kind, Consumer<Commands> fields, String... names) {
@@ -109,30 +108,19 @@ final class Commands {
         return BY_NAME.values().stream().map(Command::name).distinct().sorted().toList();
     }
 
-    /** {@return the answer to a command, also when there is no such command; to be taken beside the node loop} */
-    Supplier<String> answer(String name) {
+    /** Writes the answer to a command, also when there is no such command. */
+    void answer(String name) {
         Command command = BY_NAME.get(name);
         if (command == null) {
             error = "Unknown command: " + name;
-            return () -> end(name);
-        }
-        if ((command.kind == Kind.SERVING || command.kind == Kind.LONG) && !request.isServing()) {
+        } else if (command.kind == Kind.SERVING && !request.isServing()) {
             error = FourLetterWords.NOT_SERVING;
-        } else if (command.kind == Kind.LONG) {
-            return () -> {
-                command.fields.accept(this);
-                return end(command.name);
-            };
         } else {
             command.fields.accept(this);
         }
-        return () -> end(command.name);
-    }
-
-    private String end(String name) {
-        json.put("command", name);
+        json.put("command", command == null ? name : command.name);
         json.put("error", error);
-        return json.end();
+        json.end();
     }
 
     private void refuse() {
@@ -232,10 +220,7 @@ final class Commands {
     }
 
     private void statisticsAndConnections() {
-        lists.ask(now -> {
-            statistics();
-            return true;
-        });
+        statistics();
         connections(false);
     }
 
@@ -244,7 +229,7 @@ final class Commands {
         for (boolean secure : new boolean[] {false, true}) {
             json.array(
                     secure ? "secure_connections" : "connections",
-                    () -> lists.connections(connection -> {
+                    () -> answer.<Connection>each(view::connectionAfter, connection -> {
                         if (connection.isSecure() == secure) {
                             json.object(() -> connection(connection, whole));
                         }
@@ -275,23 +260,14 @@ final class Commands {
     }
 
     private void sessions() {
-        LongLists.Sessions sessions = lists.sessions();
-        json.put("expiry_time_to_session_ids", sessions.byEnd());
-        json.put("session_id_to_ephemeral_paths", sessions.ephemerals());
+        json.object("expiry_time_to_session_ids", () -> lists.<Long>byExpiry(view.sessions().ids(), view.sessions().size(), lists::endMillis, page -> page.forEach((end, ids) -> json.put(end.toString(), ids))));
+        json.object("session_id_to_ephemeral_paths", lists::ephemerals);
     }
 
     private void watchSummary() {
         json.put("num_connections", view.watchers());
         json.put("num_paths", view.watchedPaths());
         json.put("num_total_watches", view.listedWatches());
-    }
-
-    private void watchesBySession() {
-        json.put("session_id_to_watched_paths", lists.watchesBySession());
-    }
-
-    private void watchesByPath() {
-        json.put("path_to_session_ids", lists.watchesByPath());
     }
 
     // ---- the ensemble; a server of its own is none ----

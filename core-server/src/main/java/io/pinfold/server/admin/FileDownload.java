@@ -64,7 +64,7 @@ public final class FileDownload {
         if (!operator.isPrivate()) {
             return now(
                     HttpResponseStatus.FORBIDDEN,
-                    "without TLS, the files go to this machine only; set admin.forceHttps, or use an SSH tunnel");
+                    "without TLS, files are served only to this machine; set admin.forceHttps, or use an SSH tunnel");
         }
         if (!operator.isSuperUser(login)) {
             return now(HttpResponseStatus.UNAUTHORIZED, "only the super user may read the files of this member");
@@ -80,7 +80,7 @@ public final class FileDownload {
                     ? member.ask((view, now) -> view.userOf(Long.parseUnsignedLong(session, 16)))
                             .thenApply(user -> response(
                                     HttpResponseStatus.OK, BYTES, (user + "\n").getBytes(StandardCharsets.UTF_8)))
-                    : now(HttpResponseStatus.BAD_REQUEST, "that is no session");
+                    : now(HttpResponseStatus.BAD_REQUEST, "the parameter session is not a valid session ID");
         }
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -112,12 +112,12 @@ public final class FileDownload {
             }
             String from = query.parameters().getOrDefault("from", List.of("0")).get(0);
             if (!from.matches("\\d{1,18}")) {
-                return text(HttpResponseStatus.BAD_REQUEST, "from is no position in a file");
+                return text(HttpResponseStatus.BAD_REQUEST, "the parameter from is not a valid file offset");
             }
             String name = query.path().substring(PATH.length() + 1);
             return response(HttpResponseStatus.OK, BYTES, files.read(name, Long.parseLong(from), PIECE_BYTES));
         } catch (NoSuchFileException e) {
-            return text(HttpResponseStatus.NOT_FOUND, "there is no such file, or not any more");
+            return text(HttpResponseStatus.NOT_FOUND, "the file does not exist, or has been deleted");
         } catch (IOException e) {
             return text(HttpResponseStatus.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
         }

@@ -10,6 +10,7 @@ import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.SizeStats;
 import io.pinfold.server.engine.TrafficStats;
+import io.pinfold.server.tree.SessionTable;
 import io.pinfold.wire.OpCode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,10 +21,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the words that operators and their scripts send to the port for clients, with Apache ZooKeeper's words and fields. A
- * word is what would be the length of a client's first frame, far beyond any that is allowed. Confined to the node loop, except
- * for {@link #LONG}.
+ * word is what would be the length of a client's first frame, far beyond any that is allowed. Confined to the node loop.
  */
 public final class FourLetterWords {
     static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
@@ -50,8 +49,7 @@ public final class FourLetterWords {
                     "isro", request -> request.view().readOnly() ? "ro" : request.isServing() ? "rw" : "null"),
             Map.entry("srvr", request -> version(request) + statistics(request)),
             Map.entry("conf", FourLetterWords::configuration),
-            Map.entry("envi", request -> "Environment:\n" + lines(request.environment(), "%s=%s\n")),
-            Map.entry("mntr", request -> lines(FlatMetrics.of(request), "zk_%s\t%s\n")),
+            Map.entry("envi", request -> "Environment:\n" + lines(request.environment())),
             Map.entry("load", FourLetterWords::load),
             Map.entry("move", FourLetterWords::followed),
             Map.entry(
@@ -65,23 +63,20 @@ public final class FourLetterWords {
             Map.entry("srst", request -> {
                 request.view().traffic().reset();
                 return "Server stats reset.\n";
-            }),
-            Map.entry("crst", request -> {
-                request.resetConnectionStats();
-                return "Connection stats reset.\n";
             }));
 
-    /** What may be long is written beside the node loop. */
-    private static final Map<String, BiFunction<AdminRequest, LongLists, String>> LONG = Map.of(
+    /** The words whose answer takes several steps. */
+    private static final Map<String, BiConsumer<AdminRequest, Answer>> LONG = Map.of(
             "stat", FourLetterWords::statisticsAndConnections,
-            "cons", (request, lists) -> connections(lists, true),
+            "cons", (request, answer) -> connections(request, answer, true),
+            "crst", FourLetterWords::resetConnections,
             "dump", FourLetterWords::dump,
-            "wchc", (request, lists) -> listing(lists.watchesBySession(), AdminRequest::hex, path -> path) + "\n",
-            "wchp", (request, lists) -> listing(lists.watchesByPath(), path -> path, AdminRequest::hex) + "\n");
+            "mntr", FourLetterWords::metrics,
+            "wchc", (request, answer) -> watches(request, answer, LongLists::watchesBySession),
+            "wchp", (request, answer) -> watches(request, answer, LongLists::watchesByPath));
 
     private final MemberInfo info;
     private final AdminHttpServer.Member member;
-    private final Executor answers = AnswerThread.create();
 
     /** Answers for one member. */
     public FourLetterWords(MemberInfo info, AdminHttpServer.Member member) {
@@ -90,36 +85,29 @@ public final class FourLetterWords {
     }
 
     /**
-     * {@return the answer in UTF-8, behind which the connection closes; null if it is no word}
+     * {@return the answer, after which the connection closes; null if the bytes are not a word}
      *
      * @param number the first four bytes of a connection
      * @param view the member
      * @param nowNanos the time on the engine's clock
      */
-    public @Nullable CompletableFuture<byte[]> answer(int number, EngineView view, long nowNanos) {
+    public @Nullable Answer answer(int number, EngineView view, long nowNanos) {
         String word = new String(ByteBuffer.allocate(4).putInt(number).array(), StandardCharsets.ISO_8859_1);
         if (!SHORT.containsKey(word) && !LONG.containsKey(word)) {
             return null;
         }
-        if (!info.words().contains(word)) {
-            return now(word + " is not executed because it is not in the whitelist.\n");
-        }
         AdminRequest request = new AdminRequest(info, view, nowNanos);
-        if (!ALWAYS.contains(word) && !request.isServing()) {
-            return now(NOT_SERVING + "\n");
+        Answer answer = new Answer(member);
+        if (!info.words().contains(word)) {
+            answer.add(word + " is not executed because it is not in the whitelist.\n");
+        } else if (!ALWAYS.contains(word) && !request.isServing()) {
+            answer.add(NOT_SERVING + "\n");
+        } else if (SHORT.containsKey(word)) {
+            answer.add(SHORT.get(word).apply(request));
+        } else {
+            LONG.get(word).accept(request, answer);
         }
-        BiFunction<AdminRequest, LongLists, String> list = LONG.get(word);
-        return list == null
-                ? now(SHORT.get(word).apply(request))
-                : CompletableFuture.supplyAsync(() -> bytes(list.apply(request, new LongLists(member))), answers);
-    }
-
-    private static CompletableFuture<byte[]> now(String answer) {
-        return CompletableFuture.completedFuture(bytes(answer));
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+        return answer;
     }
 
     /** {@return the words that can be answered} */
@@ -201,17 +189,40 @@ public final class FourLetterWords {
                 + request.view().listedWatches() + "\n";
     }
 
-    private static String statisticsAndConnections(AdminRequest request, LongLists lists) {
-        return lists.ask(view -> version(request)) + "Clients:\n" + connections(lists, false)
-                + lists.ask(view -> statistics(request));
+    private static void metrics(AdminRequest request, Answer answer) {
+        new FlatMetrics(request, answer, (name, value) -> answer.add("zk_" + name + "\t" + value + "\n")).collect();
+    }
+
+    private static void resetConnections(AdminRequest request, Answer answer) {
+        request.resetConnectionStats(answer);
+        answer.add("Connection stats reset.\n");
+    }
+
+    private static void watches(AdminRequest request, Answer answer, Consumer<LongLists> list) {
+        list.accept(lists(request, answer, "\n"));
+        answer.add("\n");
+    }
+
+    /** {@return lists in which each title has its values indented below it, and session IDs are hexadecimal} */
+    private static LongLists lists(AdminRequest request, Answer answer, String afterTitle) {
+        Function<Object, Object> text = value -> value instanceof Long id ? hex(id) : value;
+        BiConsumer<Object, Runnable> group = (title, values) -> {
+            answer.add(text.apply(title) + afterTitle);
+            values.run();
+        };
+        return new LongLists(request.view(), answer, group, value -> answer.add("\t" + text.apply(value) + "\n"));
+    }
+
+    private static void statisticsAndConnections(AdminRequest request, Answer answer) {
+        answer.add(version(request) + "Clients:\n");
+        connections(request, answer, false);
+        answer.add(statistics(request));
     }
 
     /** @param whole whether with what each of them did, which the statistics leave out */
-    private static String connections(LongLists lists, boolean whole) {
-        StringBuilder text = new StringBuilder();
-        lists.connections(
-                connection -> text.append(connection(connection, whole)).append(")\n"));
-        return text.append('\n').toString();
+    private static void connections(AdminRequest request, Answer answer, boolean whole) {
+        answer.<Connection>each(request.view()::connectionAfter, one -> answer.add(connection(one, whole) + ")\n"));
+        answer.add("\n");
     }
 
     private static String connection(Connection connection, boolean whole) {
@@ -268,54 +279,45 @@ public final class FourLetterWords {
     }
 
     /** Which sessions there are and when they end, which ephemeral znodes they own, and which connections there are. */
-    private static String dump(AdminRequest request, LongLists lists) {
-        LongLists.Sessions sessions = lists.sessions();
-        int tick = request.info().tickMillis();
-        SortedMap<Long, List<String>> connections = new TreeMap<>();
-        lists.connections(connection -> LongLists.group(
-                connections,
-                (connection.endNanos() / 1_000_000 / tick + 1) * tick,
-                "ip: /" + connection.remoteSocket() + " sessionId: " + hex(connection.sessionId())));
-        StringBuilder text = new StringBuilder("SessionTracker dump:\n");
-        if (sessions.byEnd().isEmpty() && !sessions.timeouts().isEmpty()) {
-            text.append("Global Sessions(" + sessions.timeouts().size() + "):\n");
-            sessions.timeouts().forEach((id, millis) -> text.append(hex(id) + "\t" + millis + "ms\n"));
+    private static void dump(AdminRequest request, Answer answer) {
+        EngineView view = request.view();
+        SessionTable sessions = view.sessions();
+        LongLists lists = lists(request, answer, ":\n");
+        answer.add("SessionTracker dump:\n");
+        if (sessions.size() > 0 && lists.endMillis(sessions.ids().next()) < 0) {
+            answer.add("Global Sessions(" + sessions.size() + "):\n");
+            answer.each(sessions.ids(), id -> answer.add(hex(id) + "\t" + sessions.timeoutMillis(id) + "ms\n"));
         } else {
-            text.append("Session Sets "
-                    + byEnd(request, sessions.byEnd(), sessions.timeouts().size(), AdminRequest::hex));
+            answer.add("Session Sets ");
+            lists.<Long>byExpiry(sessions.ids(), sessions.size(), lists::endMillis, sets(request, lists, sessions.size(), id -> id));
         }
-        return text + "ephemeral nodes dump:\nSessions with Ephemerals ("
-                + sessions.ephemerals().size() + "):\n"
-                + listing(sessions.ephemerals(), id -> hex(id) + ":", path -> path)
-                + "Connections dump:\nConnections Sets " + byEnd(request, connections, 0, line -> line);
+        answer.add("ephemeral nodes dump:\nSessions with Ephemerals (" + sessions.ownerCount() + "):\n");
+        lists.ephemerals();
+        answer.add("Connections dump:\nConnections Sets ");
+        int tick = request.info().tickMillis();
+        int count = view.connections().size();
+        lists.<Connection>byExpiry(
+                Stream.iterate(view.connectionAfter(null), Objects::nonNull, view::connectionAfter).iterator(),
+                count,
+                connection -> (connection.endNanos() / 1_000_000 / tick + 1) * tick,
+                sets(request, lists, count, one -> "ip: /" + one.remoteSocket() + " sessionId: " + hex(one.sessionId())));
     }
 
-    /**
-     * {@return how many end when, and which} On the wall clock, as operators have no other.
-     *
-     * @param others how many more there are, whose end is not known
-     */
-    private static <V> String byEnd(
-            AdminRequest request, Map<Long, List<V>> ends, int others, Function<V, String> line) {
+    /** {@return what writes how many entries expire when on the wall clock, and which} The heading counts the sets of the first page. */
+    private static <T> Consumer<SortedMap<Long, List<T>>> sets(AdminRequest request, LongLists lists, int count, Function<T, Object> line) {
         long offset = System.currentTimeMillis() - request.nowNanos() / 1_000_000;
-        int count = others + ends.values().stream().mapToInt(List::size).sum();
-        return "(" + ends.size() + ")/(" + count + "):\n"
-                + listing(ends, end -> ends.get(end).size() + " expire at " + new Date(offset + end) + ":", line);
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        return page -> {
+            lists.answer().add(isFirst.getAndSet(false) ? "(" + page.size() + ")/(" + count + "):\n" : "");
+            lists.answer().each(page.entrySet().iterator(), set -> lists.group().accept(
+                    set.getValue().size() + " expire at " + new Date(offset + set.getKey()),
+                    () -> set.getValue().stream().map(line).forEach(lists.value())));
+        };
     }
 
-    /** {@return each title, with its lines indented below it} */
-    private static <K, V> String listing(Map<K, List<V>> lists, Function<K, String> title, Function<V, String> line) {
+    private static String lines(Map<String, ?> values) {
         StringBuilder text = new StringBuilder();
-        lists.forEach((key, values) -> {
-            text.append(title.apply(key)).append('\n');
-            values.forEach(value -> text.append('\t').append(line.apply(value)).append('\n'));
-        });
-        return text.toString();
-    }
-
-    private static String lines(Map<String, ?> values, String format) {
-        StringBuilder text = new StringBuilder();
-        values.forEach((name, value) -> text.append(format.formatted(name, value)));
+        values.forEach((name, value) -> text.append(name + "=" + value + "\n"));
         return text.toString();
     }
 

@@ -3,13 +3,12 @@ package io.pinfold.server.admin;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one JSON object into a text, field by field. Confined to one thread at a time. */
+/** Writes one JSON object into an {@link Answer}, field by field. Confined to the node loop. */
 final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
 
@@ -17,24 +16,23 @@ final class Json {
         void write() throws IOException;
     }
 
-    private final StringWriter text = new StringWriter();
+    private final Answer answer;
     private final JsonGenerator out;
 
-    Json() {
+    Json(Answer answer) {
+        this.answer = answer;
         try {
-            out = FACTORY.createGenerator(text).useDefaultPrettyPrinter();
-            out.writeStartObject();
+            out = FACTORY.createGenerator(answer.writer()).useDefaultPrettyPrinter();
         } catch (IOException e) {
             throw new UncheckedIOException("a text in memory cannot fail", e);
         }
+        write(out::writeStartObject);
     }
 
-    /** Writes a field: null, a text, a number, a boolean, or a list or a map of these. */
+    /** Writes a field: null, a text, a number, a boolean, or a list of these. */
     void put(String name, @Nullable Object value) {
-        if (value instanceof Map<?, ?> fields) {
-            object(name, () -> putAll(fields));
-        } else if (value instanceof List<?> elements) {
-            array(name, () -> elements.forEach(element -> write(() -> out.writeObject(element))));
+        if (value instanceof List<?> elements) {
+            array(name, () -> elements.forEach(this::element));
         } else {
             write(() -> out.writeObjectField(name, value));
         }
@@ -56,23 +54,29 @@ final class Json {
         write(out::writeEndObject);
     }
 
-    void array(String name, Runnable elements) {
-        write(() -> out.writeArrayFieldStart(name));
+    void array(Object name, Runnable elements) {
+        write(() -> out.writeArrayFieldStart(name.toString()));
         elements.run();
         write(out::writeEndArray);
     }
 
-    /** Ends the object. {@return its text, with a line break} */
-    String end() {
-        write(out::close);
-        return text + "\n";
+    void element(Object value) {
+        write(() -> out.writeObject(value));
     }
 
-    private static void write(Step step) {
-        try {
-            step.write();
-        } catch (IOException e) {
-            throw new UncheckedIOException("a text in memory cannot fail", e);
-        }
+    /** Ends the object, and its line. */
+    void end() {
+        write(out::close);
+        answer.add("\n");
+    }
+
+    private void write(Step step) {
+        answer.then(() -> {
+            try {
+                step.write();
+            } catch (IOException e) {
+                throw new UncheckedIOException("a text in memory cannot fail", e);
+            }
+        });
     }
 }

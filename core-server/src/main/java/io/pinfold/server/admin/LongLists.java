@@ -2,136 +2,89 @@ package io.pinfold.server.admin;
 
 import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.EngineView;
+import io.pinfold.server.tree.Znode;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.ToLongFunction;
 
 /**
- * Goes through all connections, sessions or watches of a member in short pieces on the node loop, and lets it serve its clients in between.
- * So a list shows what is true while it is made, not at one moment. Makes one answer, on a thread that may wait for the node loop.
+ * Adds the lists of sessions and watches to an {@link Answer}, for both words and commands. Confined to the node loop.
+ *
+ * @param group writes a title, and runs what writes its values
+ * @param value writes one value of a group
  */
-final class LongLists {
+record LongLists(EngineView view, Answer answer, BiConsumer<Object, Runnable> group, Consumer<Object> value) {
+    /** Lists are grouped and sorted within pages of this many entries. */
+    private static final int PAGE = 1000;
+
+    void ephemerals() {
+        answer.each(view.sessions().ids(), id -> {
+            if (view.sessions().ephemeralCount(id) > 0) {
+                group.accept(id, () -> answer.<Znode>each(
+                        node -> view.sessions().ephemeralAfter(id, node), node -> value.accept(node.path())));
+            }
+        });
+    }
+
+    void watchesBySession() {
+        answer.<Connection>each(view::connectionAfter, connection -> {
+            if (view.watchesOf(connection) > 0) {
+                group.accept(connection.sessionId(), () -> answer.repeat(view.watchedBy(connection, value::accept)));
+            }
+        });
+    }
+
+    void watchesByPath() {
+        TreeSet<String> page = new TreeSet<>();
+        BooleanSupplier paths = view.scanWatchedPaths(page::add);
+        answer.repeat(() -> {
+            boolean hasMore = paths.getAsBoolean();
+            if (!hasMore || page.size() == PAGE) {
+                answer.<String>each(previous -> page.pollFirst(), this::watchersOf);
+            }
+            return hasMore;
+        });
+    }
+
+    private void watchersOf(String path) {
+        group.accept(path, () -> answer.repeat(view.scanWatchers(path, watcher -> value.accept(watcher.sessionId()))));
+    }
 
     /**
-     * The sessions of the whole ensemble, by id. A leader knows when a session ends; the others know its timeout only.
+     * Groups entries by the time at which they expire, page by page. Each page rounds its times differently, by less than a millisecond
+     * for each page, so that no time occurs twice.
      *
-     * @param byEnd by their end, in milliseconds on the engine's clock
-     * @param timeouts in milliseconds, of the sessions whose end is not known
-     * @param ephemerals the paths of the sessions that own any
+     * @param count about how many entries there are
+     * @param endMillis negative for an entry that is left out
      */
-    record Sessions(
-            SortedMap<Long, List<Long>> byEnd, Map<Long, Integer> timeouts, Map<Long, List<String>> ephemerals) {}
-
-    private static final long PIECE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final int PATIENCE_SECONDS = 30;
-
-    private final AdminHttpServer.Member member;
-    /** The session whose watches are being listed. */
-    private long watcher;
-    /** Its paths that are left; one connection may have very many. */
-    private Iterator<String> watched = Collections.emptyIterator();
-
-    LongLists(AdminHttpServer.Member member) {
-        this.member = member;
-    }
-
-    /** Visits the connections that there are now on the node loop, the oldest first. */
-    void connections(Consumer<Connection> visitor) {
-        Iterator<Connection> connections =
-                ask(view -> List.copyOf(view.connections()).iterator());
-        inPieces(connections::hasNext, view -> visitor.accept(connections.next()));
-    }
-
-    Sessions sessions() {
-        Sessions all = new Sessions(new TreeMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
-        Iterator<Long> ids = ask(view -> view.sessions().ids());
-        inPieces(ids::hasNext, view -> {
-            long id = ids.next();
-            long end = view.sessionEndNanos(id);
+    <T> void byExpiry(Iterator<T> entries, int count, ToLongFunction<T> endMillis, Consumer<SortedMap<Long, List<T>>> pages) {
+        int pageCount = count / PAGE + 1;
+        SortedMap<Long, List<T>> page = new TreeMap<>();
+        int[] seen = {0};
+        answer.each(entries, entry -> {
+            int number = Math.min(seen[0]++ / PAGE, pageCount - 1);
+            long end = endMillis.applyAsLong(entry);
             if (end >= 0) {
-                group(all.byEnd, end / 1_000_000, id);
-            } else {
-                all.timeouts.put(id, view.sessions().timeoutMillis(id));
+                page.computeIfAbsent(end - end % pageCount + number, time -> new ArrayList<>())
+                        .add(entry);
             }
-            List<String> paths = view.sessions().ephemerals(id);
-            if (!paths.isEmpty()) {
-                all.ephemerals.put(id, paths);
-            }
-        });
-        return all;
-    }
-
-    /** {@return the paths that each session watches, if there are any} */
-    Map<Long, List<String>> watchesBySession() {
-        Map<Long, List<String>> bySession = new LinkedHashMap<>();
-        watches(path -> group(bySession, watcher, path));
-        return bySession;
-    }
-
-    /** {@return the sessions that watch each path} */
-    Map<String, List<Long>> watchesByPath() {
-        Map<String, List<Long>> byPath = new TreeMap<>();
-        watches(path -> group(byPath, path, watcher));
-        return byPath;
-    }
-
-    private void watches(Consumer<String> visitor) {
-        Iterator<Connection> connections =
-                ask(view -> List.copyOf(view.connections()).iterator());
-        inPieces(() -> watched.hasNext() || connections.hasNext(), view -> {
-            if (watched.hasNext()) {
-                visitor.accept(watched.next());
-            } else {
-                Connection next = connections.next();
-                watcher = next.sessionId();
-                watched = view.watchedBy(next);
+            if (seen[0] % PAGE == 0 && number < pageCount - 1) {
+                pages.accept(page);
+                answer.then(page::clear);
             }
         });
+        answer.then(() -> pages.accept(page));
     }
 
-    static <K, V> void group(Map<K, List<V>> groups, K key, V value) {
-        groups.computeIfAbsent(key, none -> new ArrayList<>()).add(value);
-    }
-
-    /** Repeats a step on the node loop for as long as there is more to do. */
-    private void inPieces(BooleanSupplier hasNext, Consumer<EngineView> step) {
-        boolean hasMore = true;
-        while (hasMore) {
-            hasMore = ask(view -> {
-                long begun = System.nanoTime();
-                while (hasNext.getAsBoolean()) {
-                    step.accept(view);
-                    if (System.nanoTime() - begun >= PIECE_NANOS) {
-                        return true;
-                    }
-                }
-                return false;
-            });
-        }
-    }
-
-    /** {@return the answer to one short question} */
-    <T extends @Nullable Object> T ask(Function<EngineView, T> question) {
-        try {
-            return member.ask((view, nowNanos) -> question.apply(view)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new CompletionException("The member could not be asked about itself", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CompletionException("Interrupted while the member was asked about itself", e);
-        }
+    /** {@return when a session ends, in milliseconds on the engine's clock; negative on a member that does not lead} */
+    long endMillis(long sessionId) {
+        return Math.floorDiv(view.sessionEndNanos(sessionId), 1_000_000);
     }
 }

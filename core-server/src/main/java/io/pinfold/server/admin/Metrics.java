@@ -12,10 +12,12 @@ import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.SortedMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a member measures, under the names that dashboards for Apache ZooKeeper know. Each metric is listed here once, and a subclass is
@@ -23,6 +25,15 @@ import org.HdrHistogram.Histogram;
  */
 abstract sealed class Metrics permits FlatMetrics, PrometheusText {
     static final double MICROS_PER_MILLI = 1000;
+    private static final String QUOTAS = "/zookeeper/quota";
+
+    final AdminRequest request;
+    final Answer answer;
+
+    Metrics(AdminRequest request, Answer answer) {
+        this.request = request;
+        this.answer = answer;
+    }
 
     /** Shows a value of this moment. */
     abstract void gauge(String name, Number value);
@@ -33,24 +44,28 @@ abstract sealed class Metrics permits FlatMetrics, PrometheusText {
     /** Shows times, which were recorded in microseconds, in milliseconds. */
     abstract void summary(String name, Histogram times, boolean withPercentiles);
 
-    /** Shows one value for each child of the root, which ZooKeeper calls a namespace. */
-    abstract void perNamespace(String name, Map<String, QuotaUse> quotas, ToLongFunction<QuotaUse> value);
+    /** Shows a value of one child of the root, which ZooKeeper calls a namespace. */
+    abstract void ofNamespace(String name, String namespace, long value);
 
     /** Shows all metrics. */
-    final void collect(AdminRequest request) {
-        requests(request);
-        events(request.view(), request.view().latencies());
+    void collect() {
+        answer.later(this::requests);
+        answer.later(() -> events(request.view(), request.view().latencies()));
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-            gauge("open_file_descriptor_count", unix.getOpenFileDescriptorCount());
+            // The JDK counts them one by one.
+            answer.await(unix::getOpenFileDescriptorCount, count -> gauge("open_file_descriptor_count", count));
             gauge("max_file_descriptor_count", unix.getMaxFileDescriptorCount());
         }
         if (request.info().ensemble()) {
-            ensemble(request);
+            ensemble();
         }
-        quotas(request.view());
+        quotas("quota_bytes_limit_per_namespace", QuotaUse::bytesLimit);
+        quotas("quota_bytes_usage_per_namespace", QuotaUse::bytes);
+        quotas("quota_count_limit_per_namespace", QuotaUse::countLimit);
+        quotas("quota_count_usage_per_namespace", QuotaUse::count);
     }
 
-    private void requests(AdminRequest request) {
+    private void requests() {
         EngineView view = request.view();
         TrafficStats traffic = view.traffic();
         gauge("avg_latency", decimal(traffic.averageMillis()));
@@ -98,7 +113,7 @@ abstract sealed class Metrics permits FlatMetrics, PrometheusText {
         counter("connection_rejected", latencies.rejected());
     }
 
-    private void ensemble(AdminRequest request) {
+    private void ensemble() {
         EngineView view = request.view();
         gauge("quorum_size", view.membership().voters().size());
         if (request.isLeader()) {
@@ -112,19 +127,26 @@ abstract sealed class Metrics permits FlatMetrics, PrometheusText {
         }
     }
 
-    /** Only those of namespaces that everybody may read. */
-    private void quotas(EngineView view) {
-        SortedMap<String, QuotaUse> quotas = view.quotas();
-        quotas.keySet().removeIf(namespace -> {
-            Znode top = view.znode("/" + namespace);
-            return top == null || !view.authorizer().permits(top.acl(), Acl.READ, List.of());
+    /** Shows the sum of the quotas of each namespace that everybody may read. */
+    private void quotas(String name, ToLongFunction<QuotaUse> value) {
+        EngineView view = request.view();
+        answer.<Znode>each(Objects.requireNonNull(view.znode(QUOTAS))::childAfter, namespace -> {
+            Znode top = view.znode("/" + namespace.name());
+            if (top != null && view.authorizer().permits(top.acl(), Acl.READ, List.of())) {
+                AtomicReference<@Nullable QuotaUse> sum = new AtomicReference<>();
+                addQuotas(namespace, sum);
+                answer.then(() -> Optional.ofNullable(sum.get())
+                        .ifPresent(use -> ofNamespace(name, namespace.name(), value.applyAsLong(use))));
+            }
         });
-        if (!quotas.isEmpty()) {
-            perNamespace("quota_bytes_limit_per_namespace", quotas, QuotaUse::bytesLimit);
-            perNamespace("quota_bytes_usage_per_namespace", quotas, QuotaUse::bytes);
-            perNamespace("quota_count_limit_per_namespace", quotas, QuotaUse::countLimit);
-            perNamespace("quota_count_usage_per_namespace", quotas, QuotaUse::count);
+    }
+
+    private void addQuotas(Znode node, AtomicReference<@Nullable QuotaUse> sum) {
+        QuotaUse use = request.view().quota(node.path().substring(QUOTAS.length()));
+        if (use != null) {
+            sum.updateAndGet(before -> before == null ? use : before.plus(use));
         }
+        answer.<Znode>each(node::childAfter, child -> addQuotas(child, sum));
     }
 
     private void sizes(String name, SizeStats sizes) {

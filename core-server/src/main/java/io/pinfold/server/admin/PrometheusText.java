@@ -5,7 +5,6 @@ import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.Latencies;
 import io.pinfold.server.engine.LimitUse;
 import io.pinfold.server.engine.MemberStatus;
-import io.pinfold.server.tree.QuotaUse;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
@@ -34,21 +33,24 @@ final class PrometheusText extends Metrics {
     private static final String PHASES = "pinfold_phase_seconds";
     private static final String REJECTIONS = "pinfold_limit_rejections_total";
 
-    private final StringBuilder text = new StringBuilder(32 * 1024);
+    /** The metric whose type was written last. */
+    private String family = "";
 
-    private PrometheusText() {}
-
-    static String of(AdminRequest request) {
-        PrometheusText all = new PrometheusText();
-        all.collect(request);
-        all.member(request);
-        all.limits(request.view());
-        all.phases(request.view().latencies());
-        all.jvm();
-        return all.text + request.info().monitor().get().metrics();
+    PrometheusText(AdminRequest request, Answer answer) {
+        super(request, answer);
     }
 
-    private void member(AdminRequest request) {
+    @Override
+    void collect() {
+        super.collect();
+        answer.later(this::member);
+        answer.later(() -> limits(request.view()));
+        answer.later(() -> phases(request.view().latencies()));
+        answer.later(this::jvm);
+        answer.await(request.info().monitor().get()::metrics, answer::add);
+    }
+
+    private void member() {
         MemberStatus status = request.view().status();
         gauge("pinfold_serving", status.serving() ? 1 : 0);
         gauge("pinfold_ready", request.view().readiness().isReady() ? 1 : 0);
@@ -83,7 +85,7 @@ final class PrometheusText extends Metrics {
     }
 
     private void phases(Latencies latencies) {
-        text.append("# HELP " + PHASES + " how long the phases of requests take\n");
+        answer.add("# HELP " + PHASES + " how long the phases of requests take\n");
         type(PHASES, "histogram");
         phase("apply", latencies.applies());
         phase("force", latencies.forces());
@@ -151,8 +153,11 @@ final class PrometheusText extends Metrics {
     }
 
     @Override
-    void perNamespace(String name, Map<String, QuotaUse> quotas, ToLongFunction<QuotaUse> value) {
-        gauges(name, "key", quotas, value);
+    void ofNamespace(String name, String namespace, long value) {
+        if (!name.equals(family)) {
+            type(name, "gauge");
+        }
+        sample(name, label("key", namespace), value);
     }
 
     private <T> void gauges(String name, String label, Map<String, T> sources, ToLongFunction<T> value) {
@@ -161,11 +166,12 @@ final class PrometheusText extends Metrics {
     }
 
     private void type(String name, String type) {
-        text.append("# TYPE " + name + " " + type + "\n");
+        family = name;
+        answer.add("# TYPE " + name + " " + type + "\n");
     }
 
     private void sample(String name, String labels, Number value) {
-        text.append(name + (labels.isEmpty() ? "" : "{" + labels + "}") + " " + value + "\n");
+        answer.add(name + (labels.isEmpty() ? "" : "{" + labels + "}") + " " + value + "\n");
     }
 
     private static String label(String name, Object value) {

@@ -20,10 +20,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,9 +71,9 @@ public final class ClientAcceptor implements AutoCloseable {
 
     /** Knows the words of operators. */
     public interface Words {
-        /** {@return the answer to the first four bytes of a connection, or null if they are no word} */
+        /** {@return what sends the answer to the first four bytes of a connection and closes it; null if they are not a word} */
         @Nullable
-        CompletableFuture<byte[]> answer(int word, EngineView view, long nowNanos);
+        Consumer<Channel> answer(int word, EngineView view, long nowNanos);
     }
 
     /** Makes a port that is not open yet. */
@@ -164,7 +164,7 @@ public final class ClientAcceptor implements AutoCloseable {
     }
 
     @Nullable
-    CompletableFuture<byte[]> answer(int word, EngineView view) {
+    Consumer<Channel> answer(int word, EngineView view) {
         return words.answer(word, view, node.nowNanos());
     }
 

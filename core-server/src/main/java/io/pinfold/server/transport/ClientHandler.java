@@ -1,6 +1,7 @@
 package io.pinfold.server.transport;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -17,8 +18,8 @@ import io.pinfold.wire.MalformedFrameException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
     private static final int SMALL_BYTES = 4096;
     /** How often it is looked whether a client reads, while there is something to read. */
     private static final int PROGRESS_MILLIS = 100;
+
+    /** About what the answer to an operator holds while it is sent, however long it is. */
+    private static final int ANSWER_BYTES = 128 * 1024;
 
     private final NodeLoop node;
     private final ClientAcceptor acceptor;
@@ -185,23 +189,15 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
     /** What would be a length may be the question of an operator. {@return whether it was} */
     private boolean answeredWord(int word) {
         Connection current = connection;
-        CompletableFuture<byte[]> answer = current == null || current.sessionId() != 0
+        Consumer<Channel> answer = current == null || current.sessionId() != 0
                 ? null
                 : acceptor.answer(word, node.turn().inspect());
         if (answer == null) {
             return false;
         }
         asked = true;
-        answer.whenCompleteAsync(
-                (text, problem) -> {
-                    if (problem != null) {
-                        failed(problem);
-                    } else if (connection != null) {
-                        keeps(text.length);
-                        socket().answer(text);
-                    }
-                },
-                node.loop());
+        node.loop().schedule(() -> keeps(ANSWER_BYTES), PROGRESS_MILLIS, TimeUnit.MILLISECONDS); // most are sent by then
+        socket().answer(answer);
         return true;
     }
 

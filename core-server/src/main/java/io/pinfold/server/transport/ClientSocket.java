@@ -8,15 +8,13 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.stream.ChunkedStream;
-import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.handler.timeout.WriteTimeoutHandler;
 import io.pinfold.tls.netty.TlsReadyHandler;
-import java.io.ByteArrayInputStream;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,8 +103,8 @@ final class ClientSocket {
         }
     }
 
-    /** Sends an operator an answer, which may be long, as fast as he reads, and closes. */
-    void answer(byte[] text) {
+    /** Hands the socket to what answers an operator. */
+    void answer(Consumer<Channel> sender) {
         // Netty 4.2 can wait no more for a socket whose other side ended its output, unless it is registered anew
         EventLoop loop = channel.eventLoop();
         context.deregister()
@@ -114,11 +112,8 @@ final class ClientSocket {
                     if (!channel.isOpen()) {
                         return; // the other side has reset the connection
                     }
-                    channel.pipeline()
-                            .addBefore(context.name(), null, new WriteTimeoutHandler(OPERATOR_SECONDS))
-                            .addBefore(context.name(), null, new ChunkedWriteHandler());
-                    context.writeAndFlush(new ChunkedStream(new ByteArrayInputStream(text)))
-                            .addListener(ChannelFutureListener.CLOSE);
+                    channel.pipeline().addBefore(context.name(), null, new WriteTimeoutHandler(OPERATOR_SECONDS));
+                    sender.accept(channel);
                 }));
     }
 

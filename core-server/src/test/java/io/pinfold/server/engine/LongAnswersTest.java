@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
 import io.pinfold.server.admin.AdminHttpServer;
+import io.pinfold.server.admin.Answer;
 import io.pinfold.server.admin.DataDirectoryInfo;
 import io.pinfold.server.admin.FourLetterWords;
 import io.pinfold.server.admin.MemberInfo;
@@ -111,11 +112,17 @@ class LongAnswersTest {
         }
         int asked = number;
 
-        CompletableFuture<byte[]> answer = member.ask(
+        Answer answer = member.ask(
                         (view, now) -> new FourLetterWords(info, member).answer(asked, view, now))
                 .join();
 
-        assertTrue(answer.join().length > 0);
+        long length = 0;
+        do {
+            byte[] part = answer.next().join();
+            assertTrue(part.length < 64 * 1024, () -> "a part of " + part.length + " bytes");
+            length += part.length;
+        } while (!answer.isComplete());
+        assertTrue(length > 0);
         assertTrue(member.mostNanos < MOST_MILLIS * 1_000_000, () -> member.mostNanos / 1_000_000 + " ms");
     }
 }
