@@ -92,7 +92,13 @@ class TidyTest {
                     "\\b(Thread|TimeUnit\\.\\w+)\\.sleep\\(",
                     "Thread.sleep(100);",
                     Where.ALL,
-                    Set.of("ShopInstance.java"), // an application of users, whose work takes time
+                    Set.of( // applications of users, whose work takes time
+                            "ShopInstance.java",
+                            "InvoiceService.java",
+                            "JobScheduler.java",
+                            "EmailWorker.java",
+                            "PriceService.java",
+                            "TrainingWorker.java"),
                     "wait for the event itself: a future, a latch, a timer; in end-to-end tests use Awaitility"),
             new Rule(
                     "\\bprintStackTrace\\(",

@@ -112,8 +112,10 @@ public final class Main implements Runnable {
     }
 
     public static CommandLine commandLine() {
-        CommandLine pinfold =
-                new CommandLine(new Main()).addSubcommand(new DemoCommand()).addSubcommand(new SampleCommand());
+        CommandLine pinfold = new CommandLine(new Main())
+                .addSubcommand(new DemoCommand())
+                .addSubcommand(new SampleCommand())
+                .addSubcommand(new AppCommand());
         ConnectedCommands.add(pinfold, ServerOptions::new, LockCommand::new);
         ConnectedCommands.add(pinfold, ServerOptions::new, ElectCommand::new);
         ConnectedCommands.add(pinfold, ServerOptions::new, WhyCommand::new);

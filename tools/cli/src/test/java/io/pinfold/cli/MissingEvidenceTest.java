@@ -257,6 +257,7 @@ class MissingEvidenceTest {
     private static final Set<String> OTHERS = Set.of(
             "demo",
             "sample",
+            "app",
             "server",
             "ensemble",
             "sim",
