@@ -147,7 +147,7 @@ public final class ZooKeeperKeys {
         put(all, "the leader always serves clients", "leaderServes");
         put(all, "all sessions are known to all members", "localSessionsEnabled localSessionsUpgradingEnabled");
         put(all, "the server.N line of a member says whether it is an observer", "peerType");
-        put(all, "membership changes always need permission in the access control list of /zookeeper/config", "skipReconfigACL");
+        put(all, "reconfig always checks the access control list of /zookeeper/config", "skipReconfigACL");
         put(all, PEER_PROOF, "quorum.auth.");
 
         put(all, "changed certificate files are always reloaded", "sslQuorumReloadCertFiles client.certReload");
@@ -156,13 +156,13 @@ public final class ZooKeeperKeys {
                 all,
                 "members always verify host names, unless ssl.quorum.hostnameVerification=false",
                 "ssl.quorum.clientHostnameVerification");
-        put(all, "the server uses the JDK's TLS implementation; the configuration page lists its keys", "ssl. fips-mode");
+        put(all, "the server uses the JDK's TLS; the configuration page lists its keys", "ssl. fips-mode");
         put(
                 all,
                 "the schemes digest, ip, x509, sasl and ensemble are built in, and others are refused",
                 "authProvider.");
         put(all, "a server needs only its keytab, and has no tickets to renew", "jaasLoginRenew requireKerberosConfig");
-        put(all, "it applies only to clients and members that request Kerberos tickets", "kerberos.canonicalizeHostNames sasl.");
+        put(all, "only clients and members that request tickets use it", "kerberos.canonicalizeHostNames sasl.");
         put(all, "clients whose login fails are never served", "allowSaslFailedClients");
         put(all, "users are defined in pinfold.saslUsersFile, and the user super matches every sasl entry", """
             SASLAuthenticationProvider. letAnySaslUserDoX\
