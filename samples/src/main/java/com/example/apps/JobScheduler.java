@@ -75,7 +75,8 @@ public final class JobScheduler {
             System.err.println("Is a server running? Start one in another terminal with: ./pinfold server");
             System.exit(69);
         }
-        log("Connected to " + servers + ". The PID of this process is " + ProcessHandle.current().pid() + ".");
+        log("Connected to " + servers + ". The PID of this process is "
+                + ProcessHandle.current().pid() + ".");
         client.addSessionListener((session, state) -> log("The session is " + state + "."));
         return client;
     }

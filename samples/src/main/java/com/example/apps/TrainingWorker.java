@@ -85,7 +85,7 @@ public final class TrainingWorker {
                 DistributedCyclicBarrier.at(client, BARRIERS + "/" + workerCount, workerCount);
         try {
             if (barrier.await(BARRIER_TIMEOUT).isPresent()) {
-                log("Step finished by " + workerCount + " of " + workerCount + " workers.");
+                log("Step finished. Workers at the barrier: " + workerCount + ".");
             } else {
                 log("A worker did not reach the barrier in time. Repeating the step.");
             }
@@ -107,7 +107,8 @@ public final class TrainingWorker {
             System.err.println("Is a server running? Start one in another terminal with: ./pinfold server");
             System.exit(69);
         }
-        log("Connected to " + servers + ". The PID of this process is " + ProcessHandle.current().pid() + ".");
+        log("Connected to " + servers + ". The PID of this process is "
+                + ProcessHandle.current().pid() + ".");
         client.addSessionListener((session, state) -> log("The session is " + state + "."));
         return client;
     }

@@ -166,7 +166,8 @@ class SampleAppsTest {
 
     private static AppProcess scheduler(AppProcess first, AppProcess second, PinfoldClient client)
             throws IOException, InterruptedException {
-        boolean firstLeads = Long.parseLong(second.await("The leader is .*/(\\d+)").group(1)) == first.pid();
+        boolean firstLeads =
+                Long.parseLong(second.await("The leader is .*/(\\d+)").group(1)) == first.pid();
         AppProcess leader = firstLeads ? first : second;
         AppProcess standby = firstLeads ? second : first;
         String job = "Triggering the cleanup job in term (\\d+)";
@@ -230,17 +231,17 @@ class SampleAppsTest {
     private static AppProcess training(AppProcess first, AppProcess second, PinfoldClient client)
             throws IOException, InterruptedException {
         String allShards = Pattern.quote("[0, 1, 2, 3, 4, 5]");
-        second.await("Step finished by 2 of 2");
+        second.await("Workers at the barrier: 2");
 
         first.signal("STOP");
         second.await(allShards);
         first.signal("CONT");
         first.await("The session is EXPIRED");
-        first.await("Step finished by 2 of 2");
+        first.await("Workers at the barrier: 2");
 
         second.signal("KILL");
         first.awaitNew(allShards);
-        first.await("Step finished by 1 of 1");
+        first.await("Workers at the barrier: 1");
         return first;
     }
 

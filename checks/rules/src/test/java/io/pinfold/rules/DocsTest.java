@@ -68,7 +68,7 @@ class DocsTest {
     void findFiles() throws IOException {
         try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
             documents = Stream.concat(
-                            Stream.of(ROOT.resolve("README.md")),
+                            Stream.of(ROOT.resolve("README.md"), ROOT.resolve("samples/README.md")),
                             files.filter(file -> file.toString().endsWith(".md")))
                     .toList();
         }
