@@ -12,6 +12,7 @@ import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -252,7 +253,7 @@ class SampleAppsTest {
 
     private static void runWithoutAServer(App app) throws IOException, InterruptedException {
         try (Socket reserved = new Socket()) { // It holds a port on which nothing listens.
-            reserved.bind(new InetSocketAddress("127.0.0.1", 0));
+            reserved.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0));
             String address = "127.0.0.1:" + reserved.getLocalPort();
             try (AppProcess process = app.start(address)) {
                 assertEquals(69, process.awaitExit(), process::output);
