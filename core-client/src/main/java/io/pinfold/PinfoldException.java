@@ -82,12 +82,12 @@ public abstract sealed class PinfoldException extends RuntimeException
         String at = path == null ? "" : " " + path;
         String on = path == null ? "" : " on " + path;
         return switch (code) {
-            case OK -> throw new IllegalArgumentException("OK is no error");
+            case OK -> throw new IllegalArgumentException("OK is not an error");
             case NO_NODE -> new NoNodeException(path, "There is no znode" + at);
-            case NODE_EXISTS -> new NodeExistsException(path, "The znode" + at + " exists already");
+            case NODE_EXISTS -> new NodeExistsException(path, "The znode" + at + " already exists");
             case BAD_VERSION ->
                 new BadVersionException(
-                        path, "The znode" + at + " has another version than expected: it was changed in the meantime");
+                        path, "The znode" + at + " does not have the expected version: it has been changed");
             case NOT_EMPTY -> new NotEmptyException(path, "The znode" + at + " has children");
             case NO_CHILDREN_FOR_EPHEMERALS ->
                 new NoChildrenForEphemeralsException(

@@ -62,7 +62,7 @@ public final class ZnodePath {
         String problem = problem(path);
         if (problem != null || path == null) {
             throw new BadArgumentsException(
-                    path, "The path \"" + path + "\" " + problem + ". Write it like /app/orders");
+                    path, "The path \"" + path + "\" " + problem + ". A valid path looks like /app/orders");
         }
         return path;
     }

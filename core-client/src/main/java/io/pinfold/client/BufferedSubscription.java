@@ -96,7 +96,7 @@ final class BufferedSubscription<T> implements Flow.Subscription {
                 return;
             }
             if (more <= 0) {
-                fail(new IllegalArgumentException("Wanted a positive number of events, got " + more));
+                fail(new IllegalArgumentException("Expected a positive number of events, got " + more));
                 return;
             }
             wanted = wanted + more < 0 ? Long.MAX_VALUE : wanted + more;

@@ -47,7 +47,7 @@ final class CallFailures {
     PinfoldException unknownOutcome(String path, Loss why, int setbacks, long startNanos) {
         String what = switch (why) {
             case CONNECTION -> "the connection was lost";
-            case DEADLINE -> "the operation timeout passed";
+            case DEADLINE -> "the operation timed out";
             case SESSION -> "the session expired";
             case CLOSED -> "the client was closed";
             case AUTH -> "the server refused the credentials";
@@ -65,7 +65,7 @@ final class CallFailures {
             case CONNECTION ->
                 new ConnectionLostException(
                         path,
-                        "The call on " + path + " had no effect, and the retry policy does not repeat it: "
+                        "The call on " + path + " had no effect, and the retry policy does not retry it: "
                                 + sessionNotifier.trouble() + describe(setbacks, startNanos));
             case DEADLINE -> timedOut(path, describe(setbacks, startNanos));
             case SESSION ->
@@ -112,8 +112,9 @@ final class CallFailures {
         if (tooLong.size() < MOST_TOO_LONG && tooLong.add(path)) {
             LOG.warn("reply-too-long client={} path={} bytes={} limit={}", settings.name(), path, length, longest);
         }
-        String what = "The reply to the call on " + path + " takes " + length + " bytes, and this client accepts "
-                + longest + " at most. Raise the limit with ClientBuilder.maxReplyBytes, or keep less there";
+        String what =
+                "The reply to the call on " + path + " takes " + length + " bytes, but this client accepts at most "
+                        + longest + " bytes. Raise the limit with ClientBuilder.maxReplyBytes, or store less data";
         return isRead ? new BadArgumentsException(path, what) : new OutcomeUnknownException(path, what);
     }
 }

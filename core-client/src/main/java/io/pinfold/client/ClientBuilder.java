@@ -192,7 +192,7 @@ public final class ClientBuilder {
      */
     public ClientBuilder maxRequestBytes(int bytes) {
         if (bytes < 1024) {
-            throw new BadArgumentsException(null, "The longest request must be at least 1024 bytes, not " + bytes);
+            throw new BadArgumentsException(null, "The maximum request size must be at least 1024 bytes, not " + bytes);
         }
         this.maxRequestBytes = bytes;
         return this;
@@ -210,7 +210,7 @@ public final class ClientBuilder {
      */
     public ClientBuilder maxReplyBytes(int bytes) {
         if (bytes < 1024) {
-            throw new BadArgumentsException(null, "The longest reply must be at least 1024 bytes, not " + bytes);
+            throw new BadArgumentsException(null, "The maximum reply size must be at least 1024 bytes, not " + bytes);
         }
         this.maxReplyBytes = bytes;
         return this;
@@ -298,7 +298,7 @@ public final class ClientBuilder {
     public ClientBuilder closeAtShutdown(Duration grace) {
         if (grace.isNegative()) {
             throw new BadArgumentsException(
-                    null, "The grace period at shutdown must not be negative, as " + grace + " is");
+                    null, "The grace period at shutdown must not be negative (got " + grace + ")");
         }
         this.shutdownGrace = grace;
         return this;
@@ -317,8 +317,8 @@ public final class ClientBuilder {
         if (sessionId == 0 || password.length != FrameLimits.PASSWORD_BYTES) {
             throw new BadArgumentsException(
                     null,
-                    "A session has an id other than 0 and a password of " + FrameLimits.PASSWORD_BYTES
-                            + " bytes, not of " + password.length);
+                    "A session needs a non-zero ID and a password of " + FrameLimits.PASSWORD_BYTES + " bytes, not "
+                            + password.length);
         }
         this.resumed = new ClientSettings.Resumed(sessionId, password.clone());
         return this;
@@ -364,7 +364,7 @@ public final class ClientBuilder {
 
     private static Duration positive(String what, Duration value) {
         if (value.isNegative() || value.isZero()) {
-            throw new BadArgumentsException(null, "The " + what + " must be more than zero, not " + value);
+            throw new BadArgumentsException(null, "The " + what + " must be positive, not " + value);
         }
         return value;
     }

@@ -234,7 +234,7 @@ final class ClientCore {
             }
         });
         if (!awaitWork(work -> true, startNanos + STOP_TIMEOUT.toNanos())) {
-            active.giveUp(work -> true, "the session ends, so another process may get the lease");
+            active.giveUp(work -> true, "the session is ending, so another process may get the lease");
             active.remove(work -> true);
         }
         try {
@@ -368,8 +368,8 @@ final class ClientCore {
             Throwable where = new Throwable("The callback is blocked here");
             where.setStackTrace(blocked.getStackTrace());
             LOG.warn(
-                    "callback-blocked client={} reason=a callback keeps all later ones waiting, perhaps because it"
-                            + " waits for a later one. Do slow work in a thread of your own",
+                    "callback-blocked client={} reason=a callback is blocking all later ones, perhaps because it"
+                            + " waits for one of them. Move slow work to your own thread",
                     settings.name(),
                     where);
         }

@@ -146,7 +146,7 @@ final class CompoundCreate extends CompoundCall<Created> {
             fail(
                     ephemeral
                             ? new SessionExpiredException(
-                                    path, "The session expired, and what was created in it is gone")
+                                    path, "The session expired, and its ephemeral znodes are gone")
                             : unknown());
         } else if (loss == Loss.CLOSED || loss == Loss.AUTH) {
             fail(ephemeral ? why : unknown());

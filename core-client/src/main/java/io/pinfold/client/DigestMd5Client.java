@@ -60,7 +60,7 @@ final class DigestMd5Client implements SaslExchange, CallbackHandler {
             return current.isComplete() ? null : next;
         } catch (SaslException | IllegalStateException e) {
             if (supplierFailure != null) {
-                throw new Refused("the supplier of the password failed: " + supplierFailure, supplierFailure);
+                throw new Refused("the password supplier failed: " + supplierFailure, supplierFailure);
             }
             throw new Refused(
                     "the server does not know the password, or sent a malformed challenge: " + e.getMessage(), e);

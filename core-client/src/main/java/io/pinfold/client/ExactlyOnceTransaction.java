@@ -149,7 +149,7 @@ final class ExactlyOnceTransaction extends CompoundCall<Optional<List<OpResult>>
             fail(new OutcomeUnknownException(
                     transaction.path(),
                     "The transaction on " + transaction.path()
-                            + " was sent, its answer was lost, and it could not be settled: " + failure.getMessage()));
+                            + " was sent, its answer was lost, and its outcome is unknown: " + failure.getMessage()));
         } else if (found != null) {
             succeed(Optional.empty());
         } else {

@@ -54,7 +54,7 @@ final class FlightEvents {
     @Name("io.pinfold.Watch")
     @Label("Watch")
     @Category("Pinfold")
-    @Description("A watcher was told of a change")
+    @Description("A watcher was notified of a change")
     @StackTrace(false)
     static final class WatchedEvent extends Event {
         @Label("Type")
@@ -64,7 +64,7 @@ final class FlightEvents {
         String path = "";
 
         @Label("Waited")
-        @Description("From the arrival of the event until the watcher's turn")
+        @Description("From the arrival of the event until the watcher was called")
         @Timespan
         long waited;
 
@@ -95,7 +95,7 @@ final class FlightEvents {
     @Name("io.pinfold.LeaseWait")
     @Label("Lease Wait")
     @Category("Pinfold")
-    @Description("The wait for a lock, an election or another place in a queue ended")
+    @Description("The wait for a lock, an election or another lease ended")
     @StackTrace(false)
     static final class LeaseWaitEvent extends Event {
         @Label("Path")

@@ -147,8 +147,8 @@ final class PendingCall<T> extends CallbackFuture<T> implements Call, Runnable {
         if (length > longest) {
             future.completeExceptionally(new BadArgumentsException(
                     path,
-                    "The request on " + path + " takes " + length + " bytes, and servers accept " + longest
-                            + " at most. Compress or split the data, or store it elsewhere"));
+                    "The request on " + path + " takes " + length + " bytes, but servers accept at most " + longest
+                            + " bytes. Compress or split the data, or store it elsewhere"));
         }
         return length <= longest;
     }
@@ -250,7 +250,7 @@ final class PendingCall<T> extends CallbackFuture<T> implements Call, Runnable {
         RetryPolicy.Attempt attempt = new RetryPolicy.Attempt(attempts, elapsed, ErrorCode.CONNECTION_LOSS, random);
         return UserCode.call(() -> Objects.requireNonNull(retry.delay(attempt), "The retry policy returned null"))
                 .exceptionally(thrown -> {
-                    LOG.error("retry-policy-failed path={} reason=the call is not tried again", path, thrown);
+                    LOG.error("retry-policy-failed path={} reason=the call is not retried", path, thrown);
                     policyFailure = thrown;
                     return Optional.empty();
                 })

@@ -529,7 +529,7 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
     private AsyncClient callsIn(Session session, CallbackExecutor callbacks) {
         requireNonNull(session, "session");
         if (!(session instanceof LiveSession owner)) {
-            throw new BadArgumentsException(null, "Calls can be bound to sessions of this client, not to " + session);
+            throw new BadArgumentsException(null, "Expected a session of this client, not " + session);
         }
         return new AsyncCalls(core, chroot, owner, callbacks, callbacks);
     }

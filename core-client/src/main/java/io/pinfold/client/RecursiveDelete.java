@@ -35,7 +35,7 @@ final class RecursiveDelete {
 
     void delete(String top) {
         if (KEPT.contains(ZnodePath.check(top))) {
-            throw new BadArgumentsException(top, top + " is not deleted; name a znode below it");
+            throw new BadArgumentsException(top, top + " cannot be deleted; specify a znode below it");
         }
         try {
             deleteInRounds(top);
@@ -44,7 +44,7 @@ final class RecursiveDelete {
             if (mayHaveDeleted && Thread.currentThread().isInterrupted()) {
                 throw new OutcomeUnknownException(
                         top,
-                        "The thread was interrupted while it deleted " + top + "; a part of it or all may be deleted");
+                        "The thread was interrupted while it deleted " + top + "; some or all of it may be deleted");
             }
             throw e;
         }

@@ -33,7 +33,7 @@ public interface RetryPolicy {
      */
     static RetryPolicy exponential(Duration base, Duration max) {
         if (base.isNegative() || base.isZero() || max.compareTo(base) < 0) {
-            throw new IllegalArgumentException("Wanted 0 < base <= max, got base " + base + " and max " + max);
+            throw new IllegalArgumentException("Expected 0 < base <= max, got base " + base + " and max " + max);
         }
         long baseNanos = Blocking.toNanos(base);
         long maxNanos = Blocking.toNanos(max);

@@ -44,13 +44,13 @@ final class ServerErrorMapper {
 
     private static String permission(OpCode op, String path) {
         if (op.isCreate()) {
-            return "create " + path + ": that takes CREATE on its parent " + ZnodePath.parent(path);
+            return "create " + path + ": that requires CREATE on its parent " + ZnodePath.parent(path);
         }
         return switch (op) {
-            case DELETE -> "delete " + path + ": that takes DELETE on its parent " + ZnodePath.parent(path);
-            case SET_DATA -> "change " + path + ": that takes WRITE";
-            case SET_ACL -> "change the access control of " + path + ": that takes ADMIN";
-            case GET_DATA, GET_CHILDREN, GET_CHILDREN2 -> "read " + path + ": that takes READ";
+            case DELETE -> "delete " + path + ": that requires DELETE on its parent " + ZnodePath.parent(path);
+            case SET_DATA -> "change " + path + ": that requires WRITE";
+            case SET_ACL -> "change the access control of " + path + ": that requires ADMIN";
+            case GET_DATA, GET_CHILDREN, GET_CHILDREN2 -> "read " + path + ": that requires READ";
             default -> "do this on " + path;
         };
     }

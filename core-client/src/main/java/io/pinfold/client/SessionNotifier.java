@@ -117,7 +117,7 @@ final class SessionNotifier implements SessionEvents {
     }
 
     AuthFailedException authFailed(@Nullable String path) {
-        return new AuthFailedException(path, "The client has ended, because " + end);
+        return new AuthFailedException(path, "The client has stopped, because " + end);
     }
 
     Subscription listen(SessionListener listener, CallbackExecutor callbacks) {
@@ -174,8 +174,8 @@ final class SessionNotifier implements SessionEvents {
         if (current.cutsMargin() && !marginLogged) {
             marginLogged = true;
             LOG.warn(
-                    "lease-margin-cut client={} margin={} reason=it is more than half of the session's timeout, so"
-                            + " half is kept",
+                    "lease-margin-cut client={} margin={} reason=it exceeds half of the session timeout, so"
+                            + " half is used",
                     settings.name(),
                     String.valueOf(settings.leaseMargin()));
         }

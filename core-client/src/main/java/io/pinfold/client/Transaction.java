@@ -84,7 +84,7 @@ final class Transaction {
             codes.add(code);
         }
         if (failed < 0) {
-            throw new MalformedFrameException("A transaction failed in none of its operations");
+            throw new MalformedFrameException("A transaction failed, but no operation did");
         }
         String path = ops.get(failed).path();
         return new TransactionFailedException(

@@ -52,7 +52,7 @@ public final class UserCode {
         try {
             callback.run();
         } catch (Throwable failure) {
-            LOG.error("callback-failed reason=a listener threw this exception; later calls go on", failure);
+            LOG.error("callback-failed reason=a listener threw this exception; later callbacks still run", failure);
         }
     }
 

@@ -259,8 +259,8 @@ final class EphemeralNodeMaintainer {
             end(new NodeExistsException(
                     path,
                     stat.isEphemeral()
-                            ? "The znode of another client exists at " + path
-                            : "A persistent znode exists at " + path + ", which no process has. Delete it"));
+                            ? "Another client owns the znode " + path
+                            : "A persistent znode exists at " + path + ", which no session owns. Delete it"));
         } else {
             disown();
             outcome.occupied();

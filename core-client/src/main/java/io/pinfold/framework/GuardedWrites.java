@@ -136,7 +136,7 @@ public final class GuardedWrites {
             return cause;
         }
         if (failed.failedOp() == 0) {
-            return failed.code() == ErrorCode.NO_NODE ? lost("is not held any more") : cause;
+            return failed.code() == ErrorCode.NO_NODE ? lost("is no longer held") : cause;
         }
         List<ErrorCode> codes = failed.codes();
         return new TransactionFailedException(

@@ -322,7 +322,7 @@ public final class PendingAcquire<T> {
         } catch (TimeoutException e) {
             PinfoldException why = refusal;
             LOG.warn(
-                    "acquire-unanswered path={} waited-ms={} reason={}; the attempt goes on",
+                    "acquire-unanswered path={} waited-ms={} reason={}; still trying",
                     path,
                     Duration.ofNanos(timeoutNanos).toMillis(),
                     why == null ? "no server has answered yet" : why.getMessage());

@@ -43,7 +43,7 @@ public record PlaceNames(String marker) {
     public PlaceNames {
         if (marker.chars().allMatch(character -> character >= '0' && character <= '9')) {
             throw new IllegalArgumentException(
-                    "Wanted a marker with another character than digits, such as \"lock-\", got \"" + marker + "\"");
+                    "Expected a marker with a non-digit character, such as \"lock-\", got \"" + marker + "\"");
         }
     }
 

@@ -52,7 +52,7 @@ public interface Ranking {
      */
     static Ranking firstOf(PlaceNames names, int limit) {
         if (limit < 1) {
-            throw new IllegalArgumentException("Wanted a limit of at least 1, got " + limit);
+            throw new IllegalArgumentException("Expected a limit of at least 1, got " + limit);
         }
         return (own, children) -> {
             List<String> queue = names.inOrder(children);

@@ -60,12 +60,12 @@ public final class SharedFuture<T> extends CompletableFuture<T> {
 
     @Override
     public void obtrudeValue(T value) {
-        throw new UnsupportedOperationException("Other callers use this future, too");
+        throw new UnsupportedOperationException("This future is shared with other callers");
     }
 
     @Override
     public void obtrudeException(Throwable failure) {
-        throw new UnsupportedOperationException("Other callers use this future, too");
+        throw new UnsupportedOperationException("This future is shared with other callers");
     }
 
     @Override

@@ -448,7 +448,7 @@ public final class WatchedTree implements AutoCloseable {
     }
 
     private PinfoldException endOf() {
-        return new ClientClosedException(options.root(), "The copy of " + options.root() + " is closed");
+        return new ClientClosedException(options.root(), "The watched tree " + options.root() + " is closed");
     }
 
     private static @Nullable NodeChange change(@Nullable Node before, @Nullable Node after) {

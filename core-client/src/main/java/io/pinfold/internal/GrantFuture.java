@@ -128,7 +128,7 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
                 && abandoned.getAndSet(false)) {
             T grant = super.join();
             obtrudeException(
-                    new CancellationException("The grant was released, because nobody was left to receive it"));
+                    new CancellationException("The lease was released, because no stage was left to receive it"));
             release.accept(grant);
         }
     }

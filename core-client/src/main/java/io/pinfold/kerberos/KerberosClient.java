@@ -79,7 +79,7 @@ public final class KerberosClient implements SaslExchange {
             byte[] next = current.evaluateChallenge(challenge);
             return next == null ? NOTHING : next;
         } catch (SaslException | IllegalStateException e) {
-            throw new Refused("the server could not prove who it is: " + KerberosTickets.reason(e), e);
+            throw new Refused("the server could not prove its identity: " + KerberosTickets.reason(e), e);
         }
     }
 
@@ -135,7 +135,7 @@ public final class KerberosClient implements SaslExchange {
                     Map.of(),
                     null);
             if (begun == null) {
-                throw new SaslException("this Java has no " + MECHANISM);
+                throw new SaslException("this JVM has no " + MECHANISM);
             }
             return new Beginning(begun, begun.evaluateChallenge(NOTHING), null);
         });

@@ -145,9 +145,7 @@ public final class KerberosTickets implements AutoCloseable {
             failure = e;
         }
         if (former == null || old == null || !old.isRenewable()) {
-            throw failure == null
-                    ? new LoginException("the ticket ends, and nobody has renewed it with kinit")
-                    : failure;
+            throw failure == null ? new LoginException("the ticket is expiring; renew it with kinit") : failure;
         }
         try {
             old.refresh();

@@ -71,7 +71,7 @@ public final class LeaseTracker {
         }
 
         private String line() {
-            return frame == null ? "a line that this busy client records only from now on" : frame.toString();
+            return frame == null ? "an unknown line (call sites are recorded from now on)" : frame.toString();
         }
     }
 
@@ -169,7 +169,7 @@ public final class LeaseTracker {
                 LOG.warn(
                         "lock-held-by-waiter path={} reason=a thread waits at {} while its own lease from {} is open."
                                 + " The lock is not reentrant: close that lease first, or use asJavaLock()."
-                                + " All is well if another thread will close it",
+                                + " Ignore this if another thread will close it",
                         lease.path,
                         wait.caller.line(),
                         lease.caller.line());

@@ -79,7 +79,7 @@ public final class MistakeLog {
         if (left > text.length()) {
             System.err.print(text); // at once, so that the lines of several threads do not mix
         } else if (left > 0) {
-            System.err.println("Pinfold: further warnings are left out. Add a provider for SLF4J to get all of them");
+            System.err.println("Pinfold: further warnings are suppressed. Add an SLF4J provider to see all of them");
         }
     }
 

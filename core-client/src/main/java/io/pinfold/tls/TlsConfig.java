@@ -248,7 +248,7 @@ public final class TlsConfig {
      */
     public TlsConfig withProtocols(List<String> names) {
         if (names.isEmpty() || !List.of("TLSv1.3", "TLSv1.2").containsAll(names)) {
-            throw new IllegalArgumentException("The versions " + names + " are not some of TLSv1.3 and TLSv1.2");
+            throw new IllegalArgumentException("The TLS versions " + names + " must be TLSv1.3, TLSv1.2 or both");
         }
         return change(draft -> draft.protocols = List.copyOf(names));
     }

@@ -232,7 +232,7 @@ public final class JuteReader {
         int from = position;
         if (count > limit - from) {
             throw new MalformedFrameException(
-                    "The record ends early: " + count + " bytes wanted, " + (limit - from) + " left");
+                    "The record ends early: " + count + " bytes expected, " + (limit - from) + " left");
         }
         position = from + count;
         return from;

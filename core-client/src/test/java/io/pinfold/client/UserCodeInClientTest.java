@@ -118,7 +118,7 @@ class UserCodeInClientTest {
 
         SaslExchange.Refused refused = assertThrows(SaslExchange.Refused.class, () -> login.answer(challenge));
 
-        assertTrue(refused.getMessage().contains("the supplier of the password failed"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("the password supplier failed"), refused.getMessage());
     }
 
     @Test

@@ -42,7 +42,7 @@ class MistakeLogTest {
         assertTrue(output.length < BYTES_OF_A_PIPE, output.length + " bytes");
         List<String> lines = new String(output, UTF_8).lines().toList();
         assertEquals(
-                "Pinfold: further warnings are left out. Add a provider for SLF4J to get all of them",
+                "Pinfold: further warnings are suppressed. Add an SLF4J provider to see all of them",
                 lines.get(lines.size() - 1));
     }
 }

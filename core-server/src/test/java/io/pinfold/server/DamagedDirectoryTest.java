@@ -214,7 +214,7 @@ class DamagedDirectoryTest {
         Directories.flip(directory(victim).resolve("metadata-a"), 21);
         Directories.flip(directory(victim).resolve("metadata-b"), 21);
 
-        refuses("may have forgotten a vote; empty the directory, and the member learns everything anew");
+        refuses("may have forgotten a vote; empty the directory, and the member copies all data");
 
         Directories.empty(directory(victim));
         comesBackKnowingEverything(victim);
@@ -227,7 +227,7 @@ class DamagedDirectoryTest {
         Directories.flip(directory(victim).resolve("identity-a"), 21);
         Directories.flip(directory(victim).resolve("identity-b"), 21);
 
-        refuses("both copies of the identity", "empty the directory, and the member learns everything anew");
+        refuses("both copies of the identity", "empty the directory, and the member copies all data");
 
         Directories.empty(directory(victim));
         comesBackKnowingEverything(victim);
@@ -270,7 +270,7 @@ class DamagedDirectoryTest {
         Files.move(directory(victim), dir.resolve("kept"));
         Files.move(directory(other), directory(victim));
 
-        refuses("belongs to member " + other + ", not to member " + victim + "; correct the number of the member or");
+        refuses("belongs to member " + other + ", not to member " + victim + "; correct the server ID or");
 
         Files.move(directory(victim), directory(other));
         Files.move(dir.resolve("kept"), directory(victim));

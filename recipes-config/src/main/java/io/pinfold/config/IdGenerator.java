@@ -56,7 +56,7 @@ public final class IdGenerator implements AutoCloseable {
      */
     public static IdGenerator blocksOf(int blockSize, RecipeClient client, String path) {
         if (blockSize < 1) {
-            throw new IllegalArgumentException("The size of a block must be positive, not " + blockSize);
+            throw new IllegalArgumentException("The block size must be positive, not " + blockSize);
         }
         return new IdGenerator(DistributedCounter.at(client, path), blockSize);
     }

@@ -14,8 +14,7 @@ record KeyPaths(String root) {
         if (key.startsWith("/")) {
             throw new BadArgumentsException(
                     root,
-                    "The key \"" + key + "\" starts with '/', but keys are relative to " + root
-                            + ". Leave out the slash");
+                    "The key \"" + key + "\" starts with '/', but keys are relative to " + root + ". Remove the slash");
         }
         return key.isEmpty() ? root : ZnodePath.check(root.equals(ZnodePath.ROOT) ? '/' + key : root + '/' + key);
     }

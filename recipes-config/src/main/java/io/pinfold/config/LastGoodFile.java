@@ -94,7 +94,7 @@ final class LastGoodFile {
             if (other.file.equals(file) && !other.keys.root().equals(keys.root())) {
                 OPEN.remove(this);
                 throw new IllegalArgumentException("The configuration of " + keys.root() + " cannot be saved in " + file
-                        + ", which has that of " + other.keys.root() + ". Give each configuration a file of its own");
+                        + ", which belongs to " + other.keys.root() + ". Give each configuration a file of its own");
             }
         }
     }

@@ -141,7 +141,7 @@ public final class Migrations {
             for (String name : names) {
                 if (later.contains(name) && missing != null) {
                     throw new IllegalStateException("The step " + missing + " is missing, and comes before " + name
-                            + ", which was made already at " + path + ". Add new steps at the end");
+                            + ", which was already applied at " + path + ". Add new steps at the end");
                 }
                 missing = later.contains(name) ? null : missing == null ? name : missing;
             }
@@ -164,7 +164,7 @@ public final class Migrations {
                 String found = text(node);
                 if (!found.startsWith(print)) {
                     throw new IllegalStateException(
-                            "The changes of the step " + name + " differ from those that were made, according to "
+                            "The changes of the step " + name + " differ from those that were applied, according to "
                                     + marker + ". Put new changes into a new step");
                 }
                 return found.equals(mine);

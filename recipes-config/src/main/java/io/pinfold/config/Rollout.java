@@ -162,7 +162,7 @@ public final class Rollout<T> {
         if (cause instanceof TransactionFailedException refused
                 && (refused.code() == ErrorCode.BAD_VERSION || refused.code() == ErrorCode.NO_NODE)) {
             return new BadVersionException(
-                    staged, path + " or its staged value has been changed at the same time. Nothing was changed");
+                    staged, path + " or its staged value was changed concurrently. Nothing was changed");
         }
         return cause;
     }

@@ -90,7 +90,7 @@ class MigrationsTest extends RecipeScene {
         Migrations another = Migrations.at(client, path).step("1", List.of(Op.delete(path + "-data")));
         assertTrue(assertThrows(IllegalStateException.class, another::run)
                 .getMessage()
-                .contains("The changes of the step 1 differ from those that were made"));
+                .contains("The changes of the step 1 differ from those that were applied"));
         Migrations late = Migrations.at(client, path)
                 .step("0", List.of(Op.delete(path + "-data")))
                 .step("1", List.of(set("1")));

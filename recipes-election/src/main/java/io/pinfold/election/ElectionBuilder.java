@@ -35,7 +35,7 @@ public final class ElectionBuilder {
         this.client = requireNonNull(client, () -> "The client for " + path + " is null");
         this.path = ZnodePath.check(path);
         this.failureListener = failure -> LOG.error(
-                "election-body-failed path={} reason=the leader resigns, pauses and campaigns again", path, failure);
+                "election-body-failed path={} reason=the leader resigns, backs off and rejoins", path, failure);
     }
 
     /**
@@ -46,7 +46,7 @@ public final class ElectionBuilder {
      */
     public ElectionBuilder candidate(String id) {
         if (id.isEmpty() || id.indexOf('\0') >= 0) {
-            throw new IllegalArgumentException("The name of a candidate must not be empty or contain the character 0");
+            throw new IllegalArgumentException("The name of a candidate must not be empty or contain a NUL character");
         }
         this.candidate = id;
         return this;
@@ -96,7 +96,7 @@ public final class ElectionBuilder {
      */
     public ElectionBuilder revokeOn(LeaseState state) {
         if (state != LeaseState.LOST && state != LeaseState.UNCERTAIN) {
-            throw new IllegalArgumentException("A leadership can be revoked on LOST or UNCERTAIN, not on " + state);
+            throw new IllegalArgumentException("Leadership can be revoked only on LOST or UNCERTAIN, not on " + state);
         }
         this.revokeOn = state;
         return this;

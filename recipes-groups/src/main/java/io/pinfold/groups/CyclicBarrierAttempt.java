@@ -152,7 +152,7 @@ final class CyclicBarrierAttempt {
         Optional<Node> barrier = now.get(path);
         // If the barrier was deleted and created again, the own znode is gone.
         if (barrier.isEmpty() || round >= 0 && barrier.get().stat().czxid() != barrierCzxid) {
-            fail(new NoNodeException(path, "Somebody deleted the barrier " + path));
+            fail(new NoNodeException(path, "Another client deleted the barrier " + path));
             return;
         }
         RoundState state;

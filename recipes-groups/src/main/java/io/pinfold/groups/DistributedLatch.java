@@ -89,7 +89,7 @@ public final class DistributedLatch {
                 .thenCompose(made -> made ? CompletableFuture.completedFuture(wanted) : read(async, path));
         return Failures.unwrapped(stored.thenApply(text -> {
             if (!text.equals(wanted)) {
-                throw new IllegalStateException(path + " is not a latch for " + count + " names: its data are \"" + text
+                throw new IllegalStateException(path + " is not a latch for " + count + " names: its data is \"" + text
                         + "\". All processes must open it with the same count");
             }
             return new DistributedLatch(client, path, count);
@@ -195,7 +195,7 @@ public final class DistributedLatch {
         });
         CompletableFuture<Void> open = Failures.unwrapped(ended.thenAccept(snapshot -> {
             if (isGone(snapshot)) {
-                throw new NoNodeException(path, "Somebody deleted the latch " + path);
+                throw new NoNodeException(path, "Another client deleted the latch " + path);
             }
         }));
         open.whenComplete((done, failure) -> tree.close());

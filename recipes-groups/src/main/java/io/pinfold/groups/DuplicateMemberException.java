@@ -9,8 +9,8 @@ public final class DuplicateMemberException extends IllegalStateException {
 
     DuplicateMemberException(String id, String path) {
         super("Another member has the id " + id + ": " + path
-                + " exists. If it belongs to a process that was killed, wait for the end of its session with"
-                + " a timeout");
+                + " exists. If it belongs to a process that was killed, join with a timeout to wait until its"
+                + " session ends");
         this.id = id;
     }
 

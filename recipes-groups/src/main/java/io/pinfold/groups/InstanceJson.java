@@ -103,7 +103,7 @@ final class InstanceJson implements Codec<ServiceInstance> {
     public ServiceInstance decode(byte[] bytes) {
         try (JsonParser json = JSON.createParser(bytes)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
-                throw new IllegalArgumentException("The data are not a JSON object");
+                throw new IllegalArgumentException("The data is not a JSON object");
             }
             Fields found = new Fields();
             while (json.nextToken() == JsonToken.FIELD_NAME) {

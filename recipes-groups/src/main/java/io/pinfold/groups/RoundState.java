@@ -20,7 +20,7 @@ record RoundState(long round, char last) {
     static RoundState of(byte @Nullable [] data) {
         String text = data == null ? "" : new String(data, StandardCharsets.US_ASCII);
         if (!text.matches("\\d{1,18}( [TB])?")) {
-            throw new IllegalStateException("its data are not those of a cyclic barrier: \"" + text + '"');
+            throw new IllegalStateException("its data does not describe a cyclic barrier: \"" + text + '"');
         }
         int space = text.indexOf(' ');
         return space < 0

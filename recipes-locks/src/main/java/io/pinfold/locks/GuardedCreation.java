@@ -105,7 +105,7 @@ final class GuardedCreation {
     }
 
     private LeaseLostException guardLost() {
-        return new LeaseLostException(guard.path(), "The lease " + guard.path() + " is no longer in place");
+        return new LeaseLostException(guard.path(), "The lease " + guard.path() + " no longer exists");
     }
 
     private CompletableFuture<Made> resolveOutcome() {

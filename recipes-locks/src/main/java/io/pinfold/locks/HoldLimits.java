@@ -59,7 +59,7 @@ record HoldLimits(@Nullable Duration longest, @Nullable Duration alarmAfter, Con
 
     private static Duration positive(Duration time) {
         if (time.isNegative() || time.isZero()) {
-            throw new IllegalArgumentException("The time must be positive, not " + time);
+            throw new IllegalArgumentException("The duration must be positive, not " + time);
         }
         return time;
     }

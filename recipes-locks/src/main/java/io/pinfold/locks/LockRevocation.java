@@ -47,7 +47,7 @@ record LockRevocation(RecipeClient client, String directory) {
 
     private AsyncClient calls(LockPlace place) {
         if (!ZnodePath.parent(place.path()).equals(directory)) {
-            throw new IllegalArgumentException("The place " + place.path() + " does not belong to " + directory);
+            throw new IllegalArgumentException("The lock node " + place.path() + " does not belong to " + directory);
         }
         return client.async(new SerialExecutor(client.runtime().callbackExecutor()));
     }

@@ -116,7 +116,7 @@ record CuratorLayout(CuratorQueueKind kind, String root, String claims) implemen
             byte opcode = in.get();
             int length = in.getInt();
             if (version != VERSION || opcode != ITEM || length < 0 || length > in.remaining() - 1) {
-                throw new IllegalArgumentException("The data are not those of one item of a Curator queue");
+                throw new IllegalArgumentException("The data is not a single item of a Curator queue");
             }
             byte[] payload = new byte[length];
             in.get(payload);
@@ -126,7 +126,7 @@ record CuratorLayout(CuratorQueueKind kind, String root, String claims) implemen
             }
             return payload;
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("The data of the item are incomplete", e);
+            throw new IllegalArgumentException("The item's data is truncated", e);
         }
     }
 

@@ -90,7 +90,7 @@ public enum CuratorQueueKind {
     private void refuse(boolean wanted, String feature) {
         if (wanted) {
             throw new IllegalArgumentException(
-                    "Curator queues of kind " + this + " do not support " + feature + ": put the item without");
+                    "Curator queues of kind " + this + " do not support " + feature + ": omit that option");
         }
     }
 }

@@ -64,12 +64,11 @@ record Envelope(
             int format = in.readUnsignedByte();
             if (format != FORMAT) {
                 throw new IllegalArgumentException(
-                        "The data are not those of a work queue's item: they begin with byte " + format + ", not "
-                                + FORMAT);
+                        "The data is not a work queue item: it begins with byte " + format + ", not " + FORMAT);
             }
             return new Envelope(readText(in), readText(in), in.readInt(), readText(in), in.readAllBytes());
         } catch (IOException e) {
-            throw new IllegalArgumentException("The data of the item are incomplete", e);
+            throw new IllegalArgumentException("The item's data is truncated", e);
         }
     }
 

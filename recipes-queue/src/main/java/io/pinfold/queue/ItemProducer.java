@@ -463,8 +463,9 @@ final class ItemProducer {
             waiting.remove(pending);
             pending.done.completeExceptionally(new OutcomeUnknownException(
                     context.layout().root(),
-                    "Item " + pending.id + " may be in " + context.layout().root()
-                            + " or not: the reply was lost, and the producer's znode " + mark.path()
+                    "Item " + pending.id + " may or may not be in "
+                            + context.layout().root()
+                            + ": the reply was lost, and the producer's znode " + mark.path()
                             + " could not be read or written, or was deleted"));
         }
         idle();

@@ -75,12 +75,12 @@ final class PutSubmitter<T> {
         boolean tooMany = maxItems > 0 && items.size() > maxItems;
         if (items.isEmpty() || tooMany) {
             throw new IllegalArgumentException("Cannot put " + items.size() + " items at once into "
-                    + root + ": a put has at least 1 item"
+                    + root + ": a put needs at least 1 item"
                     + (maxItems > 0 ? " and at most " + maxItems : ""));
         }
         if (options.dedupKey() != null) {
             throw new IllegalArgumentException(
-                    "Items that are put together cannot have a dedup key: put each by itself, or omit "
+                    "Items that are put together cannot have a dedup key: put them one by one, or omit "
                             + options.dedupKey());
         }
     }
@@ -103,9 +103,9 @@ final class PutSubmitter<T> {
             throw new BadArgumentsException(
                     root,
                     "Cannot put " + what + " of " + bytes + " bytes into "
-                            + root + ": one transaction takes " + MAX_BYTES + " bytes at most, "
+                            + root + ": a transaction holds at most " + MAX_BYTES + " bytes, including "
                             + OVERHEAD
-                            + " for each further item included");
+                            + " for each additional item");
         }
         Envelope first = Envelope.of(options, payloads.get(0));
         List<PendingPut.Part> others = payloads.stream()
@@ -118,8 +118,9 @@ final class PutSubmitter<T> {
         if (pending.bytes() > MAX_BYTES + MAX_KEY_BYTES) {
             throw new BadArgumentsException(
                     root,
-                    "Cannot put " + pending.bytes() + " bytes into " + root + ", keys included: one transaction takes "
-                            + (MAX_BYTES + MAX_KEY_BYTES) + " at most. Use shorter keys");
+                    "Cannot put " + pending.bytes() + " bytes into " + root
+                            + ", including keys: a transaction holds at most " + (MAX_BYTES + MAX_KEY_BYTES)
+                            + " bytes. Use shorter keys");
         }
         if (maxBytes > 0 && pending.bytes() > maxBytes) {
             throw new BadArgumentsException(
@@ -142,7 +143,7 @@ final class PutSubmitter<T> {
             throw new OutcomeUnknownException(
                     root,
                     "The thread was interrupted after item " + pending.id + " was sent to " + root
-                            + ": it may be in the queue or not");
+                            + ": it may or may not be in the queue");
         }
     }
 

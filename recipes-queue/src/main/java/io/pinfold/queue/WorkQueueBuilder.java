@@ -92,7 +92,7 @@ public final class WorkQueueBuilder<T> {
     public WorkQueueBuilder<T> handlingTimeout(Duration limit) {
         if (limit.isNegative() || limit.isZero()) {
             throw new IllegalArgumentException(
-                    "handlingTimeout must be positive, not " + limit + ": leave it out for no limit");
+                    "handlingTimeout must be positive, not " + limit + ": omit it for no limit");
         }
         this.handlingTimeout = limit;
         return this;

@@ -58,7 +58,7 @@ public final class CounterSample {
             for (int i = 0; i < 100; i++) {
                 added.add(bobs.addAsync(1));
             }
-            say.accept("fault", "bob's session ends while he adds 100 times 1");
+            say.accept("fault", "bob's session ends while he increments 100 times");
             endSession.accept(bob);
             long counted = 0;
             for (CompletableFuture<Long> each : added) {

@@ -76,7 +76,7 @@ public final class FencedTableSample {
             ResultSet row = database.createStatement().executeQuery("select amount from stock");
             check(row.next() && row.getInt(1) == 80, "what bob wrote is not overwritten");
         } catch (SQLException e) {
-            throw new IllegalStateException("The database fails", e);
+            throw new IllegalStateException("The database failed", e);
         }
         return "2 updates by holders, 1 late update that changed nothing.";
     }

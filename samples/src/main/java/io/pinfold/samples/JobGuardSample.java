@@ -72,10 +72,10 @@ public final class JobGuardSample {
 
             now.set(now.get().plus(Duration.ofDays(3)));
             int made = 0;
-            while (adas.runIfDue(run -> say.accept("ada", "makes up for " + run.slotBegin()))) {
+            while (adas.runIfDue(run -> say.accept("ada", "catches up on " + run.slotBegin()))) {
                 made++;
             }
-            check(made == 3, "missed nights are made up for");
+            check(made == 3, "missed nights are caught up");
         }
         return "each night was completed once.";
     }

@@ -110,7 +110,7 @@ public final class Sample {
                     (environment, say) -> IdsSample.run(environment.servers(), environment::endSession, say)),
             new Sample(
                     "chaos",
-                    "turns with a lock are counted while members, connections and sessions fail",
+                    "lock acquisitions are counted while members, connections and sessions fail",
                     Sample::chaos));
 
     private final String name;

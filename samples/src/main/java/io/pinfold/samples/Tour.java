@@ -67,7 +67,7 @@ public final class Tour {
         say.chapter("crowd", "three clients want the same lock " + TURNS + " times each");
         say.ok(crowd());
         failover();
-        say.chapter("latency", "one call after the other, over sockets, the servers in memory");
+        say.chapter("latency", "one call at a time, over sockets, with in-memory servers");
         measure();
         next();
     }
@@ -79,14 +79,14 @@ public final class Tour {
                 PinfoldClient bob = PinfoldClient.connect(environment.servers())) {
             ada.create(path, "100".getBytes(UTF_8));
             Node seen = ada.get(path);
-            say.tell("ada", "reads 100 in version " + seen.version());
+            say.tell("ada", "reads 100 at version " + seen.version());
             bob.set(path, "70".getBytes(UTF_8), seen.version());
             say.tell("bob", "sets 70; the version becomes " + bob.get(path).version());
             try {
                 ada.set(path, "90".getBytes(UTF_8), seen.version());
                 SampleFailure.unless(false, "a change with an outdated version is refused");
             } catch (BadVersionException e) {
-                say.tell("ada", "wants to set 90 in version " + seen.version() + " and is refused: " + e.code());
+                say.tell("ada", "tries to set 90 at version " + seen.version() + " and is rejected: " + e.code());
             }
             ada.multi(Op.create(log, "70 -> 60".getBytes(UTF_8)), Op.set(path, "60".getBytes(UTF_8), 1));
             say.tell("ada", "sets 60 and writes a log entry in one transaction");
@@ -118,7 +118,7 @@ public final class Tour {
         long micros = (System.nanoTime() - begin) / 1000 / (3 * TURNS);
         say.tell(
                 "crowd",
-                section.entries + " turns in order of arrival, " + micros + " us each; the last token was "
+                section.entries + " turns in order of arrival, " + micros + " microseconds each; the last token was "
                         + section.newestToken);
         SampleFailure.unless(section.entries.get() == 3 * TURNS, "every client gets all of its turns");
         SampleFailure.unless(section.overlaps.get() == 0, "a lock has one holder at a time, and tokens increase");
@@ -220,7 +220,7 @@ public final class Tour {
         say.heading("Next");
         say.line("  ./pinfold sample            one primitive at a time; each is one file to copy from");
         say.line("  ./pinfold server            a durable server on 127.0.0.1:2181, for any ZooKeeper client");
-        say.line("  README.md                   the lock in twelve lines, and how to add the dependency");
+        say.line("  README.md                   a first program with a lock, and how to add the dependency");
     }
 
     /** A critical section that detects a second thread inside. Thread-safe. */

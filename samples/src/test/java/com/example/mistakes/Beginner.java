@@ -66,8 +66,8 @@ final class Beginner {
                         }),
                 new Mistake(
                         "a URL as address",
-                        "The connect string \"http://*\" cannot be used: it begins with \"http://\"; leave that"
-                                + " out. Wanted: host:port,host:port/chroot",
+                        "The connect string \"http://*\" cannot be used: it begins with \"http://\"; remove that"
+                                + " prefix. Expected: host:port,host:port/chroot",
                         client -> PinfoldClient.connect("http://" + server)),
                 new Mistake(
                         "a forgotten close",
@@ -82,7 +82,7 @@ final class Beginner {
                         "acquired twice",
                         "lock-held-by-waiter path=/twice reason=a thread waits at *(Beginner.java:*) while its"
                                 + " own lease from *(Beginner.java:*) is open. The lock is not reentrant: close that lease"
-                                + " first, or use asJavaLock(). All is well if another thread will close it",
+                                + " first, or use asJavaLock(). Ignore this if another thread will close it",
                         client -> {
                             DistributedLock lock = DistributedLock.at(client, "/twice");
                             try (Lease outer = lock.acquire();
@@ -155,7 +155,7 @@ final class Beginner {
                         client -> DistributedSemaphore.builder(client, "/zero").permits(0)),
                 new Mistake(
                         "a session timeout of zero",
-                        "The session timeout must be more than zero, not PT0S",
+                        "The session timeout must be positive, not PT0S",
                         client -> PinfoldClient.builder(server)
                                 .sessionTimeout(Duration.ZERO)
                                 .build()),
@@ -166,15 +166,15 @@ final class Beginner {
                         client -> DistributedSemaphore.at(client, "/no-size").acquire()),
                 new Mistake(
                         "a slash too many",
-                        "The path \"/locks/slash/\" ends with '/'. Write it like /app/orders",
+                        "The path \"/locks/slash/\" ends with '/'. A valid path looks like /app/orders",
                         client -> DistributedLock.at(client, "/locks/slash/")),
                 new Mistake(
                         "a slash too few",
-                        "The path \"locks/no-slash\" does not start with '/'. Write it like /app/orders",
+                        "The path \"locks/no-slash\" does not start with '/'. A valid path looks like /app/orders",
                         client -> DistributedLock.at(client, "locks/no-slash")),
                 new Mistake(
                         "a key with a slash",
-                        "The key \"/limit\" starts with '/', but keys are relative to /config. Leave out the slash",
+                        "The key \"/limit\" starts with '/', but keys are relative to /config. Remove the slash",
                         client -> ConfigTree.at(client, "/config").value("/limit", Codec.INT_TEXT, 1)),
                 new Mistake(
                         "a missing parent",
@@ -198,8 +198,8 @@ final class Beginner {
                         }),
                 new Mistake(
                         "an exception of a leader",
-                        "election-body-failed path=/failing-leader reason=the leader resigns, pauses and"
-                                + " campaigns again",
+                        "election-body-failed path=/failing-leader reason=the leader resigns, backs off and"
+                                + " rejoins",
                         client -> LeaderElection.at(client, "/failing-leader").run(leadership -> {
                             throw new IllegalStateException("no database");
                         })),
@@ -222,12 +222,12 @@ final class Beginner {
                 }),
                 new Mistake(
                         "a value that is too large",
-                        "The request on /large takes * bytes, and servers accept 1048575 at most. Compress or"
+                        "The request on /large takes * bytes, but servers accept at most 1048575 bytes. Compress or"
                                 + " split the data, or store it elsewhere",
                         client -> client.create("/large", new byte[2_000_000])),
                 new Mistake(
                         "no permission",
-                        "The client has no permission to create /private/*: that takes CREATE on its parent"
+                        "The client has no permission to create /private/*: that requires CREATE on its parent"
                                 + " /private. Its identities come from addAuth, SASL and its certificate; whoAmI() lists them",
                         client -> {
                             client.create("/private", null, CreateOptions.PERSISTENT.withAcl(Acl.READ_ONLY));
@@ -236,7 +236,7 @@ final class Beginner {
                 new Mistake(
                         "two clients with one id",
                         "Another member has the id worker: /workers/worker exists. If it belongs to a process"
-                                + " that was killed, wait for the end of its session with a timeout",
+                                + " that was killed, join with a timeout to wait until its session ends",
                         client -> {
                             Group.at(client, "/workers", Codec.TEXT).join("worker", "");
                             Group.at(PinfoldClient.connect(server), "/workers", Codec.TEXT)
@@ -244,8 +244,8 @@ final class Beginner {
                         }),
                 new Mistake(
                         "a blocked callback",
-                        "callback-blocked client=client reason=a callback keeps all later ones waiting, perhaps"
-                                + " because it waits for a later one. Do slow work in a thread of your own",
+                        "callback-blocked client=client reason=a callback is blocking all later ones, perhaps"
+                                + " because it waits for one of them. Move slow work to your own thread",
                         client -> {
                             client.watch("/blocked", WatchMode.PERSISTENT, event -> new CompletableFuture<>().join());
                             client.create("/blocked", null);

@@ -302,7 +302,7 @@ class MigrationInteropTest {
                 IOException.class,
                 () -> Migration.importInto(
                         theirs.dataDirectory(), theirs.dataDirectory(), List.of(), dir.resolve("ours"), read -> {}));
-        assertTrue(refused.getMessage().contains("holds data already"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("already contains data"), refused.getMessage());
         assertThrows(IOException.class, () -> Migration.exportFrom(dir.resolve("ours"), dir));
     }
 

@@ -87,7 +87,7 @@ class MoveCheckTest {
 
             server.kill();
             server.restart();
-            await().atMost(Duration.ofMinutes(1)).until(() -> err.toString().contains("another snapshot"));
+            await().atMost(Duration.ofMinutes(1)).until(() -> err.toString().contains("a new snapshot"));
             await().atMost(Duration.ofMinutes(1)).until(() -> {
                 client.create("/after-", new byte[0], CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL));
                 return check.isDone();

@@ -47,10 +47,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
         sortOptions = false,
         footer = {
             "",
-            "With --seed alone it runs that seed, with --plan that plan; otherwise seeds one after the other until the"
+            "With --seed alone it runs that seed, and with --plan that plan. Otherwise it runs consecutive seeds until the"
                     + " time",
-            "is over or one fails. Then it prints the seed, the shortest plan that shows the failure and how to run it",
-            "again, and ends with exit code 1. With --keep-going it runs the others all the same, and lists what"
+            "is up or a seed fails. Then it prints the seed, the shortest plan that shows the failure and how to run it",
+            "again, and exits with code 1. With --keep-going it runs the remaining seeds too, and lists those that"
                     + " failed."
         })
 public final class SimCommand implements Callable<Integer> {
@@ -63,7 +63,7 @@ public final class SimCommand implements Callable<Integer> {
     @Option(names = "--seed", paramLabel = "N", description = "The seed, or the first of many; default 1.")
     private @Nullable Long seed;
 
-    @Option(names = "--seeds", paramLabel = "COUNT", description = "How many seeds to run at most.")
+    @Option(names = "--seeds", paramLabel = "COUNT", description = "Maximum number of seeds to run.")
     private @Nullable Long seeds;
 
     @Option(
@@ -75,7 +75,7 @@ public final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--threads",
             paramLabel = "T",
-            description = "How many seeds run at a time; default one a processor.")
+            description = "Number of seeds to run in parallel; default one per CPU.")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     @Option(names = "--keep-going", description = "Continues when a seed fails, and lists all failed seeds at the end.")
@@ -199,7 +199,8 @@ public final class SimCommand implements Callable<Integer> {
 
     private void check() {
         if (!broken.isEmpty() && !breakable().contains(broken)) {
-            throw new ConfigException("--break " + broken + " is unknown; known are " + String.join(", ", breakable()));
+            throw new ConfigException(
+                    "--break " + broken + " is unknown; valid values are " + String.join(", ", breakable()));
         }
         if (!follow && planted(ZooKeeperBug.values()) != ZooKeeperBug.NONE) {
             throw new ConfigException("--break " + broken + " needs --follow");
@@ -209,11 +210,12 @@ public final class SimCommand implements Callable<Integer> {
         }
         if (days != null
                 && (days < 1 || follow || plan != null || withoutRecipes || !recipes.isEmpty() || !broken.isEmpty())) {
-            throw new ConfigException("--days must be 1 or more, and goes with --seed, --seeds, --minutes, --keep-going"
-                    + " and --story only");
+            throw new ConfigException(
+                    "--days must be at least 1, and can be combined only with --seed, --seeds, --minutes,"
+                            + " --keep-going and --story");
         }
         if (threads < 1) {
-            throw new ConfigException("--threads " + threads + " is out of range; allowed is 1 and more");
+            throw new ConfigException("--threads " + threads + " is out of range; it must be at least 1");
         }
         if (plan != null && !Files.isRegularFile(plan)) {
             throw new ConfigException(plan + ": there is no such file");
@@ -259,7 +261,7 @@ public final class SimCommand implements Callable<Integer> {
         Set<RecipeFamily> chosen = recipes.isEmpty() ? RecipeFamily.all() : EnumSet.noneOf(RecipeFamily.class);
         for (String name : recipes) {
             chosen.add(RecipeFamily.labelled(name)
-                    .orElseThrow(() -> new ConfigException("--recipes " + name + " is no recipe; there are "
+                    .orElseThrow(() -> new ConfigException("--recipes " + name + " is not a recipe; valid values are "
                             + RecipeFamily.labels(RecipeFamily.all()))));
         }
         return chosen;

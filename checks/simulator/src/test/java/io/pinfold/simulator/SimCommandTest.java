@@ -72,7 +72,7 @@ class SimCommandTest {
         Run refused = Run.of("sim --days 1 --break VOTE_LOST");
 
         assertEquals(2, refused.exitCode(), refused.out() + refused.err());
-        assertTrue(refused.err().contains("--days must be 1 or more"), refused.err());
+        assertTrue(refused.err().contains("--days must be at least 1"), refused.err());
     }
 
     @Test
@@ -94,7 +94,8 @@ class SimCommandTest {
         assertEquals(2, run.exitCode());
         for (String known : List.of("VOTE_LOST", "TWO_LEADERS", "ONE_VOTE")) {
             assertTrue(
-                    run.err().matches("pinfold: --break NOTHING is unknown; known are .*\\b" + known + "\\b.*\n"),
+                    run.err()
+                            .matches("pinfold: --break NOTHING is unknown; valid values are .*\\b" + known + "\\b.*\n"),
                     run.err());
         }
     }

@@ -28,11 +28,11 @@ public record ConnectString(List<ServerAddress> servers, String chroot) {
     /** {@return the parsed connect string; fails with a {@link BadArgumentsException} that names the mistake} */
     public static ConnectString parse(@Nullable String text) {
         if (text == null || text.isBlank()) {
-            throw new BadArgumentsException(null, "The connect string is empty; wanted host:port,host:port/chroot");
+            throw new BadArgumentsException(null, "The connect string is empty; expected host:port,host:port/chroot");
         }
         int scheme = text.indexOf("://");
         if (scheme >= 0) {
-            throw flaw(text, "it begins with \"" + text.substring(0, scheme + 3) + "\"; leave that out");
+            throw flaw(text, "it begins with \"" + text.substring(0, scheme + 3) + "\"; remove that prefix");
         }
         int slash = text.indexOf('/');
         String hosts = slash < 0 ? text : text.substring(0, slash);
@@ -45,7 +45,7 @@ public record ConnectString(List<ServerAddress> servers, String chroot) {
             throw flaw(text, "its chroot \"" + chroot + "\" " + problem);
         }
         if (SERVER_IN_CHROOT.matcher(chroot).find()) {
-            throw flaw(text, "there are servers behind the chroot, which is written once, at the end");
+            throw flaw(text, "it lists servers after the chroot, which must appear once, at the end");
         }
         List<ServerAddress> servers = new ArrayList<>();
         for (String server : hosts.split(",", -1)) {
@@ -79,7 +79,7 @@ public record ConnectString(List<ServerAddress> servers, String chroot) {
             }
             String rest = server.substring(end + 1);
             if (!rest.isEmpty() && rest.charAt(0) != ':') {
-                throw flaw(text, "there is \"" + rest + "\" behind the bracket of " + server);
+                throw flaw(text, "there is \"" + rest + "\" after the bracket of " + server);
             }
             return new ServerAddress(
                     server.substring(1, end), rest.isEmpty() ? DEFAULT_PORT : port(text, rest.substring(1)));
@@ -148,6 +148,7 @@ public record ConnectString(List<ServerAddress> servers, String chroot) {
     private static BadArgumentsException flaw(String text, String flaw) {
         return new BadArgumentsException(
                 null,
-                "The connect string \"" + text + "\" cannot be used: " + flaw + ". Wanted: host:port,host:port/chroot");
+                "The connect string \"" + text + "\" cannot be used: " + flaw
+                        + ". Expected: host:port,host:port/chroot");
     }
 }

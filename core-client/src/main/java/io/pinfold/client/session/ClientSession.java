@@ -140,7 +140,7 @@ public final class ClientSession {
             return;
         }
         if (heartbeat.isSessionExpired(nowNanos)) {
-            expire(nowNanos, "this process did not run for longer than the session could live");
+            expire(nowNanos, "this process was paused for longer than the session timeout");
             return;
         }
         try {
@@ -153,7 +153,7 @@ public final class ClientSession {
             drop(
                     nowNanos,
                     phase == Phase.HANDSHAKING
-                            ? "it does not speak ZooKeeper's protocol; is this its port for clients, without TLS?"
+                            ? "it does not speak ZooKeeper's protocol; is this its plaintext client port?"
                             : "the server sent a malformed frame: " + e.getMessage());
         }
         if (number == connection && phase == Phase.ATTACHED) {
@@ -266,7 +266,7 @@ public final class ClientSession {
         if (closing && nowNanos - closeByNanos >= 0) {
             end(Loss.CLOSED, "no server confirmed the end of the session in time");
         } else if (heartbeat.isSessionExpired(nowNanos)) {
-            expire(nowNanos, "no server answered for longer than the session could live");
+            expire(nowNanos, "no server answered for longer than the session timeout");
         } else if (phase == Phase.PAUSING) {
             if (nowNanos - phaseEndsNanos >= 0) {
                 connect(nowNanos);
@@ -288,7 +288,7 @@ public final class ClientSession {
             }
             drop(nowNanos, "the server was silent for a third of the session timeout");
         } else if (readOnly.isOver(nowNanos) && servers.size() > 1) {
-            drop(nowNanos, "it answers reads only, and another server may have a quorum");
+            drop(nowNanos, "it is read-only, and another server may have a quorum");
         } else if (heartbeat.isPingDue(nowNanos)) {
             ping(nowNanos);
         }
@@ -437,7 +437,7 @@ public final class ClientSession {
         int err = in.readInt();
         if (frames.excessiveLength() > 0 && xid <= 0) {
             throw new MalformedFrameException(
-                    "A frame of " + frames.excessiveLength() + " bytes that answers no request");
+                    "Unexpected frame of " + frames.excessiveLength() + " bytes: no request is pending");
         }
         switch (xid) {
             case Xid.EVENT -> onEvent(zxid);
@@ -486,7 +486,7 @@ public final class ClientSession {
     /** Servers without SASL support send an empty answer. */
     private void onLogin(long nowNanos, int err) throws MalformedFrameException {
         if (saslExchange == null || phase != Phase.LOGGING_IN) {
-            throw new MalformedFrameException("A SASL reply without a login under way");
+            throw new MalformedFrameException("Unexpected SASL reply: no login is in progress");
         }
         byte[] challenge = err == 0 ? ReplyBodyCodec.readToken(in) : null;
         if (err == 0 && challenge == null && saslExchange.accepted()) {

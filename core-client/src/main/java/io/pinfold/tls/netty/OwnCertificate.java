@@ -64,7 +64,7 @@ record OwnCertificate(String files, KeyManagerFactory keys, Instant begins, Inst
     /** Drops keys with another certificate than their own. {@return the certificate that expires first of those that are left} */
     private static X509Certificate keepMatching(KeyStore store, char[] password) throws GeneralSecurityException {
         X509Certificate first = null;
-        String problem = "there is no private key with a certificate in it";
+        String problem = "it contains no private key with a certificate";
         for (String alias : Collections.list(store.aliases())) {
             if (!(store.getKey(alias, password) instanceof PrivateKey key)
                     || !(store.getCertificate(alias) instanceof X509Certificate certificate)) {

@@ -63,7 +63,7 @@ final class PemFile {
             }
         }
         if (certificates.isEmpty()) {
-            throw new GeneralSecurityException("there is no certificate in it");
+            throw new GeneralSecurityException("it contains no certificate");
         }
         return certificates;
     }
@@ -80,6 +80,6 @@ final class PemFile {
                 return PrivateKeys.read(block.label, block.bytes(), password);
             }
         }
-        throw new GeneralSecurityException("there is no private key in it");
+        throw new GeneralSecurityException("it contains no private key");
     }
 }

@@ -48,7 +48,7 @@ final class PrivateKeys {
                 continue; // of another algorithm
             }
         }
-        throw new GeneralSecurityException("its private key is damaged, or of an algorithm that Java does not know");
+        throw new GeneralSecurityException("its private key is damaged, or uses an unsupported algorithm");
     }
 
     private static PKCS8EncodedKeySpec decrypt(EncryptedPrivateKeyInfo sealed, String password)
@@ -66,7 +66,7 @@ final class PrivateKeys {
         try {
             return sealed.getKeySpec(cipher);
         } catch (InvalidKeySpecException e) {
-            throw new GeneralSecurityException("its private key has another password", e);
+            throw new GeneralSecurityException("the password of its private key is wrong", e);
         }
     }
 

@@ -80,7 +80,7 @@ public final class ReloadingSslContext implements AutoCloseable {
      */
     public static ReloadingSslContext forServer(TlsConfig config) throws IOException {
         if (config.certificates() == null || config.key() == null) {
-            throw new IOException("TLS of a server needs a certificate and its private key");
+            throw new IOException("A TLS server needs a certificate and its private key");
         }
         return new ReloadingSslContext(config, true, Clock.systemUTC());
     }
@@ -111,7 +111,7 @@ public final class ReloadingSslContext implements AutoCloseable {
             String problem = String.valueOf(e.getMessage());
             if (!problem.equals(trouble)) {
                 trouble = problem;
-                LOG.warn("tls-not-reloaded reason={}; the certificate that was read before stays in use", problem);
+                LOG.warn("tls-not-reloaded reason={}; the previous certificate stays in use", problem);
             }
         }
         remind();
@@ -164,7 +164,7 @@ public final class ReloadingSslContext implements AutoCloseable {
             boolean other = config.clientAddressesCompared()
                     && certificate != null
                     && !CertificateNames.match(certificate, host);
-            return other ? "the certificate of the client does not have its address " + host : "";
+            return other ? "the client's certificate does not include its address " + host : "";
         }
         boolean named = NetUtil.createByteArrayFromIpAddressString(host) == null;
         return named && config.hostNamesCompared() && !CertificateNames.hasHosts(certificate)

@@ -29,7 +29,7 @@ final class RevokedCertificates {
         Path lists = config.revoked();
         if (trust == null || lists == null) {
             throw new IOException(
-                    "A revocation list needs the file of its authorities. Configure the trusted authorities, too");
+                    "A revocation list requires trusted certificate authorities. Configure those as well");
         }
         try (InputStream in = Files.newInputStream(lists)) {
             Collection<? extends CRL> revoked =

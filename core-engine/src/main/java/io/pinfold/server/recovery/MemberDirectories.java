@@ -38,7 +38,8 @@ public final class MemberDirectories {
             other.requireComplete();
 
             if (other.isInUse()) {
-                checks.unknown(LATEST, "the server of " + path + " runs, and may change more; stop all members");
+                checks.unknown(
+                        LATEST, "the server of " + path + " is running, and may commit more changes; stop all members");
             } else if (!isRecorded(other, members)) {
                 checks.unknown(LATEST, path + " is not known to the ensemble of " + directory);
             } else {

@@ -17,7 +17,7 @@ public final class RecordedMembers {
     public static ClusterMembership of(ReadOnlyStorage storage) throws IOException {
         List<Long> bases = storage.bases();
         if (bases.isEmpty()) {
-            throw new StorageException("no snapshot of this server can be read, and its log has no beginning");
+            throw new StorageException("no snapshot of this server can be read, and the start of its log is missing");
         }
         long base = bases.get(bases.size() - 1);
         byte[][] last = {base == 0 ? new byte[0] : inSnapshot(storage, base)};

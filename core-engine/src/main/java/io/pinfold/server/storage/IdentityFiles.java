@@ -21,7 +21,7 @@ final class IdentityFiles {
     private static final HeaderFormat FORMAT = new HeaderFormat(0x50494e464c494431L, 64); // "PINFLID1"
     private static final String BOTH = "(" + FileNames.IDENTITY_A + ", " + FileNames.IDENTITY_B + ")";
     private static final String OR_EMPTY =
-            "; or, if this member has peers, empty the directory, and the member learns everything anew from them";
+            "; or, if this member has peers, empty the directory, and the member copies all data from them";
 
     private IdentityFiles() {}
 
@@ -49,7 +49,7 @@ final class IdentityFiles {
         if (identity.memberId() != options.memberId()) {
             throw new StorageException("data directory " + directory.location() + " belongs to member "
                     + identity.memberId() + ", not to member " + options.memberId()
-                    + "; correct the number of the member or its directory");
+                    + "; correct the server ID or the directory");
         }
         return identity;
     }
@@ -60,7 +60,7 @@ final class IdentityFiles {
         Identity intact = a == null ? read(directory, FileNames.IDENTITY_B) : a;
         if (intact == null) {
             throw new StorageException("both copies of the identity " + BOTH + " in " + directory.location()
-                    + " are damaged or of a later format; restore one from a backup" + OR_EMPTY);
+                    + " are damaged or in a newer format; restore one from a backup" + OR_EMPTY);
         }
         return intact;
     }

@@ -118,8 +118,8 @@ final class LogRecovery {
         boolean accepted = isDamaged && lostRanges.isAccepted(scan.damagedZxid());
         if (scan.isCutShort() && !accepted) {
             throw new StorageException(
-                    files.describe(scan.header.sequence()) + " has lost its end, which no crash does and which"
-                            + " leaves open what came after transaction " + FileNames.zxid(scan.lastZxid()) + "; "
+                    files.describe(scan.header.sequence()) + " is truncated, which a crash cannot cause, so"
+                            + " data may be missing after transaction " + FileNames.zxid(scan.lastZxid()) + "; "
                             + LostRangeStore.howToGoOn(scan.damagedZxid()) + orBeginAnew());
         }
         if (isDamaged && !accepted) {
@@ -138,14 +138,14 @@ final class LogRecovery {
     }
 
     private String orBeginAnew() {
-        return lostRanges.hasPeers ? ", or empty it, and the member learns everything anew from its peers" : "";
+        return lostRanges.hasPeers ? ", or empty it, and the member copies all data from its peers" : "";
     }
 
     private List<Long> sequences() throws IOException {
         List<Long> sequences = directory.numbers(FileNames.LOG);
         if (sequences.isEmpty()) {
             throw new StorageException("the log files are missing from " + directory.location()
-                    + "; restore the directory from a backup, or empty it to begin anew");
+                    + "; restore the directory from a backup, or empty it to start afresh");
         }
         for (int i = 1; i < sequences.size(); i++) {
             if (sequences.get(i) != sequences.get(i - 1) + 1) {
@@ -182,7 +182,7 @@ final class LogRecovery {
         }
         if (scan.seenZxid() > scan.lastZxid() && !scan.isRotten()) {
             LOG.warn(
-                    "log-torn kept={} cut={} reason=a crash tore the last batch of {}",
+                    "log-torn kept={} cut={} reason=a crash left an incomplete last batch in {}",
                     FileNames.zxid(scan.lastZxid()),
                     FileNames.zxid(scan.seenZxid()),
                     files.describe(old.sequence()));

@@ -47,7 +47,7 @@ final class LostRangeStore {
     }
 
     static String howToGoOn(long zxid) {
-        return "restore the directory from a backup, or give up everything from " + FileNames.zxid(zxid)
+        return "restore the directory from a backup, or discard everything from " + FileNames.zxid(zxid)
                 + " on by creating an empty file " + FileNames.acceptLoss(zxid)
                 + " in that directory and starting again";
     }
@@ -61,9 +61,9 @@ final class LostRangeStore {
      */
     void onDamage(String damage, long fromZxid, long forcedZxid, long neededZxid) throws IOException {
         if (!hasPeers) {
-            throw new StorageException(
-                    damage + " (transaction " + FileNames.zxid(fromZxid) + ") although everything up to "
-                            + FileNames.zxid(forcedZxid) + " was durable, so nothing was cut; " + howToGoOn(fromZxid));
+            throw new StorageException(damage + " (transaction " + FileNames.zxid(fromZxid)
+                    + ") although everything up to " + FileNames.zxid(forcedZxid)
+                    + " was durable, so the log was not truncated; " + howToGoOn(fromZxid));
         }
         recordLoss(fromZxid, neededZxid, damage);
     }
@@ -107,12 +107,12 @@ final class LostRangeStore {
             throw new StorageException("transactions from " + FileNames.zxid(known.fromZxid()) + " on are missing in "
                     + directory.location() + " although everything up to " + FileNames.zxid(known.neededZxid())
                     + " was durable, and a server without peers cannot get them back; restore the directory from a"
-                    + " backup, or give them up by creating an empty file " + giveUp
+                    + " backup, or discard them by creating an empty file " + giveUp
                     + " in that directory and starting again");
         } else {
             LOG.warn(
-                    "log-incomplete dir={} from={} to={} reason=a leader has to send that; if no other member has it,"
-                            + " give it up by creating an empty file {} there and starting again",
+                    "log-incomplete dir={} from={} to={} reason=a leader must send this range; if no other member has"
+                            + " it, discard it by creating an empty file {} there and starting again",
                     directory.location(),
                     FileNames.zxid(known.fromZxid()),
                     FileNames.zxid(known.neededZxid()),

@@ -49,8 +49,8 @@ final class MetadataFiles {
         if (newest == null) {
             throw new StorageException("both copies of the metadata (" + FileNames.METADATA_A + ", "
                     + FileNames.METADATA_B + ") in " + directory.location()
-                    + " are damaged or missing, so this member may have forgotten a vote; empty the directory, and the"
-                    + " member learns everything anew from its peers, or restore it from a backup if it has none");
+                    + " are damaged or missing, so this member may have forgotten a vote; empty the directory,"
+                    + " and the member copies all data from its peers; without peers, restore a backup");
         }
         this.current = newest;
         String good = newest == a ? FileNames.METADATA_A : FileNames.METADATA_B;

@@ -68,9 +68,9 @@ final class PeerReads {
             log.endRead(read.peer());
         }
         if (read.peer() == memberId && (slice == null || slice.previousZxid() != read.afterZxid())) {
-            throw new StorageException("what follows on transaction " + FileNames.zxid(read.afterZxid())
+            throw new StorageException("the entries after transaction " + FileNames.zxid(read.afterZxid())
                     + " in the log in " + snapshots.directory.location()
-                    + " could be read when the server started, and cannot be read now; start it again");
+                    + " were readable at startup, but cannot be read now; restart the server");
         }
         if (slice == null && reachesBackTo(read.afterZxid())) {
             listener.accept(new DiskResult.Unreadable());

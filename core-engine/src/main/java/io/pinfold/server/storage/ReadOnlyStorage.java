@@ -47,7 +47,7 @@ public final class ReadOnlyStorage {
         SplitDisk.check(directory, null);
         Directory readOnly = new Directory(FileDisk.readOnly(directory), false);
         if (!IdentityFiles.exist(readOnly)) {
-            throw new StorageException(directory + " is no data directory of a Pinfold server");
+            throw new StorageException(directory + " is not a Pinfold data directory");
         }
         return new ReadOnlyStorage(readOnly);
     }

@@ -109,7 +109,7 @@ final class SegmentFiles {
         SegmentHeader header = readHeader(sequence);
         if (header == null) {
             throw new StorageException(describe(sequence)
-                    + " has a damaged header or is of a later format; restore the directory from a backup");
+                    + " has a damaged header or is in a newer format; restore the directory from a backup");
         }
         return header;
     }
@@ -130,8 +130,8 @@ final class SegmentFiles {
                                 + identity.clusterId());
             }
             if (header.sequence() != sequence) {
-                throw new StorageException(describe(sequence) + " was renamed; it was "
-                        + FileNames.log(header.sequence()) + " and must be again");
+                throw new StorageException(
+                        describe(sequence) + " was renamed; rename it back to " + FileNames.log(header.sequence()));
             }
             return header;
         }

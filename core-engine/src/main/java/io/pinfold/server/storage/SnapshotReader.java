@@ -33,7 +33,7 @@ public final class SnapshotReader implements AutoCloseable {
                 || !header.clusterId().equals(identity.clusterId())
                 || header.memberId() != identity.memberId()) {
             file.close();
-            throw new StorageException(description + " has a damaged header or is of another member");
+            throw new StorageException(description + " has a damaged header or belongs to another member");
         }
         return new SnapshotReader(file, header, description);
     }

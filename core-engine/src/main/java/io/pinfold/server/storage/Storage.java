@@ -171,9 +171,7 @@ public final class Storage implements AutoCloseable {
                     + "; restore the directory from a backup");
         }
         lostRanges.recordLoss(
-                restoredZxid + 1,
-                log.lastZxid(),
-                "There is no readable snapshot to go with the log in " + disk.location());
+                restoredZxid + 1, log.lastZxid(), "There is no readable snapshot for the log in " + disk.location());
         beginLogBehind(restoredZxid, restoredChain);
     }
 
@@ -184,7 +182,7 @@ public final class Storage implements AutoCloseable {
         if (!isKnown && !lostRanges.isAccepted(lost)) {
             throw new StorageException("the log in " + disk.location() + " ends at " + FileNames.zxid(log.lastZxid())
                     + ", before the snapshot of " + FileNames.zxid(restoredZxid)
-                    + "; restore the missing log files, or go on with the snapshot alone by creating an empty file "
+                    + "; restore the missing log files, or continue with the snapshot alone by creating an empty file "
                     + FileNames.acceptLoss(lost) + " in that directory and starting again");
         }
         beginLogBehind(restoredZxid, restoredChain);
@@ -236,7 +234,7 @@ public final class Storage implements AutoCloseable {
 
     /** As {@link #force}, but {@link #seal} is still to come. */
     void forceOnly() throws IOException {
-        writeFailure.guard("force the log", log::force);
+        writeFailure.guard("sync the log", log::force);
         if (lostRanges.lostRange() != null) {
             checkRepair();
         }
@@ -253,7 +251,7 @@ public final class Storage implements AutoCloseable {
 
     /** Truncates the log after a zxid, durably. */
     public void cutAfter(long zxid) throws IOException {
-        writeFailure.guard("cut the log", () -> log.cutAfter(zxid));
+        writeFailure.guard("truncate the log", () -> log.cutAfter(zxid));
     }
 
     /** Starts a snapshot of the state after exactly this entry, which must be durable in the log. */

@@ -32,13 +32,13 @@ public record StorageOptions(
     public StorageOptions {
         if (segmentBytes < MIN_SEGMENT_BYTES || segmentBytes > MAX_SEGMENT_BYTES || segmentBytes % 4096 != 0) {
             throw new IllegalArgumentException("segmentBytes is " + segmentBytes
-                    + "; allowed are multiples of 4096 from " + MIN_SEGMENT_BYTES + " to " + MAX_SEGMENT_BYTES);
+                    + "; it must be a multiple of 4096 from " + MIN_SEGMENT_BYTES + " to " + MAX_SEGMENT_BYTES);
         }
         if (zeroAheadBytes < 4096) {
             throw new IllegalArgumentException("zeroAheadBytes is " + zeroAheadBytes + "; at least 4096 is needed");
         }
         if (snapshotsKept < 1) {
-            throw new IllegalArgumentException("snapshotsKept is " + snapshotsKept + "; at least 1 must stay");
+            throw new IllegalArgumentException("snapshotsKept is " + snapshotsKept + "; at least 1 is required");
         }
     }
 

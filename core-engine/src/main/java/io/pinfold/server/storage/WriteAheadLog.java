@@ -97,7 +97,7 @@ final class WriteAheadLog {
             }
             if (entry.payload().length > LogEntry.MAX_PAYLOAD_BYTES) {
                 throw new IllegalArgumentException("transaction " + FileNames.zxid(entry.zxid()) + " has "
-                        + entry.payload().length + " bytes; the log takes " + LogEntry.MAX_PAYLOAD_BYTES);
+                        + entry.payload().length + " bytes; the maximum is " + LogEntry.MAX_PAYLOAD_BYTES);
             }
             previous = entry.zxid();
         }

@@ -23,7 +23,7 @@ final class WriteFailureLatch {
     void check() throws StorageException {
         StorageException failure = first.get();
         if (failure != null) {
-            throw new StorageException("storage is out of use since " + failure.getMessage(), failure);
+            throw new StorageException("storage is disabled since " + failure.getMessage(), failure);
         }
     }
 

@@ -159,7 +159,7 @@ public final class Cutover implements AutoCloseable {
         try {
             return lines.readLine();
         } catch (ClosedChannelException e) {
-            throw isSilent.get() ? new IOException("the command is silent, and may be suspended", e) : e;
+            throw isSilent.get() ? new IOException("the command is not responding, and may be suspended", e) : e;
         } finally {
             answered.countDown();
         }

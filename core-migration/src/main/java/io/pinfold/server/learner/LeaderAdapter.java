@@ -494,7 +494,7 @@ final class LeaderAdapter {
 
         @Override
         public void close(String reason) {
-            throw new IllegalStateException("the engine refuses what the ensemble committed: " + reason);
+            throw new IllegalStateException("the engine rejected a change that the ensemble committed: " + reason);
         }
     }
 }

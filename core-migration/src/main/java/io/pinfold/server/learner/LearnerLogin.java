@@ -59,7 +59,7 @@ final class LearnerLogin {
         JaasSection section = JaasSection.find(name);
         if (section == null || section.kerberos() == null && section.password() == null) {
             throw new IOException("the servers have " + ENABLED + "=true, and this process has no section " + name
-                    + " to log in with: name the jaas.conf of one of them with -D" + JaasSection.FILE);
+                    + " to log in with: pass the jaas.conf of one of them with -D" + JaasSection.FILE);
         }
         return new LearnerLogin(section, value(text, PRINCIPAL, "zkquorum/localhost"));
     }
@@ -82,7 +82,7 @@ final class LearnerLogin {
                 });
             }
         } catch (LoginException | PrivilegedActionException | SaslException e) {
-            throw new IOException("no login with SASL: " + KerberosTickets.reason(e), e);
+            throw new IOException("the SASL login failed: " + KerberosTickets.reason(e), e);
         }
     }
 
@@ -111,7 +111,7 @@ final class LearnerLogin {
 
     private static void exchange(Socket socket, @Nullable SaslClient client) throws IOException {
         if (client == null) {
-            throw new SaslException("this Java does not have the mechanism");
+            throw new SaslException("this JVM does not support the mechanism");
         }
         DataInputStream in = new DataInputStream(socket.getInputStream()); // reads no more than it needs
         byte[] said = client.hasInitialResponse() ? client.evaluateChallenge(NOTHING) : NOTHING;
@@ -127,7 +127,7 @@ final class LearnerLogin {
                     client.isComplete() ? null : client.evaluateChallenge(challenge == null ? NOTHING : challenge);
             if (status == SUCCESS) {
                 if (!client.isComplete()) {
-                    throw new SaslException("the server did not prove who it is");
+                    throw new SaslException("the server did not prove its identity");
                 }
                 return;
             }

@@ -101,7 +101,7 @@ public final class LocalParticipant implements TakeoverParticipant {
             adapter.clients().hold();
             adapter.stopAfter(mark);
         });
-        await(this::isDecided, end, "the old ensemble did not decide the requests of clients in time");
+        await(this::isDecided, end, "the old ensemble did not commit the pending client requests in time");
         tell(engine -> adapter.clients().sync());
         await(this::isDecided, end, "the old ensemble did not answer in time");
     }
@@ -149,7 +149,7 @@ public final class LocalParticipant implements TakeoverParticipant {
             if (node.nanoTime() - end > 0) {
                 throw new IOException(reason);
             } else if (follower.stopsWithin(PAUSE_MILLIS)) {
-                throw new IOException("this server stops");
+                throw new IOException("this server is stopping");
             }
         }
     }
@@ -157,7 +157,7 @@ public final class LocalParticipant implements TakeoverParticipant {
     /** Refuses to go on if another leader ended the takeover. */
     void checkHeld() throws IOException {
         if (!node.call(engine -> adapter.clients().isHeld())) {
-            throw new IOException("the old ensemble has another leader now; try again");
+            throw new IOException("the old ensemble has a new leader; try again");
         }
     }
 
@@ -197,7 +197,7 @@ public final class LocalParticipant implements TakeoverParticipant {
             boolean wasHeld = node.call(engine -> adapter.clients().isHeld());
             if (!wasHeld && !areOldServersStopped()) {
                 throw new IOException(
-                        "it follows the old ensemble, which may run: no majority of its servers refuses connections");
+                        "it follows the old ensemble, which may still be running: only a minority of its servers refuses connections");
             }
             follower.takeOver(true);
             Position at = node.call(engine -> {
@@ -213,8 +213,8 @@ public final class LocalParticipant implements TakeoverParticipant {
                 goOn();
             }
             if (!TakeoverFile.exists(dataDir)) {
-                throw new IOException("its copy ends at another change than that of the new ensemble, 0x"
-                        + Long.toHexString(zxid) + "; if this stays so, empty its data directory except myid, remove"
+                throw new IOException("its copy ends at a different change from the new ensemble's, 0x"
+                        + Long.toHexString(zxid) + "; if this persists, empty its data directory except myid, remove"
                         + " pinfold.follow and pinfold.followClients from its configuration, and start it again");
             }
         } finally {
@@ -246,7 +246,7 @@ public final class LocalParticipant implements TakeoverParticipant {
      * stands still until it hears of that, or the old ensemble is back.
      */
     void releaseWhenOldServersRun() {
-        LOG.warn("takeover-interrupted reason=the server that coordinated it is lost");
+        LOG.warn("takeover-interrupted reason=the coordinating server is unreachable");
         while (!TakeoverFile.exists(dataDir) && areOldServersStopped()) {
             if (follower.stopsWithin(LOOK_MILLIS)) {
                 return;

@@ -79,7 +79,7 @@ public final class ObserverConnection implements AutoCloseable {
             snapshot = start(lastZxid);
             isJoined = true;
         } catch (EOFException e) {
-            throw new IOException("it closed the connection: it wants TLS or SASL, or is no ZooKeeper server", e);
+            throw new IOException("it closed the connection: it requires TLS or SASL, or is not a ZooKeeper server", e);
         } finally {
             if (!isJoined) {
                 socket.close();
@@ -126,7 +126,7 @@ public final class ObserverConnection implements AutoCloseable {
         ZooKeeperCopy read = ZooKeeperCopy.read(in, start.zxid());
         byte[] end = QuorumPacket.readBuffer(in);
         if (end == null || !Arrays.equals(end, SNAPSHOT_END.getBytes(StandardCharsets.US_ASCII))) {
-            throw new IOException("the snapshot of the leader has another form than that of ZooKeeper 3.6 to 3.9");
+            throw new IOException("the snapshot of the leader is not in the format of ZooKeeper 3.6 to 3.9");
         }
         return read;
     }
@@ -189,7 +189,7 @@ public final class ObserverConnection implements AutoCloseable {
                 }
                 send(new QuorumPacket(QuorumPacket.ACK, epoch << 32, null));
             }
-            default -> throw new IOException("the leader sent packet " + packet.type() + ", which no observer gets");
+            default -> throw new IOException("the leader sent the unexpected packet " + packet.type());
         }
         return null;
     }

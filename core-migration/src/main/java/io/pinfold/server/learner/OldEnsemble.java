@@ -80,7 +80,7 @@ public record OldEnsemble(
                         Integer.parseInt(server.group(5) == null ? clientPort : server.group(5)))));
         if (servers.isEmpty()) {
             throw new IOException(
-                    "this server belongs to no ensemble, so nobody can follow it; stop it and use pinfold import");
+                    "this server is standalone, so it cannot be followed; stop it and use pinfold import");
         }
         if (ENCRYPTED.matcher(text).find()) {
             throw new IOException("the servers have sslQuorum=true, and pinfold cannot join such an ensemble yet;"
@@ -151,7 +151,7 @@ public record OldEnsemble(
                 reasons += "; " + server.host + ":" + server.port + ": " + e.getMessage();
             }
         }
-        String reason = "no server of the ensemble leads" + reasons;
+        String reason = "the ensemble has no leader" + reasons;
         throw isLeaderFound ? new IOException(reason) : new ConnectException(reason);
     }
 }

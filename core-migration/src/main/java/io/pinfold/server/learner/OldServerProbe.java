@@ -30,7 +30,7 @@ final class OldServerProbe {
         try {
             Matcher connections = CONNECTIONS.matcher(ask(sockets, server, timeoutMillis));
             if (!connections.find()) {
-                return name + " does not answer srvr, or serves nobody";
+                return name + " does not answer srvr, or is not serving clients";
             }
             int others = Integer.parseInt(connections.group(1)) - 1; // the question came over one, too
             return others <= 0 ? "" : name + " has " + others;

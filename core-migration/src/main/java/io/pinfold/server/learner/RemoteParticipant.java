@@ -81,7 +81,7 @@ final class RemoteParticipant implements TakeoverParticipant, AutoCloseable {
         if (answer.startsWith(REFUSED)) {
             throw new TakeoverRefusedException(name(member) + " refuses: " + answer.substring(REFUSED.length()));
         } else if (!answer.startsWith(OK)) {
-            throw new IOException(name(member) + " has another version of Pinfold");
+            throw new IOException(name(member) + " runs a different version of Pinfold");
         }
         return answer.substring(OK.length());
     }

@@ -121,7 +121,7 @@ final class SecondSnapshot implements AutoCloseable {
                     later.add(change);
                 }
                 if (environment.nanoTime() - begin > WAIT_NANOS) {
-                    throw new IOException("this member does not catch up with the leader");
+                    throw new IOException("this member is not catching up with the leader");
                 }
             }
             while (copy.zxid() < held.join()) {

@@ -39,7 +39,7 @@ public final class ServerDirectories {
             ZooKeeperDirectory other = ZooKeeperDirectory.at(path, path);
             servers.add(other.server());
             String later = other.lastChange()
-                    .either(zxid -> zxid > state.zxid() ? path + " has later changes; import that" : "", reason -> {
+                    .either(zxid -> zxid > state.zxid() ? path + " has later changes; import it" : "", reason -> {
                         checks.unknown(LATEST, reason);
                         return "";
                     });
@@ -72,12 +72,12 @@ public final class ServerDirectories {
                 .filter(voters::contains)
                 .count(); // the others are observers, or may be the same server
         if (voters.isEmpty()) {
-            checks.unknown(check, "the files do not tell how many servers voted");
+            checks.unknown(check, "the files do not record the number of voting servers");
         } else if (compared <= voters.size() / 2) {
             checks.unknown(
                     check,
                     "give the directories of " + (voters.size() / 2 + 1) + " of the " + voters.size()
-                            + " servers that voted, each with its file myid");
+                            + " servers that are voters, each with its myid file");
         } else {
             checks.good(check);
         }

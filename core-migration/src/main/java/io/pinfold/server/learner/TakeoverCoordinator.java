@@ -110,7 +110,7 @@ public final class TakeoverCoordinator implements AutoCloseable {
                 RemoteParticipant other = RemoteParticipant.connect(member, future.membersText(), caller);
                 others.add(other);
                 if (other.mayHaveBegun()) {
-                    throw new IOException("server " + other.id() + " is taking over; try again in some seconds");
+                    throw new IOException("server " + other.id() + " is taking over; try again in a few seconds");
                 }
             }
         }
@@ -139,7 +139,7 @@ public final class TakeoverCoordinator implements AutoCloseable {
                 .filter(server -> !OldServerProbe.isStopped(node, server, ASK_MILLIS))
                 .toList();
         if (running.stream().filter(OldEnsemble.Server::votes).count() < ensemble.majority()) {
-            throw new IOException("less than a majority of its servers answers on the ports for clients; start them");
+            throw new IOException("less than a majority of its servers answers on the client ports; start them");
         }
     }
 
@@ -201,8 +201,8 @@ public final class TakeoverCoordinator implements AutoCloseable {
             pause(
                     end,
                     operator,
-                    "no majority of the old servers stopped in time. Start those again that did, and see"
-                            + " that the command stops them faster, or allow more time");
+                    "no majority of the old servers stopped in time. Restart those that did, and make"
+                            + " the command stop them faster, or allow more time");
             if (node.nanoTime() - heartbeat > HEARTBEAT_NANOS) {
                 heartbeat = node.nanoTime();
                 checkAllAt(at, 0);
@@ -254,7 +254,7 @@ public final class TakeoverCoordinator implements AutoCloseable {
         all.add(self);
         for (TakeoverParticipant each : all) {
             if (!each.stop(timeoutMillis).equals(at)) {
-                throw new IOException("the data of server " + each.id() + " are not those that server " + self.id()
+                throw new IOException("the data of server " + each.id() + " differs from what server " + self.id()
                         + " had after 0x" + Long.toHexString(at.zxid()));
             }
         }
@@ -284,7 +284,7 @@ public final class TakeoverCoordinator implements AutoCloseable {
         String strangers = strangers(ensemble);
         while (!strangers.isEmpty()) {
             if (operator.isGone() || node.nanoTime() - end > 0) {
-                throw new IOException("the old servers must not have connections of clients: " + strangers
+                throw new IOException("the old servers must not have client connections: " + strangers
                         + ". Give the clients the addresses of the Pinfold servers first");
             }
             strangers = strangers(ensemble);

@@ -148,9 +148,9 @@ public final class ZooKeeperFollower implements AutoCloseable {
     void prepare() throws IOException {
         if (!status.isReady()) {
             throw new IOException(
-                    "this server's copy is not proven to be complete; wait until pinfold move status ends with 0");
+                    "this server's copy is not proven to be complete; wait until pinfold move status exits with code 0");
         } else if (!comparison.forbid()) {
-            throw new IOException("this server compares its copy with a second snapshot; try again in a minute");
+            throw new IOException("this server is comparing its copy with a second snapshot; try again in a minute");
         }
     }
 
@@ -244,9 +244,8 @@ public final class ZooKeeperFollower implements AutoCloseable {
         try {
             long seconds = delay.afterStart();
             if (seconds > 0) {
-                lost(
-                        "this server ended unexpectedly while it followed, perhaps for lack of memory, so it joins again after "
-                                + seconds + " s");
+                lost("this server crashed while following, perhaps because it ran out of memory, so it rejoins after "
+                        + seconds + " s");
                 pause(seconds);
             }
         } catch (IOException e) {
@@ -334,7 +333,8 @@ public final class ZooKeeperFollower implements AutoCloseable {
             }
             wake();
             if (received.bytes() > maxWaitingBytes) {
-                lost("this member is too slow: more than " + (maxWaitingBytes >> 20) + " MiB wait for its disk");
+                lost("this member is too slow: more than " + (maxWaitingBytes >> 20)
+                        + " MiB are waiting to be written");
                 return;
             }
             delay.followed(environment.nanoTime() - begin);

@@ -59,7 +59,7 @@ final class ZooKeeperMove implements LiveMove {
         for (OldEnsemble.Server server : ensemble.servers()) {
             if (OldEnsemble.isWildcard(server.host())) {
                 throw new IOException("server." + server.id() + " has the address " + server.host()
-                        + ", which means this machine here; write the address of that server");
+                        + ", which refers to this machine; use the real address of that server");
             }
         }
         return ensemble;
@@ -104,7 +104,7 @@ final class ZooKeeperMove implements LiveMove {
 
     private static void checkEnd(TakeoverFile file, Storage storage) throws IOException {
         if (storage.lastZxid() != file.zxid()) {
-            throw new IOException("the data in " + storage.location() + " end at 0x"
+            throw new IOException("the data in " + storage.location() + " ends at 0x"
                     + Long.toHexString(storage.lastZxid()) + ", but this server took over at 0x"
                     + Long.toHexString(file.zxid())
                     + "; empty the directory except myid, and the server gets the data from the other members");

@@ -51,8 +51,8 @@ final class Digests {
             return List.of();
         }
         String end = lastAgrees
-                ? "The last digest is right, so the data are complete"
-                : "Check that no log file of ZooKeeper is missing. If none is, ZooKeeper stored wrong digests, and the data are complete";
+                ? "The last digest is correct, so the data is complete"
+                : "Check that no log file of ZooKeeper is missing. If none is, ZooKeeper stored wrong digests, and the data is complete";
         return List.of(String.format(
                 Locale.ROOT,
                 "%,d of %,d digests in ZooKeeper's files do not match the data, the first at zxid 0x%x. %s",

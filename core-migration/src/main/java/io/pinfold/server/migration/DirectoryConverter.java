@@ -75,7 +75,7 @@ public final class DirectoryConverter {
                 store(tree, storage);
             }
         } catch (MalformedFrameException e) {
-            throw new IOException("The data of ZooKeeper contradict themselves: " + e.getMessage(), e);
+            throw new IOException("ZooKeeper's data is inconsistent: " + e.getMessage(), e);
         } finally {
             for (Storage storage : storages) {
                 storage.close();
@@ -97,8 +97,8 @@ public final class DirectoryConverter {
         FileDisk disk = new FileDisk(dir);
         if (Storage.isOn(disk)) {
             throw new IOException(
-                    dir + " holds data already; give a directory that does not exist yet, or delete this one"
-                            + " if an import was interrupted");
+                    dir + " already contains data; specify a directory that does not exist yet, or delete this"
+                            + " one if an import was interrupted");
         }
         DirectoryMarker.IMPORT_UNFINISHED.create(dir);
         return Storage.open(disk, StorageOptions.defaults().memberId(memberId));
@@ -132,7 +132,7 @@ public final class DirectoryConverter {
     public static Result exportFrom(Path dataDir, Path target, LongFunction<LongConsumer> begin) throws IOException {
         FileDisk disk = new FileDisk(dataDir);
         if (!Storage.isOn(disk)) {
-            throw new IOException(dataDir + " is no data directory of a Pinfold server");
+            throw new IOException(dataDir + " is not a Pinfold data directory");
         }
         StorageOptions options =
                 StorageOptions.defaults().memberId(ReadOnlyStorage.open(dataDir).memberId());

@@ -51,7 +51,7 @@ final class LogCompleteness {
         if (last == 0) {
             checks.bad(
                     CHECK,
-                    "there is no log with changes in " + logs + "; name the dataLogDir of ZooKeeper with --log-dir");
+                    "there is no transaction log in " + logs + "; specify the dataLogDir of ZooKeeper with --log-dir");
         } else if (last < expected) {
             checks.bad(CHECK, String.format("the log in %s ends with 0x%x, before 0x%x", logs, last, expected));
         } else if (!gap.isEmpty() && !isProven) {

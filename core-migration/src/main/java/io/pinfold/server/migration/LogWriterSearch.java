@@ -46,7 +46,7 @@ final class LogWriterSearch {
         String name = "process " + process.getFileName();
         try (Stream<Path> open = Files.list(process.resolve("fd"))) {
             return open.anyMatch(link -> writes(link, logFiles))
-                    ? name + " writes the log in " + logs + "; stop this ZooKeeper server"
+                    ? name + " is writing the log in " + logs + "; stop this ZooKeeper server"
                     : "";
         } catch (IOException | UncheckedIOException e) { // it has ended, or belongs to another user
             return isServer(process)

@@ -115,7 +115,7 @@ public record TakeoverFile(
         } catch (IllegalArgumentException e) {
             throw new IOException(file + " is damaged: " + e.getMessage(), e);
         }
-        throw new IOException(file + " has a format that this version does not know");
+        throw new IOException(file + " has a format that this version cannot read");
     }
 
     /** Writes the file at once and durably, or not at all. Only the owner may read it, because it may have a secret. */

@@ -52,10 +52,10 @@ public final class TreeComparison {
         }
         ZooKeeperNode ours = ZooKeeperNode.of(ZnodeState.of(node));
         if (!ours.acl.equals(theirs.acl)) {
-            return name + " has another access control list";
+            return name + " has a different access control list";
         }
         boolean isSame = theirs.isQuota() ? Arrays.equals(ours.data, theirs.data) : ours.digest() == theirs.digest();
-        return isSame ? "" : name + " has other data or metadata";
+        return isSame ? "" : name + " has different data or metadata";
     }
 
     private String remainder(DataTree tree) {

@@ -120,7 +120,7 @@ public final class ZooKeeperCopy {
         try {
             return tree.toDataTree(membership);
         } catch (MalformedFrameException e) {
-            throw new IOException("The data of the leader contradict themselves: " + e.getMessage(), e);
+            throw new IOException("The leader's data is inconsistent: " + e.getMessage(), e);
         }
     }
 

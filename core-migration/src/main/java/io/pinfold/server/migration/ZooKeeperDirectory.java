@@ -82,7 +82,7 @@ public final class ZooKeeperDirectory {
             }
         }
         return last[0] == 0
-                ? Finding.unknown("there is no log with changes in " + logs + "; name the dataLogDir of that server")
+                ? Finding.unknown("there is no transaction log in " + logs + "; specify the dataLogDir of that server")
                 : Finding.known(last[0], Instant.now());
     }
 
@@ -140,7 +140,7 @@ public final class ZooKeeperDirectory {
         }
         if (allLogs.get(0).zxid > 1) {
             throw new IOException("The log in " + logs + " begins with 0x" + Long.toHexString(allLogs.get(0).zxid)
-                    + " and there is no snapshot of what was before");
+                    + " and there is no snapshot of the earlier state");
         }
         ZooKeeperSnapshot.Read nothing = new ZooKeeperSnapshot.Read(ZooKeeperTree.fresh(), 0, 0, false);
         return replay(nothing, found, allLogs, zxid, progress);
@@ -246,7 +246,7 @@ public final class ZooKeeperDirectory {
         new FileDisk(dir); // creates it
         try (Stream<Path> files = Files.list(dir)) {
             if (files.findAny().isPresent()) {
-                throw new IOException(dir + " is not empty; give a directory that does not exist yet");
+                throw new IOException(dir + " is not empty; specify a directory that does not exist yet");
             }
         }
         Path inside = dir.resolve(VERSIONED);

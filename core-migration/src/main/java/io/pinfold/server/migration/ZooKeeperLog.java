@@ -50,7 +50,7 @@ final class ZooKeeperLog {
                 return false;
             }
             if (in.readInt() != MAGIC || in.readInt() != VERSION) {
-                throw new IOException(file + " is no log of Apache ZooKeeper of a version that is known");
+                throw new IOException(file + " is not a ZooKeeper transaction log of a supported version");
             }
             in.readLong();
             long at = 16;
@@ -90,7 +90,7 @@ final class ZooKeeperLog {
                             return false;
                         }
                         throw new IOException(
-                                file + " is damaged at byte " + at + ": there is more behind a record that has no end");
+                                file + " is damaged at byte " + at + ": data follows an unterminated record");
                     }
                 }
             }

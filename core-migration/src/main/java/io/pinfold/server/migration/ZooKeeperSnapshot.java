@@ -89,14 +89,14 @@ final class ZooKeeperSnapshot {
             CheckedInputStream checked = new CheckedInputStream(raw, new Adler32());
             DataInputStream in = new DataInputStream(checked);
             if (in.readInt() != MAGIC || in.readInt() != VERSION) {
-                throw new IOException("it is no snapshot of a version that is known");
+                throw new IOException("it is not a snapshot of a supported version");
             }
             boolean isExport = in.readLong() == BY_PINFOLD;
             readTree(in, tree.sessions, sink);
             checkSeal(in, checked);
             return readEnd(raw, in, checked, new Read(tree, 0, 0, isExport));
         } catch (IOException e) {
-            String why = e instanceof EOFException ? "it ends too early" : e.getMessage();
+            String why = e instanceof EOFException ? "it is truncated" : e.getMessage();
             throw new IOException("The snapshot " + file + " cannot be read: " + why, e);
         }
     }

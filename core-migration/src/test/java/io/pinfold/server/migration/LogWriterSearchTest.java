@@ -35,7 +35,7 @@ class LogWriterSearchTest {
         Files.createSymbolicLink(Files.createDirectory(process.resolve("fd")).resolve("5"), mounted.resolve("log.1"));
 
         assertEquals(
-                "process 77 writes the log in " + logs + "; stop this ZooKeeper server",
+                "process 77 is writing the log in " + logs + "; stop this ZooKeeper server",
                 LogWriterSearch.in(logs, process.getParent()));
     }
 

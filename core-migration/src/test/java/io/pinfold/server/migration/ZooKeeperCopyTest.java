@@ -94,7 +94,7 @@ class ZooKeeperCopyTest {
         assertEquals("", copy.difference(other));
 
         other.apply(setAcl(2, "/a"));
-        assertEquals("/a has another access control list", copy.difference(other));
+        assertEquals("/a has a different access control list", copy.difference(other));
     }
 
     private static byte[] setAcl(long zxid, String path) throws IOException {

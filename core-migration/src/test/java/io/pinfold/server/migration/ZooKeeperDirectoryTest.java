@@ -255,7 +255,7 @@ class ZooKeeperDirectoryTest {
         Files.writeString(dir.resolve("log.1"), "these are no transactions");
 
         IOException refused = assertThrows(IOException.class, this::read);
-        assertTrue(refused.getMessage().contains("is no log of Apache ZooKeeper"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("is not a ZooKeeper transaction log"), refused.getMessage());
     }
 
     @Test

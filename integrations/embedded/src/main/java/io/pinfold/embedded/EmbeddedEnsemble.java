@@ -393,8 +393,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         private InstanceAddress reachable() {
             InstanceAddress own = own();
             if (self == null && own.host().matches("(?i)localhost(\\..*)?")) {
-                throw new ConfigException("This machine knows no name of its own but " + own.host()
-                        + ", where the other instances would look for themselves: call self(address)");
+                throw new ConfigException("The only known address of this machine is " + own.host()
+                        + ", which other instances cannot reach: call self(address)");
             }
             return own;
         }

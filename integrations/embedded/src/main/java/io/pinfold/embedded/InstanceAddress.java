@@ -29,8 +29,9 @@ record InstanceAddress(String host, int clientPort, int peerPort) {
     static InstanceAddress parse(String text) {
         Matcher parts = FORM.matcher(text.strip());
         if (!parts.matches()) {
-            throw new ConfigException("\"" + text + "\" is no address of an instance; write host:clientPort:peerPort,"
-                    + " such as app-1:2181:2888");
+            throw new ConfigException(
+                    "\"" + text + "\" is not a valid instance address; expected host:clientPort:peerPort,"
+                            + " such as app-1:2181:2888");
         }
         String literal = parts.group(1);
         return new InstanceAddress(
@@ -42,7 +43,7 @@ record InstanceAddress(String host, int clientPort, int peerPort) {
     private static int port(String digits, int usual, String text) {
         int port = digits == null ? usual : Integer.parseInt(digits);
         if (port < 1 || port > 65_535) {
-            throw new ConfigException("\"" + text + "\" has the port " + port + "; ports are 1 to 65535");
+            throw new ConfigException("\"" + text + "\" has the port " + port + "; valid ports are 1 to 65535");
         }
         return port;
     }

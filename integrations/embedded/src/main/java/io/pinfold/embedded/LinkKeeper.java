@@ -97,7 +97,7 @@ final class LinkKeeper implements Discovery {
             SortedMap<Integer, InstanceAddress> links = shared.members(members.size());
             InstanceAddress named = links.get(own);
             if (named != null && !named.equals(self)) {
-                report("the link of this member names " + named + "; correct it, or stop this instance");
+                report("the link of this member points to " + named + "; correct it, or stop this instance");
                 return;
             }
             List<InstanceAddress> current = new ArrayList<>(members);

@@ -16,8 +16,8 @@ record ListedInstances(
     @Override
     public Places find(int size) throws InterruptedException {
         if (instances.size() < size) {
-            throw new ConfigException(
-                    "An ensemble of " + size + " members needs as many instances, and " + instances + " are listed");
+            throw new ConfigException("An ensemble of " + size + " members needs at least as many instances, but "
+                    + instances + " are listed");
         }
         List<InstanceAddress> members = instances.subList(0, size);
         if (members.stream().distinct().count() < size) {

@@ -88,11 +88,12 @@ final class MemberOptions {
     private static void checkSecurity(TransportSecurity security, InstanceAddress own) {
         if (security.plainPort() && !security.plaintextClients()
                 || security.peers() == null && !security.plaintextPeers()) {
-            throw new ConfigException("Others could listen to the connections of " + own + ": call tls(config), or"
-                    + " allowPlaintext(true) and peerSecretFile(file) if only the instances reach the network");
+            throw new ConfigException(
+                    "Other hosts could eavesdrop on the connections of " + own + ": call tls(config), or"
+                            + " allowPlaintext(true) and peerSecretFile(file) if only the instances can reach the network");
         }
         if (security.peers() == null && !security.hasPeerSecret()) {
-            throw new ConfigException("Everyone who reaches " + own + " could pose as a member: call tls(config) or"
+            throw new ConfigException("Anyone who can reach " + own + " could impersonate a member: call tls(config) or"
                     + " peerSecretFile(file)");
         }
     }

@@ -74,7 +74,7 @@ final class MembersCheck implements AutoCloseable {
         } else {
             checklist.unknown(
                     SPARE,
-                    "this instance is no member, and the members " + silent + " do not serve it: start them, or"
+                    "this instance is not a member, and the members " + silent + " do not serve it: start them, or"
                             + " correct the address of this instance if it should be one of them");
         }
         return checklist.verdict();

@@ -23,7 +23,7 @@ final class StartGuard {
         try {
             Runtime.getRuntime().addShutdownHook(hook);
         } catch (IllegalStateException e) {
-            throw new InterruptedException("the JVM shuts down");
+            throw new InterruptedException("the JVM is shutting down");
         }
     }
 
@@ -31,7 +31,7 @@ final class StartGuard {
         starting.interrupt();
         try {
             if (!closed.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("start-not-ended reason=it did not react to the end of the JVM within {}", PATIENCE);
+                LOG.warn("start-not-ended reason=it did not react to the JVM shutdown within {}", PATIENCE);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -44,7 +44,7 @@ final class StartGuard {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            LOG.debug("start-ended reason=the JVM shuts down");
+            LOG.debug("start-ended reason=the JVM is shutting down");
         }
     }
 }

@@ -42,8 +42,8 @@ final class ThisMachine {
         for (int attempt = 0; hosts.stream().noneMatch(host -> isKnown(host) || is(host)); attempt++) {
             if (attempt % LOOKUPS_PER_MESSAGE == 0) {
                 LOG.warn(
-                        "hosts-unknown hosts={} reason=the DNS knows none of the members, so this instance cannot find out"
-                                + " whether it is one; correct the names or the DNS, or call self(address)",
+                        "hosts-unknown hosts={} reason=no member's host name can be resolved, so this instance cannot find"
+                                + " out whether it is one; correct the names or the DNS, or call self(address)",
                         hosts);
             }
             Pause.of(LOOKUP_INTERVAL);

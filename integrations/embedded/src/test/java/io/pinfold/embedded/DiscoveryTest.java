@@ -191,7 +191,7 @@ class DiscoveryTest {
         assertTrue(refusal(options, places).contains("call tls(config), or allowPlaintext(true) and peerSecretFile"));
 
         options.plaintext = true;
-        assertTrue(refusal(options, places).contains("could pose as a member"));
+        assertTrue(refusal(options, places).contains("could impersonate a member"));
 
         options.peerSecretFile = Files.writeString(directory.resolve("secret"), "sixteen characters");
         Files.setPosixFilePermissions(
@@ -205,7 +205,7 @@ class DiscoveryTest {
         Places places = new Places(List.of(InstanceAddress.parse("127.0.1.1"), InstanceAddress.parse("192.0.2.1")), 1);
         MemberOptions options = new MemberOptions();
         options.dataDir = directory;
-        assertTrue(refusal(options, places).contains("Others could listen"));
+        assertTrue(refusal(options, places).contains("Other hosts could eavesdrop"));
 
         options.tls = TlsConfig.defaults().withIdentity(directory.resolve("cert.pem"), directory.resolve("key.pem"));
         ServerConfig config = options.config(places);

@@ -70,8 +70,8 @@ class InstanceStatesTest {
             case "No instance finds itself in the list" -> {
                 ServerProcess one = start(list, addresses.get(3));
                 ServerProcess another = start(list, addresses.get(4));
-                assertSays(one, "not ready: this instance is no member, and the members [" + addresses.get(0));
-                assertSays(another, "not ready: this instance is no member, and the members [" + addresses.get(0));
+                assertSays(one, "not ready: this instance is not a member, and the members [" + addresses.get(0));
+                assertSays(another, "not ready: this instance is not a member, and the members [" + addresses.get(0));
             }
             case "An instance is listed twice" ->
                 assertSays(
@@ -80,7 +80,7 @@ class InstanceStatesTest {
                 assertSays(start(list, ""), "refused: Several of ");
             case "It has a new address and an empty disk, and the shared directory has the old address" -> {
                 startMembers(shared).get(0).stop();
-                assertSays(start(shared, addresses.get(3)), "not ready: this instance is no member");
+                assertSays(start(shared, addresses.get(3)), "not ready: this instance is not a member");
             }
             case "It has a new address and its data, and the shared directory has the old address" -> {
                 startMembers(shared).get(0).stop();
@@ -111,7 +111,8 @@ class InstanceStatesTest {
         List<ServerProcess> members = startMembers(list);
         members.get(1).stop();
         ServerProcess client = start(list, addresses.get(3));
-        assertSays(client, "not ready: this instance is no member, and the members [" + addresses.get(1) + "] do not");
+        assertSays(
+                client, "not ready: this instance is not a member, and the members [" + addresses.get(1) + "] do not");
         members.get(1).restart();
         assertSays(client, "\nready");
     }

@@ -56,7 +56,7 @@ abstract class AnnotatedMethods<A extends Annotation> extends AbstractBeanFactor
         find(AopUtils.getTargetClass(bean), type).forEach((method, annotation) -> {
             if (method.getReturnType() != void.class) {
                 throw new IllegalStateException(
-                        method + " returns something; a method with @" + type.getSimpleName() + " has to return void");
+                        method + " returns a value; a method with @" + type.getSimpleName() + " must return void");
             }
             found(method, annotation);
         });

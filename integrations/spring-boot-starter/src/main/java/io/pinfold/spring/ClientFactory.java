@@ -28,7 +28,7 @@ final class ClientFactory {
         String password = properties.password();
         if (username != null) {
             if (password == null) {
-                throw new IllegalStateException("Set pinfold.password: there is a pinfold.username");
+                throw new IllegalStateException("Set pinfold.password, because pinfold.username is set");
             }
             builder.sasl(username, password::toCharArray);
         }

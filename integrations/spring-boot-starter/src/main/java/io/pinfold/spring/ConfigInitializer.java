@@ -42,7 +42,7 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
             }
             throw new IllegalStateException(
                     "The configuration " + properties.config().root()
-                            + " of pinfold.config.root is unknown without servers: set pinfold.servers to their addresses,"
+                            + " of pinfold.config.root cannot be loaded without servers: set pinfold.servers to their addresses,"
                             + " host:port,host:port. For development, " + ProtectionCheck.ALLOWED
                             + "=true lets the application start without it.");
         }
@@ -83,7 +83,7 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
             if (tree.snapshot().entries().isEmpty()) {
                 throw new IllegalStateException(
                         "No server answered within " + config.timeout().toMillis() + " ms, so the configuration " + root
-                                + " is unknown. With pinfold.config.last-good, a file, the application starts with the last one",
+                                + " cannot be loaded. Set pinfold.config.last-good to a file to start with the last known configuration",
                         e);
             }
         } catch (ExecutionException e) {

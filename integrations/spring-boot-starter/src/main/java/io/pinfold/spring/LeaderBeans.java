@@ -91,7 +91,7 @@ final class LeaderBeans {
             checks.unknown(
                     check,
                     "this instance leads, but " + idle
-                            + " stopped without being asked to: no instance does that work, unless it is finished");
+                            + " stopped without being asked to: unless its work is finished, no instance is doing it");
         } else {
             checks.good(check);
         }

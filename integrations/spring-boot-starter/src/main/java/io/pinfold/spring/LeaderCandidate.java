@@ -77,7 +77,7 @@ final class LeaderCandidate {
                     "this instance cannot take part in the election " + path + ": "
                             + refusal.get().reason());
         } else if (!hasWork && leadership().isPresent()) {
-            checks.unknown(check, "this instance leads in " + path + ", but has no work with @LeaderOnly for it");
+            checks.unknown(check, "this instance leads in " + path + ", but has no @LeaderOnly method or bean for it");
         } else {
             beans.answer(checks, check);
         }

@@ -65,8 +65,8 @@ final class LeaderOnlyMethods extends AnnotatedMethods<LeaderOnly> {
             if (annotation != null) {
                 if (!(bean instanceof Lifecycle lifecycle)) {
                     throw new IllegalStateException("The bean " + beanName
-                            + " has @LeaderOnly and is no org.springframework.context.Lifecycle, so it cannot be started and"
-                            + " stopped; implement that, or put the annotation on its methods");
+                            + " has @LeaderOnly but is not an org.springframework.context.Lifecycle, so it cannot be started and"
+                            + " stopped; implement that interface, or put the annotation on its methods");
                 }
                 if (bean instanceof SmartLifecycle smart && smart.isAutoStartup()) {
                     throw new IllegalStateException(

@@ -119,7 +119,7 @@ public final class Leaders implements SmartLifecycle {
         for (LeaderCandidate each : candidates.values()) {
             if (!each.awaitStop(stopTimeout.minusNanos(System.nanoTime() - startNanos))) {
                 LOG.warn(
-                        "leader-works-on reason=its work has not ended within {}; no other instance leads before",
+                        "leader-works-on reason=its work has not ended within {}; no other instance leads until it does",
                         stopTimeout);
             }
         }

@@ -94,7 +94,7 @@ final class MinimumHold {
             return data == null || data.length == 0 ? Instant.MIN : Instant.parse(new String(data, UTF_8));
         } catch (DateTimeParseException e) {
             throw new IllegalStateException(
-                    "The znode " + node.path() + " does not contain a time. Does another program use it?", e);
+                    "The znode " + node.path() + " does not contain a timestamp. Does another program use it?", e);
         }
     }
 }

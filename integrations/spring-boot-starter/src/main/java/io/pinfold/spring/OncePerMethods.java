@@ -81,7 +81,7 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
         } catch (DateTimeParseException e) {
             throw new IllegalStateException(
                     "@OncePer(\"" + annotation.value() + "\") of " + method
-                            + " is no period such as PT1H, PT15M or P1D",
+                            + " is not a valid period, such as PT1H, PT15M or P1D",
                     e);
         }
     }
@@ -89,7 +89,7 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
     private record Slots(Duration time, Period days, ZoneId zone) {
         void check() {
             if (time.isNegative() || days.isNegative() || time.isZero() && days.isZero()) {
-                throw new IllegalStateException("The period of @OncePer has to be longer than zero");
+                throw new IllegalStateException("The period of @OncePer must be positive");
             }
         }
 

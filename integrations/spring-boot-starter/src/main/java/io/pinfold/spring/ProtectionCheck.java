@@ -56,7 +56,7 @@ final class ProtectionCheck implements InstantiationAwareBeanPostProcessor, Smar
                                 + " is set, but would be ignored: the application was processed ahead of time without it.",
                         "Set " + property
                                 + " at build time too. The value of pinfold.servers may be a placeholder then,"
-                                + " because the one at the start overrides it.");
+                                + " because the value at startup overrides it.");
             }
         }
     }
@@ -117,8 +117,8 @@ final class ProtectionCheck implements InstantiationAwareBeanPostProcessor, Smar
                     refuse(
                             nameOf(method),
                             annotation,
-                            "Spring made the bean " + beanName + " without asking Pinfold",
-                            "Make it a bean that no BeanPostProcessor needs, and that is not registered as a finished object.");
+                            "Spring created the bean " + beanName + " without Pinfold's post-processor",
+                            "Make it a bean that no BeanPostProcessor needs, and that is not registered as a ready-made singleton.");
                 }
             }
         }
@@ -148,7 +148,7 @@ final class ProtectionCheck implements InstantiationAwareBeanPostProcessor, Smar
                 annotation,
                 "the application has no servers",
                 "Set pinfold.servers to the addresses of the servers, host:port,host:port."
-                        + (set.isEmpty() ? "" : " Is there a typing mistake in one of these: " + set + "?"));
+                        + (set.isEmpty() ? "" : " Is there a typo in one of these: " + set + "?"));
     }
 
     private void checkDeclaration(Class<?> type, Method method, Class<? extends Annotation> annotation) {
@@ -165,7 +165,7 @@ final class ProtectionCheck implements InstantiationAwareBeanPostProcessor, Smar
                         nameOf(method),
                         annotation,
                         caller + " of the same object calls it directly",
-                        "Call it from another bean. If it is meant to run everywhere there, move its content to a method"
+                        "Call it from another bean. If it is meant to run everywhere there, move its body to a method"
                                 + " without the annotation, and call that."));
     }
 
@@ -206,7 +206,7 @@ final class ProtectionCheck implements InstantiationAwareBeanPostProcessor, Smar
         boolean isVisible = Modifier.isPublic(modifiers)
                 || Modifier.isProtected(modifiers)
                 || method.getDeclaringClass().getPackageName().equals(type.getPackageName());
-        return isVisible ? "" : "it is visible in the package of its superclass only";
+        return isVisible ? "" : "it is package-private in a superclass from another package";
     }
 
     private void refuse(String what, Class<? extends Annotation> annotation, String reason, String action) {
@@ -214,8 +214,7 @@ final class ProtectionCheck implements InstantiationAwareBeanPostProcessor, Smar
                 + ", but nothing would keep it from running on every instance: " + reason + '.';
         if (!environment.getProperty(ALLOWED, Boolean.class, false)) {
             throw new UnprotectedException(
-                    situation,
-                    action + " For development, " + ALLOWED + "=true lets the application start all the same.");
+                    situation, action + " For development, " + ALLOWED + "=true lets the application start anyway.");
         }
         if (warned.add(situation)) {
             LOG.warn("unprotected reason={}", situation);

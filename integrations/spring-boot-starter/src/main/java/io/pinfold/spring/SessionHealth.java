@@ -63,7 +63,7 @@ record SessionHealth(Verdict.Result result, Map<String, String> details) {
         if (config == null || config.freshness().live()) {
             all.good(CONFIG);
         } else {
-            String stale = "changes do not arrive: " + config;
+            String stale = "changes are not being received: " + config;
             all.bad(CONFIG, stale);
             details.put(CONFIG, stale);
         }

@@ -221,7 +221,7 @@ class ProtectionCheckTest {
                 .withInitializer(context -> context.getBeanFactory().registerSingleton("finished", new Job()))
                 .run(context -> assertThat(context)
                         .getFailure()
-                        .hasMessageContaining("Spring made the bean finished without asking Pinfold"));
+                        .hasMessageContaining("Spring created the bean finished without Pinfold's post-processor"));
     }
 
     @Test

@@ -29,13 +29,13 @@ import picocli.CommandLine.Spec;
 /** {@code pinfold bench}: measures servers with several clients. Confined to the thread that runs it. */
 @Command(
         name = "bench",
-        description = "Measures servers, Pinfold or Apache ZooKeeper: operations per second, and how long each takes.",
+        description = "Measures the throughput and latency of Pinfold or Apache ZooKeeper servers.",
         sortOptions = false,
         footer = {
             "",
-            "Workloads: read; write; mixed (reads and writes); create and ephemeral (create and delete a znode);"
-                    + " watch (until the event of one's own change arrives); lock (acquire and release).",
-            "The clients run in this process, which needs processor time, too: use another machine than the servers'.",
+            "Workloads: read; write; mixed (reads and writes); create and ephemeral (create and delete a"
+                    + " znode); watch (time from a write to its watch event); lock (acquire and release).",
+            "The clients run in this process, and use CPU time, so run it on a different machine from the servers.",
             "Exit code 1: operations failed."
         })
 public final class BenchCommand implements Callable<Integer> {
@@ -44,28 +44,32 @@ public final class BenchCommand implements Callable<Integer> {
     @Parameters(paramLabel = "WORKLOAD", arity = "0..*", description = "What to measure; default all.")
     private List<Workload> workloads = List.of(Workload.values());
 
-    @Option(names = "--clients", paramLabel = "N", defaultValue = "4", description = "Clients, each with a session.")
+    @Option(
+            names = "--clients",
+            paramLabel = "N",
+            defaultValue = "4",
+            description = "Number of clients, each with its own session.")
     private int clients;
 
     @Option(
             names = "--depth",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Operations that each client has under way at a time; default 1. Many show the throughput.")
+            description = "Requests in flight per client; default 1. Use a high value to measure throughput.")
     private int depth;
 
     @Option(
             names = "--size",
             paramLabel = "BYTES",
             defaultValue = "100",
-            description = "Size of the data; default 100.")
+            description = "Size of the data in bytes; default 100.")
     private int size;
 
     @Option(
             names = "--reads",
             paramLabel = "PERCENT",
             defaultValue = "90",
-            description = "Share of reads of the workload mixed; default 90.")
+            description = "Percentage of reads in the mixed workload; default 90.")
     private int readPercent;
 
     @Option(
@@ -81,14 +85,15 @@ public final class BenchCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationConverter.class,
             defaultValue = "2s",
-            description = "How long to run it before that; default 2s.")
+            description = "Warm-up time before each measurement; default 2s.")
     private Duration warmup = Duration.ZERO;
 
     @Option(
             names = "--path",
             paramLabel = "PATH",
             defaultValue = "/pinfold-bench",
-            description = "Znode that must not exist; it is created, and deleted at the end. Default /pinfold-bench.")
+            description =
+                    "Scratch znode, which must not exist; it is created, and deleted at the end. Default /pinfold-bench.")
     private String root = "";
 
     @Option(names = "--json", description = "Print a JSON object for each workload.")
@@ -121,10 +126,11 @@ public final class BenchCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         if (clients < 1 || depth < 1 || size < 0 || (long) clients * depth > 1_000_000) {
             throw new ParameterException(
-                    spec.commandLine(), "--clients and --depth need 1 or more, and no more than a million together");
+                    spec.commandLine(),
+                    "--clients and --depth must be at least 1, and their product at most a million");
         }
         if (readPercent < 0 || readPercent > 100) {
-            throw new ParameterException(spec.commandLine(), "--reads needs a number from 0 to 100");
+            throw new ParameterException(spec.commandLine(), "--reads must be a number from 0 to 100");
         }
         try (ZnodeLoad load = ZnodeLoad.open(connect(), new ZnodeLoad.Options(root, depth, size, readPercent))) {
             return measureAll(load);
@@ -167,7 +173,7 @@ public final class BenchCommand implements Callable<Integer> {
                 spec.commandLine()
                         .getErr()
                         .println("pinfold: no operation of " + name(workload)
-                                + " ended in this time, so nothing was measured");
+                                + " completed in this time, so nothing was measured");
                 exitCode = 1;
             }
             for (var failure : load.failures().entrySet()) {

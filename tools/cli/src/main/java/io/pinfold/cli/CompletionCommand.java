@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 /** {@code pinfold completion}: lets a shell complete commands and options. Confined to the thread that runs it. */
 @Command(
         name = "completion",
-        description = "Prints a script that completes commands and options.",
+        description = "Prints a shell completion script for commands and options.",
         mixinStandardHelpOptions = true,
         footer = {"", "Use it with: source <(pinfold completion bash)"})
 final class CompletionCommand implements Runnable {
@@ -22,7 +22,7 @@ final class CompletionCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "bash|zsh", description = "The shell; the script is the same.")
+    @Parameters(index = "0", paramLabel = "bash|zsh", description = "The shell; the same script works in each.")
     private Shell shell = Shell.BASH;
 
     @Override

@@ -41,7 +41,7 @@ final class ConnectHint {
 
     private static Optional<String> withoutOption(CommandSpec command, String name) {
         if (!command.subcommands().isEmpty()) {
-            return Optional.of("Name the servers with --connect HOST:PORT, behind the command.");
+            return Optional.of("Name the servers with --connect HOST:PORT, after the command.");
         }
         if (command.findOption("--connect-timeout") != null) {
             return Optional.of("This command finds the servers through its CONFIG; leave out " + name + ".");

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 /** {@code pinfold demo}: a tour of every primitive. Confined to the thread that runs it. */
 @Command(
         name = "demo",
-        description = "Starts three servers and shows every recipe; takes some seconds.",
+        description = "Starts three servers and shows every recipe; takes a few seconds.",
         mixinStandardHelpOptions = true)
 final class DemoCommand implements Callable<Integer> {
     private static final int MEMBERS = 3;
@@ -30,7 +30,7 @@ final class DemoCommand implements Callable<Integer> {
 
     @Option(
             names = "--console",
-            description = "Keep the servers busy instead, and print the addresses of their web consoles; until Ctrl-C.")
+            description = "Run a sample workload until Ctrl-C instead, and print the addresses of the web consoles.")
     private boolean console;
 
     @Override

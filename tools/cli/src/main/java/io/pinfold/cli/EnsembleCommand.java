@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Member I serves clients on port P+I-1 and its peers on P+1000+I-1. Its configuration, data and log are in"
-                    + " DIR/member-I. To restart a member that ended: pinfold server DIR/member-I/zoo.cfg"
+                    + " DIR/member-I. To restart a member that has exited: pinfold server DIR/member-I/zoo.cfg"
         })
 final class EnsembleCommand implements Callable<Integer> {
     private static final int PEERS = 1000;
@@ -55,15 +55,15 @@ final class EnsembleCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (members < 1 || members > MAX_MEMBERS) {
-            throw new ConfigException("N is " + members + "; allowed is 1 to " + MAX_MEMBERS);
+            throw new ConfigException("N is " + members + "; it must be from 1 to " + MAX_MEMBERS);
         }
         if (basePort < 1 || basePort + PEERS + members > 65_536) {
             throw new ConfigException(
-                    "--base-port " + basePort + " is out of range; allowed is 1 to " + (65_536 - PEERS - members));
+                    "--base-port " + basePort + " is out of range; it must be from 1 to " + (65_536 - PEERS - members));
         }
         if (Files.exists(folder(members + 1))
                 || members > 1 && Files.exists(folder(1)) && !Files.exists(folder(members))) {
-            throw new ConfigException("--data " + data + " belongs to an ensemble with another number of members");
+            throw new ConfigException("--data " + data + " belongs to an ensemble with a different number of members");
         }
         List<Process> processes = new ArrayList<>();
         Thread stop = new Thread(() -> stop(processes), "pinfold-stop");
@@ -123,7 +123,7 @@ final class EnsembleCommand implements Callable<Integer> {
             announcements.add(CompletableFuture.supplyAsync(() -> firstLine(process), EnsembleCommand::inBackground));
             ends.add(process.onExit()
                     .thenAccept(ended -> out.println("pinfold: member " + id + " ended with exit code "
-                            + ended.exitValue() + "; it comes back with: pinfold server "
+                            + ended.exitValue() + "; restart it with: pinfold server "
                             + folder(id).resolve("zoo.cfg"))));
         }
         CompletableFuture<Void> allServe = CompletableFuture.allOf(announcements.toArray(CompletableFuture[]::new));

@@ -25,12 +25,12 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "",
-            "For an ensemble, use the directory of the member that led last, and give each ZooKeeper member a copy."
+            "For an ensemble, use the directory of the most recent leader, and give each ZooKeeper member a copy."
                     + " ZooKeeper 3.5 and later can load it.",
             "",
-            "The export can contain writes of the last moment that were never acknowledged. Only the user who"
-                    + " runs the command can read it: pass it to ZooKeeper's user with chown -R. If an export breaks"
-                    + " off, delete it and start again.",
+            "The export can contain last-moment writes that were never acknowledged. Only the user who runs"
+                    + " the command can read it: give it to ZooKeeper's user with chown -R. If an export is interrupted,"
+                    + " delete it and start again.",
             "",
             "Exit code 1: nothing was exported, or it is not known whether another member has later changes."
         })
@@ -82,7 +82,7 @@ final class ExportCommand implements Callable<Integer> {
                 (System.nanoTime() - begun) / 1e9));
         result.warnings().forEach(warning -> spec.commandLine().getErr().println("warning: " + warning));
         out.println("next: start ZooKeeper with dataDir=" + to.toAbsolutePath()
-                + "; each member of an ensemble needs its own copy, with its number in the file myid");
+                + "; each member of an ensemble needs its own copy, with its server ID in the file myid");
         if (!latest.isGood()) {
             out.flush(); // before the other stream
             spec.commandLine().getErr().println(to + " may lack the latest changes: " + latest.reason());

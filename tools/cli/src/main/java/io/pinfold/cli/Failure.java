@@ -34,7 +34,7 @@ record Failure(int exitCode, String sentence) {
     /** Translates what a command threw; what nobody foresaw goes to the log with its stack. */
     static Failure of(Exception e) {
         if (e instanceof InterruptedException || Thread.currentThread().isInterrupted()) {
-            return new Failure(130, "a signal ended the command before it was done");
+            return new Failure(130, "the command was interrupted by a signal before it finished");
         }
         if (e instanceof ConfigException) {
             return new Failure(2, e.getMessage());
@@ -45,7 +45,7 @@ record Failure(int exitCode, String sentence) {
         if (e instanceof NoAuthException) {
             // The second sentence of the client names its Java methods.
             String refusal = e.getMessage().replaceFirst("\\. Its identities come from .*", "");
-            return new Failure(NOT_AUTHORISED, refusal + "; say who you are with --auth-file FILE or --tls-cert FILE");
+            return new Failure(NOT_AUTHORISED, refusal + "; authenticate with --auth-file FILE or --tls-cert FILE");
         }
         if (e instanceof PinfoldException answered) {
             return new Failure(exitCode(answered), e.getMessage());

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
             "",
             "Only the user who runs the command can read the new files. After an interrupted import, delete"
                     + " the new directories and start again.",
-            "- If a log breaks off, copy the file again. After a power failure, start ZooKeeper, change"
+            "- If a log is truncated, copy the file again. After a power failure, start ZooKeeper, change"
                     + " something, and stop it.",
             "- If a log lacks changes, copy the missing files, or use another server's data.",
             "- If snapshots are compressed with snappy, restart ZooKeeper without compression first.",
@@ -54,7 +54,7 @@ final class ImportCommand implements Callable<Integer> {
     @Option(names = "--log-dir", paramLabel = "DIR", description = "ZooKeeper's dataLogDir, if it has one.")
     private @Nullable Path logDir;
 
-    @Option(names = "--accept-loss", description = "Import what is there, also if the log is missing or lacks changes.")
+    @Option(names = "--accept-loss", description = "Import what is there, even if the log is missing or lacks changes.")
     private boolean isLossAccepted;
 
     @Option(
@@ -63,7 +63,7 @@ final class ImportCommand implements Callable<Integer> {
             split = ",",
             description =
                     "Data directories of other servers of the ensemble, or copies, to see whether one has later changes;"
-                            + " for a server with a dataLogDir, that one. Each needs the file myid of its server.")
+                            + " if a server has a dataLogDir, pass that instead. Each needs its server's myid file.")
     private List<Path> others = List.of();
 
     @Option(
@@ -124,7 +124,7 @@ final class ImportCommand implements Callable<Integer> {
     private static List<MemberAddress> addresses(Path config) {
         List<MemberAddress> addresses = MemberAddress.readAll(config);
         if (addresses.size() < 2) {
-            throw new ConfigException(config + " has no server.N lines of several members");
+            throw new ConfigException(config + " does not list several members in server.N lines");
         }
         return addresses;
     }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 /** {@code pinfold sample}: one primitive. Confined to the thread that runs it. */
 @Command(
         name = "sample",
-        description = "Runs the sample program of one recipe; without NAME lists them.",
+        description = "Runs the demonstration of one recipe, or lists all of them if NAME is omitted.",
         mixinStandardHelpOptions = true)
 final class SampleCommand implements Callable<Integer> {
     @Spec

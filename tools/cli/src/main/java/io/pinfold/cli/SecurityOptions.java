@@ -104,7 +104,7 @@ final class SecurityOptions {
     TlsConfig tls() {
         if (trust.get().isEmpty() && certificate.get().isEmpty()) {
             if (!key.get().isEmpty() || !keyPassword.get().isEmpty()) {
-                throw new ConfigException("--tls-key is of no use without --tls-cert");
+                throw new ConfigException("--tls-key requires --tls-cert");
             }
             return null;
         }
@@ -150,7 +150,7 @@ final class SecurityOptions {
 
     private static String checked(String source, String identity) {
         if (identity.indexOf(':') < 1) {
-            throw new ConfigException(source + " does not say SCHEME:CREDENTIALS, such as digest:user:password");
+            throw new ConfigException(source + " is not in the form SCHEME:CREDENTIALS, such as digest:user:password");
         }
         if (identity.startsWith("digest:") && !identity.matches("(?s)digest:[^:]+:.*")) {
             throw new ConfigException(source + " has a password without a user; write digest:user:password");

@@ -30,7 +30,7 @@ final class ServerOptions implements Connector {
             .defaultValue("${env:PINFOLD_SERVERS:-127.0.0.1:2181}"));
     private final Supplier<Duration> sessionTimeout = time("Session timeout; default 20s.", "20s", "--session-timeout");
     private final Supplier<Duration> connectTimeout =
-            time("Longest time to wait for the first connection; default 10s.", "10s", "--connect-timeout");
+            time("Timeout for the first connection; default 10s.", "10s", "--connect-timeout");
     private final SecurityOptions security = new SecurityOptions(arguments);
 
     /** Whether the process ends after a few answers, so that a quick start counts. */

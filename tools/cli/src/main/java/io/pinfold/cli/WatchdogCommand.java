@@ -16,9 +16,11 @@ final class WatchdogCommand implements Callable<Integer> {
     private final Arguments arguments = Arguments.of(
             this,
             "watchdog",
-            "Ends the sessions of crashed processes of this machine, so that their locks are free at once.");
+            "Ends the sessions of crashed processes on this machine, so that their locks are released immediately.");
     private final Supplier<Path> directory = arguments.add(Arguments.parameter(
-                    0, "DIRECTORY", "Where the processes register; created for this user alone if it is missing.")
+                    0,
+                    "DIRECTORY",
+                    "Directory in which processes register; if missing, it is created with access for this user only.")
             .arity("1")
             .required(true)
             .type(Path.class));
@@ -34,12 +36,12 @@ final class WatchdogCommand implements Callable<Integer> {
                                 + " if it runs as root, create DIRECTORY for that user first.",
                         "",
                         "Any other ZooKeeper client can register, too. Create a file, lock it with fcntl, write one line,"
-                                + " and rename it to NAME.session, with another NAME for each process. Keep it open until the client"
+                                + " and rename it to NAME.session, with a different NAME for each process. Keep it open until the client"
                                 + " is closed, and then delete it. The line is:",
                         "  2 ID PASSWORD TIMEOUT PID STARTED SYSTEM DEVICE:INODE",
-                        "- ID, PASSWORD: those of the session, as hexadecimal digits",
+                        "- ID, PASSWORD: the session's ID and password, in hexadecimal",
                         "- TIMEOUT: the session timeout in milliseconds",
-                        "- PID, STARTED: the process number, and field 22 of /proc/self/stat",
+                        "- PID, STARTED: the process ID, and field 22 of /proc/self/stat",
                         "- SYSTEM: /proc/sys/kernel/random/boot_id, a slash, and the target of the link /proc/self/ns/pid",
                         "- DEVICE:INODE: st_dev and st_ino of the file, as decimal numbers",
                         "A file without a lock has neither the 2 nor the last field. In a Kubernetes pod, such programs"
@@ -66,7 +68,8 @@ final class WatchdogCommand implements Callable<Integer> {
         try {
             servers.connect("watchdog").close();
         } catch (PinfoldException e) {
-            out.println("pinfold: the watchdog cannot end sessions until the servers let it in: " + e.getMessage());
+            out.println("pinfold: the watchdog cannot end sessions until the servers accept its connection: "
+                    + e.getMessage());
         }
     }
 }

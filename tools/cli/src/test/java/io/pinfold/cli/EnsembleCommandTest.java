@@ -46,7 +46,7 @@ class EnsembleCommandTest {
 
             members.get(0).destroyForcibly();
             assertEquals(
-                    "pinfold: member 1 ended with exit code 137; it comes back with: pinfold server "
+                    "pinfold: member 1 ended with exit code 137; restart it with: pinfold server "
                             + dir.resolve("member-1/zoo.cfg"),
                     out.readLine());
             try (PinfoldClient client = PinfoldClient.connect("127.0.0.1:" + (port + 1) + ",127.0.0.1:" + (port + 2))) {
@@ -77,7 +77,8 @@ class EnsembleCommandTest {
         Invocation run = Invocation.of("ensemble 4 --data " + dir);
 
         assertEquals(2, run.exitCode());
-        assertEquals("pinfold: --data " + dir + " belongs to an ensemble with another number of members\n", run.err());
+        assertEquals(
+                "pinfold: --data " + dir + " belongs to an ensemble with a different number of members\n", run.err());
     }
 
     @Test
@@ -85,7 +86,7 @@ class EnsembleCommandTest {
         Invocation run = Invocation.of("ensemble 10 --data " + dir);
 
         assertEquals(2, run.exitCode());
-        assertEquals("pinfold: N is 10; allowed is 1 to 9\n", run.err());
+        assertEquals("pinfold: N is 10; it must be from 1 to 9\n", run.err());
     }
 
     private static Process launch(String... args) throws IOException {

@@ -79,7 +79,7 @@ class MainTest {
             tree OWN -s PORT /a      | Name the servers with --connect HOST:PORT, not with -s.
             ls OWN -s PORT /a        | Name the servers with --connect HOST:PORT, not with -s.
             sample lock -s PORT      | Name the servers with --connect HOST:PORT, not with -s.
-            --connect PORT ls OWN /  | Name the servers with --connect HOST:PORT, behind the command.
+            --connect PORT ls OWN /  | Name the servers with --connect HOST:PORT, after the command.
             ls OWN -s /a             | ''
             move finish zoo.cfg --fence true --connect PORT | This command finds the servers through its CONFIG; leave out --connect.
             """)
@@ -132,7 +132,7 @@ class MainTest {
 
             assertEquals(77, run.exitCode());
             assertEquals(
-                    "pinfold: The client has no permission to change /private: that takes WRITE; say who you are with"
+                    "pinfold: The client has no permission to change /private: that requires WRITE; authenticate with"
                             + " --auth-file FILE or --tls-cert FILE",
                     run.err().strip());
         }

@@ -229,7 +229,7 @@ class MigrationCommandsTest {
         Invocation exported = Invocation.of("export " + theirs + " --to " + dir.resolve("x"));
 
         assertEquals(1, exported.exitCode());
-        assertEquals("pinfold: " + theirs + " is no data directory of a Pinfold server\n", exported.err());
+        assertEquals("pinfold: " + theirs + " is not a Pinfold data directory\n", exported.err());
         try (Stream<Path> files = Files.list(theirs)) {
             assertEquals(1, files.count());
         }

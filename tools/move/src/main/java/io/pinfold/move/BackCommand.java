@@ -29,16 +29,16 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "",
-            "Run it on the machine of the Pinfold server, as its user. It only reads the files of the server, and ends with Ctrl-C."
-                    + " The ZooKeeper servers get all data, without a password: only their addresses are let in.",
+            "Run it on the Pinfold server's machine, as the server's user. It only reads the server's files, and runs until Ctrl-C. The ZooKeeper"
+                    + " servers get all data without authentication; connections are accepted only from their addresses.",
             "",
-            "It needs a heap of twice the size of the data, space for a copy in the directory for temporary"
-                    + " files, and the server's clientPort without TLS. If the file of --observers names a"
-                    + " dynamicConfigFile, change the server.N lines in a copy of that, with the same path on all"
-                    + " machines. The user needs the permission to run the command of --stop.",
-            "The observers serve reads on their own machines, and refuse writes. If the Pinfold server fails,"
-                    + " they continue when it runs again. To move to Pinfold once more, begin with an empty dataDir"
-                    + " there.",
+            "It needs a heap of twice the size of the data, space for a copy in the temporary directory,"
+                    + " and the server's clientPort without TLS. If the file of --observers names a"
+                    + " dynamicConfigFile, change the server.N lines in a copy of that file, with the same path"
+                    + " on all machines. The user must be allowed to run the --stop command.",
+            "The observers serve reads on their own machines, and refuse writes. If the Pinfold server fails, they"
+                    + " continue when it runs again. To migrate to Pinfold again later, start its servers with an empty"
+                    + " dataDir.",
             "",
             "Exit code 1: the ZooKeeper servers do not have all data."
         })
@@ -62,8 +62,8 @@ final class BackCommand implements Callable<Integer> {
             names = "--stop",
             paramLabel = "COMMAND",
             description = {
-                "Stops all Pinfold servers, the others a second apart, and this one last; run by sh as soon as the ZooKeeper servers have all data.",
-                "Then this command sends the last changes, and ends."
+                "A shell command that stops all Pinfold servers one second apart, this one last. It is run as soon as the ZooKeeper servers have all data.",
+                "The remaining changes are then sent, and this command exits."
             })
     private @Nullable String stop;
 
@@ -101,7 +101,7 @@ final class BackCommand implements Callable<Integer> {
                 if (stop != null && mode.equals("observer")) {
                     throw new IOException(
                             "the server at " + address
-                                    + " is an observer, which may lack the last changes; run this command beside one that votes");
+                                    + " is an observer, which may lack the last changes; run this command on the machine of a voting member");
                 }
                 pause();
             }
@@ -114,7 +114,7 @@ final class BackCommand implements Callable<Integer> {
         boolean hasAll = !others.mayDecide();
         if (!OtherMembers.opensSession(server)) {
             throw new IOException("nothing was stopped, because the server at " + server
-                    + " opens no session; run this command again when it serves clients");
+                    + " does not accept sessions; run this command again when it serves clients");
         }
         print("stopping", "all ZooKeeper servers follow, so the Pinfold servers stop now");
         try (StopScript stopping = new StopScript(command)) {
@@ -125,17 +125,17 @@ final class BackCommand implements Callable<Integer> {
             }
             int exitValue = stopping.process().exitValue();
             if (exitValue != 0) {
-                throw new IOException("the command of --stop ended with " + exitValue
-                        + "; Pinfold still decides, so start the servers again that it stopped");
+                throw new IOException("the --stop command exited with code " + exitValue
+                        + "; Pinfold is still in charge, so restart the servers that it stopped");
             }
         }
         if (!hasAll) {
-            throw new IOException("another Pinfold server may have more changes. Start the Pinfold servers again, and"
-                    + " see that the command of --stop stops the others a second apart, and this one last");
+            throw new IOException("another Pinfold server may have more changes. Start the Pinfold servers again,"
+                    + " and make sure that the --stop command stops them one second apart, this one last");
         }
         Instant end = Instant.now().plusSeconds(WAIT_SECONDS);
         while (!master.readRest()) {
-            pause(end, "the Pinfold server still runs");
+            pause(end, "the Pinfold server is still running");
         }
         while (!master.isStoredEverywhere(master.zxid())) {
             pause(end, "a ZooKeeper server did not store the last changes");
@@ -147,7 +147,7 @@ final class BackCommand implements Callable<Integer> {
     private void pause(Instant end, String reason) throws IOException, InterruptedException {
         if (Instant.now().isAfter(end)) {
             throw new IOException(
-                    reason + " after " + WAIT_SECONDS + " seconds; Pinfold still decides, so start its servers again");
+                    reason + " after " + WAIT_SECONDS + " seconds; Pinfold is still in charge, so restart its servers");
         }
         pause();
     }

@@ -31,18 +31,18 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "",
-            "It joins as an observer without a vote, changes nothing, and reads one snapshot at the start and one at the end. It"
-                    + " needs ZooKeeper 3.6 or newer, and access to the port of the servers for each other, without TLS.",
+            "It joins as an observer without a vote, changes nothing, and reads one snapshot at the start and one at the"
+                    + " end. It needs ZooKeeper 3.6 or newer, and access to the servers' quorum port, without TLS.",
             "",
-            "It keeps two copies of the data in memory; PINFOLD_JAVA_OPTS=-Xmx8g gives it more. ZooKeeper"
+            "It keeps two copies of the data in memory; for a larger heap, set PINFOLD_JAVA_OPTS=-Xmx8g. ZooKeeper"
                     + " must send digests (zookeeper.digest.enabled), and have server.N lines.",
-            "If the servers log in to each other with SASL, use the jaas.conf and the keytab of one of them,"
-                    + " with these options in PINFOLD_JAVA_OPTS. A server that follows needs only the first:",
+            "If the servers authenticate to each other with SASL, use the jaas.conf and the keytab of one of them, with these"
+                    + " options in PINFOLD_JAVA_OPTS. A Pinfold server that follows ZooKeeper needs only the first option:",
             "  -Djava.security.auth.login.config=FILE",
             "  -Dzookeeper.quorum.auth.enableSasl=true",
             "  -Dzookeeper.quorum.auth.kerberos.servicePrincipal=zkquorum/_HOST",
             "",
-            "Exit code 1: the data differ, or nothing was compared."
+            "Exit code 1: the data differs, or nothing was compared."
         })
 final class CheckCommand implements Callable<Integer> {
     private static final String CHANGES = "whether the data stay identical";
@@ -100,7 +100,7 @@ final class CheckCommand implements Callable<Integer> {
                 } catch (IOException e) {
                     spec.commandLine()
                             .getErr()
-                            .println("The leader is lost, so another snapshot is read: " + e.getMessage());
+                            .println("Lost the connection to the leader, so a new snapshot is read: " + e.getMessage());
                     identical += observer.copy().identical();
                     observer.close();
                     observer = joinAgain(ensemble);

@@ -33,27 +33,27 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "finish",
         description =
-                "Has the Pinfold servers that follow a ZooKeeper ensemble take over from it, while their clients go on.",
+                "Makes the Pinfold servers take over from the ZooKeeper ensemble that they follow. Clients stay connected.",
         sortOptions = false,
         footer = {
             "",
-            "Run it on the machine of one of the servers, as its user. The others are those in its server.N lines. Requests of clients wait until a majority of the ZooKeeper servers"
-                    + " has stopped. If that takes too long, ZooKeeper decides them, and nothing has changed.",
+            "Run it on the machine of one Pinfold server, as that server's user; it finds the others through the server.N lines. Client requests are held until a majority of the ZooKeeper servers has"
+                    + " stopped. If that takes too long, the takeover is cancelled and ZooKeeper handles the requests.",
             "",
             "The command first checks that all copies are identical, that no client is connected to"
-                    + " ZooKeeper, and that the file of pinfold.follow has ZooKeeper's current servers. These must"
-                    + " answer srvr on their clientPort without TLS. If they serve only clients that log in, give"
+                    + " ZooKeeper, and that the pinfold.follow file lists ZooKeeper's current servers. These must"
+                    + " answer srvr on their clientPort without TLS. If they serve only authenticated clients, pass"
                     + " --auth-file or a jaas.conf. Keep --within well below the shortest session timeout.",
             "",
-            "Run it again until it ends with 0. A suspended command blocks others for a minute. Start the"
-                    + " ZooKeeper servers only if it says that ZooKeeper still decides. Rare cases:",
-            "- A Pinfold server and its disk are lost for good. If another one has the file took-over in its"
-                    + " dataDir, Pinfold decides, and the others join when they run. If none has it, ZooKeeper decides:"
-                    + " start its servers, and never start the lost server with its old data.",
-            "- ZooKeeper was started while only a minority has took-over. ZooKeeper decides. Stop this"
-                    + " minority, empty its dataDir except myid, and start it again.",
-            "- The servers log takeover-incomplete with the number of one that missed the takeover. Stop that"
-                    + " one, empty its dataDir except myid, remove pinfold.follow and pinfold.followClients, and start"
+            "Repeat the command until it exits with code 0. A suspended run blocks other runs for a minute. Restart the ZooKeeper servers"
+                    + " only if the output says that ZooKeeper still decides, which means that no takeover happened. Rare cases:",
+            "- A Pinfold server and its disk are lost permanently. If another server has the file took-over in its"
+                    + " dataDir, Pinfold has taken over, and the others join when they start. If none has it, ZooKeeper is still"
+                    + " in charge: start its servers, and never start the lost server with its old data.",
+            "- ZooKeeper was started while only a minority of the Pinfold servers has the file took-over. ZooKeeper is in"
+                    + " charge. Stop those servers, empty their dataDir except myid, and restart them.",
+            "- The servers log takeover-incomplete with the ID of a server that missed the takeover. Stop that"
+                    + " server, empty its dataDir except myid, remove pinfold.follow and pinfold.followClients, and start"
                     + " it.",
             "- A server that begins with an empty dataDir does not know the sessions that began at ZooKeeper,"
                     + " and sends their clients to the others. Keep one server that took over until all clients have"
@@ -72,7 +72,7 @@ final class FinishCommand implements Callable<Integer> {
             names = "--fence",
             paramLabel = "COMMAND",
             required = true,
-            description = "Stops the ZooKeeper servers, so that they do not start again; run by sh.")
+            description = "A shell command that stops the ZooKeeper servers and keeps them from restarting.")
     private String fence = "";
 
     @Option(
@@ -80,10 +80,10 @@ final class FinishCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = DurationConverter.class,
             defaultValue = "2s",
-            description = "How long requests of clients may wait for that; default 2s.")
+            description = "Maximum time for which client requests are held while ZooKeeper stops; default 2s.")
     private Duration patience = Duration.ZERO;
 
-    @Option(names = "--without-quotas", description = "Take over although the new servers do not enforce hard quotas.")
+    @Option(names = "--without-quotas", description = "Take over even if the new servers do not enforce hard quotas.")
     private boolean isWithoutQuotas;
 
     @Mixin
@@ -111,7 +111,7 @@ final class FinishCommand implements Callable<Integer> {
         if (TakeoverFile.exists(dataDir)) {
             return report(
                     Cutover.DONE
-                            + "this server took over before; to move from ZooKeeper once more, give it an empty dataDir",
+                            + "this server has already taken over; to migrate from ZooKeeper again, give it an empty dataDir",
                     awaitLeader(dataDir, ReadOnlyStorage.open(dataDir).isInUse()),
                     out);
         }
@@ -129,7 +129,7 @@ final class FinishCommand implements Callable<Integer> {
                 answer = answers.readLine();
             }
             if (Cutover.HELD.equals(answer)) {
-                out.println("waiting    requests of clients wait until the ZooKeeper servers have stopped");
+                out.println("waiting    client requests are held until the ZooKeeper servers have stopped");
                 out.flush();
                 try (StopScript stopping = new StopScript(fence)) {
                     CompletableFuture<Void> giveUp =
@@ -176,7 +176,7 @@ final class FinishCommand implements Callable<Integer> {
     /** The server does not give up if a majority has stopped nevertheless. */
     private void giveUpAfterFailure(Process ended, SocketChannel server) {
         if (ended.exitValue() != 0 && server.isOpen()) {
-            spec.commandLine().getErr().println("The command of --fence ended with " + ended.exitValue() + ".");
+            spec.commandLine().getErr().println("The --fence command exited with code " + ended.exitValue() + ".");
             try {
                 server.shutdownOutput();
             } catch (IOException e) {
@@ -203,18 +203,18 @@ final class FinishCommand implements Callable<Integer> {
             if (!hasLeader) {
                 err.println(
                         "This server took over, but no majority of the new servers knows that yet. Start the Pinfold"
-                                + " servers that do not run, and run this command again.");
+                                + " servers that are not running, and run this command again.");
                 return 1;
             }
             out.println("finished   " + answer.substring(Cutover.DONE.length()));
-            out.println("Remove pinfold.follow and pinfold.followClients from the configuration of each Pinfold server"
-                    + ", and see that the ZooKeeper servers do not start again.");
+            out.println("Remove pinfold.follow and pinfold.followClients from the configuration of each Pinfold server,"
+                    + " and make sure that the ZooKeeper servers do not restart.");
             out.flush();
             return 0;
         }
         if (answer == null) {
             err.println(
-                    "The server was lost, and may have taken over. Start it if it does not run, and run this command"
+                    "The connection to the server was lost, and it may have taken over. Start it if it is not running, and run this command"
                             + " again.");
         } else if (answer.startsWith(Cutover.UNKNOWN)) {
             err.println("Nothing was done: " + answer.substring(Cutover.UNKNOWN.length()));

@@ -16,20 +16,20 @@ import picocli.CommandLine.Spec;
 /** {@code pinfold move status}: how servers follow a ZooKeeper ensemble. Confined to the thread that runs it. */
 @Command(
         name = "status",
-        description = "Shows how Pinfold servers follow a ZooKeeper ensemble, and whether their data are identical.",
+        description = "Shows how Pinfold servers follow a ZooKeeper ensemble, and whether their data is identical.",
         sortOptions = false,
         footer = {
             "",
-            "The servers are those of Pinfold whose configuration has pinfold.follow.",
+            "Connect to the Pinfold servers whose configuration has pinfold.follow.",
             "",
             "The lines mean:",
             "- following: the server is connected to this leader.",
-            "- waiting: it is not connected, and tries again. Check the network and the file of" + " pinfold.follow.",
+            "- waiting: it is not connected, and is retrying. Check the network and the" + " pinfold.follow file.",
             "- identical: ZooKeeper's digest was the same after each change.",
-            "- unknown: no change with a digest has come yet.",
-            "- behind: a change has waited here for more than a second. If that lasts, the server needs a"
-                    + " faster disk or processor.",
-            "- digests: ZooKeeper sent wrong digests, each before a right one. That is harmless.",
+            "- unknown: no change with a digest has arrived yet.",
+            "- behind: a change has waited here for more than a second. If that persists, the server"
+                    + " needs a faster disk or CPU.",
+            "- digests: ZooKeeper sent wrong digests, each followed by a correct one. This is harmless.",
             "- ACLs: access control lists and sessions are compared with a second snapshot, ten seconds after"
                     + " a start and then once a day.",
             "- different: the copy differed, and was replaced. Report it, and then delete the named file,"

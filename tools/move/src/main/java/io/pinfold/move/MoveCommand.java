@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 /** {@code pinfold move}. Confined to the thread that runs it. */
 @Command(
         name = "move",
-        description = "Moves a running Apache ZooKeeper ensemble to Pinfold.",
+        description = "Migrates a running Apache ZooKeeper ensemble to Pinfold.",
         mixinStandardHelpOptions = true)
 public final class MoveCommand implements Runnable {
     @Spec

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 final class OldServerCheck {
     private static final String VOTERS = "who votes";
     private static final String ADDRESSES = "where the servers are";
-    private static final String QUOTAS = "whether hard quotas go on";
+    private static final String QUOTAS = "whether hard quotas stay enforced";
     private static final int LOOK_MILLIS = 2_000;
     private static final String QUOTA_ROOT = "/zookeeper/quota";
     private static final Pattern HARD_LIMIT = Pattern.compile("(byte|count)HardLimit=\\d");
@@ -57,7 +57,7 @@ final class OldServerCheck {
                     checkQuotas(client, checks);
                 }
             } catch (PinfoldException | IOException e) {
-                checks.unknown(VOTERS, address + " does not say who votes: " + e.getMessage());
+                checks.unknown(VOTERS, address + " does not report its voters: " + e.getMessage());
             }
         }
         return checks.verdict();
@@ -137,7 +137,7 @@ final class OldServerCheck {
                     checks.bad(
                             QUOTAS,
                             limited + " has a hard quota, which Pinfold would not enforce; set enforceQuota=true on all"
-                                    + " Pinfold servers and restart them, or do without it with --without-quotas");
+                                    + " Pinfold servers and restart them, or pass --without-quotas to give up the quota");
                     return;
                 }
             }

@@ -33,12 +33,12 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "",
-            "Each change that ZooKeeper decided is in the files of a majority of its servers. So if those of a majority have nothing more, nothing was lost.",
+            "Every change that ZooKeeper committed is in the files of a majority of its servers. If the files of a majority contain no later changes, nothing was lost.",
             "",
-            "Each DIR needs its file myid. Run the command soon: it needs the Pinfold server's log of the"
-                    + " takeover. If that is deleted, another server may still have it.",
+            "Each DIR needs its myid file. Run the command soon, because it needs the Pinfold server's transaction log from the time"
+                    + " of the takeover. If that log has been deleted, another server may still have it.",
             "",
-            "Exit code 1: one of them has other data or later changes, none has all, or they are not those of a majority."
+            "Exit code 1: a directory has different data or later changes, no directory has all data, or the directories are not a majority."
         })
 final class VerifyCommand implements Callable<Integer> {
     private static final String ALL = "whether Pinfold has all data";
@@ -73,7 +73,7 @@ final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (!logDirs.isEmpty() && logDirs.size() != dirs.size()) {
-            throw new ParameterException(spec.commandLine(), "give one --log-dir for each DIR, in the same order");
+            throw new ParameterException(spec.commandLine(), "specify one --log-dir for each DIR, in the same order");
         }
         Path dataDir = ServerConfig.load(config).dataDir();
         TakeoverFile takeover = dataDir == null ? null : TakeoverFile.read(dataDir);

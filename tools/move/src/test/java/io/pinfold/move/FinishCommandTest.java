@@ -188,6 +188,6 @@ class FinishCommandTest {
             }
             assertEquals(0, command.join());
         }
-        assertEquals("The command of --fence ended with 3." + System.lineSeparator(), err.toString());
+        assertEquals("The --fence command exited with code 3." + System.lineSeparator(), err.toString());
     }
 }

@@ -111,7 +111,8 @@ class VerifyCommandTest {
     void otherAccessControlListIsADifference() throws Exception {
         assertEquals(1, verify(directory(1, Acl.OPEN), directory(2, Acl.READ_ONLY)));
         assertTrue(
-                out.toString().contains("server-2 has other data: /a has another access control list"), out::toString);
+                out.toString().contains("server-2 has other data: /a has a different access control list"),
+                out::toString);
     }
 
     /** The digests of ZooKeeper leave quotas out. */
@@ -120,7 +121,7 @@ class VerifyCommandTest {
         quota = "count=6,bytes=-1";
 
         assertEquals(1, verify(directory(1, Acl.OPEN), directory(2, Acl.OPEN)));
-        assertTrue(out.toString().contains(LIMITS + " has other data"), out::toString);
+        assertTrue(out.toString().contains(LIMITS + " has different data"), out::toString);
     }
 
     @Test
@@ -146,7 +147,7 @@ class VerifyCommandTest {
         Files.delete(Path.of(copy, "myid"));
 
         assertEquals(1, verify(directory(1, Acl.OPEN), copy), out::toString);
-        assertTrue(err.toString().contains("each with its file myid"), err::toString);
+        assertTrue(err.toString().contains("each with its myid file"), err::toString);
     }
 
     /** A change is decided without them. */

@@ -21,7 +21,7 @@ final class AccessCommands {
         private final Supplier<Boolean> stat = arguments().flag("Also print the metadata.", "-s", "--stat");
 
         GetAcl(Workspace workspace) {
-            super(workspace, "getAcl", "Prints who may use a znode.");
+            super(workspace, "getAcl", "Prints the access control list (ACL) of a znode.");
         }
 
         @Override
@@ -53,12 +53,12 @@ final class AccessCommands {
         private final Supplier<String> path = arguments().required(0, "PATH", "The znode.");
 
         private final Supplier<String> access =
-                arguments().required(1, "ACL", "The new list, such as world:anyone:r,auth::cdrwa.");
+                arguments().required(1, "ACL", "The new ACL, such as world:anyone:r,auth::cdrwa.");
 
         private final Supplier<Boolean> stat = arguments().flag("Print the metadata afterwards.", "-s", "--stat");
 
         private final Supplier<Integer> version = arguments()
-                .add(Arguments.option("N", "Fail if the list has another version than this.", "-v", "--version")
+                .add(Arguments.option("N", "Fail unless the ACL has this version.", "-v", "--version")
                         .type(int.class)
                         .defaultValue("-1"));
 
@@ -66,7 +66,7 @@ final class AccessCommands {
                 arguments().flag("Also change all znodes below it.", "-R", "--recursive");
 
         SetAcl(Workspace workspace) {
-            super(workspace, "setAcl", "Changes who may use a znode.");
+            super(workspace, "setAcl", "Changes the access control list (ACL) of a znode.");
         }
 
         @Override
@@ -90,9 +90,9 @@ final class AccessCommands {
     }
 
     static final class AddAuth extends ZnodeCommand {
-        private final Supplier<String> scheme = arguments().required(0, "SCHEME", "How it is proved.");
+        private final Supplier<String> scheme = arguments().required(0, "SCHEME", "The authentication scheme.");
 
-        private final Supplier<String> credentials = arguments().optional(1, "AUTH", "The proof.", "");
+        private final Supplier<String> credentials = arguments().optional(1, "AUTH", "The credentials.", "");
 
         AddAuth(Workspace workspace) {
             super(workspace, "addauth", "Adds an identity to this session, such as digest user:password.");

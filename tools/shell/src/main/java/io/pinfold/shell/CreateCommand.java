@@ -19,22 +19,26 @@ final class CreateCommand extends ZnodeCommand {
             arguments().optional(1, "DATA", "The data, as text; default: none.");
 
     private final Supplier<@Nullable String> access =
-            arguments().optional(2, "ACL", "Who may use it, such as world:anyone:r,auth::cdrwa; default: everybody.");
+            arguments().optional(2, "ACL", "The ACL, such as world:anyone:r,auth::cdrwa; default: open to all.");
 
     private final DataOptions data = new DataOptions(arguments());
 
-    private final Supplier<Boolean> sequential = arguments().flag("Append a number to the name.", "-s", "--sequential");
+    private final Supplier<Boolean> sequential =
+            arguments().flag("Sequential: append a sequence number to the name.", "-s", "--sequential");
 
     private final Supplier<Boolean> ephemeral = arguments()
-            .flag("Delete it at the end of the session: with the shell, or at once without it.", "-e", "--ephemeral");
+            .flag(
+                    "Ephemeral: delete it when the session ends, which is immediately outside the shell.",
+                    "-e",
+                    "--ephemeral");
 
     private final Supplier<Boolean> container =
-            arguments().flag("Delete it some time after its last child.", "-c", "--container");
+            arguments().flag("Container: delete it some time after its last child is deleted.", "-c", "--container");
 
     private final Supplier<@Nullable Long> ttl = arguments()
             .add(Arguments.option(
                             "MILLIS",
-                            "Delete it after so many milliseconds without children and changes.",
+                            "Time to live: delete it after this many milliseconds without children or changes.",
                             "-t",
                             "--ttl")
                     .type(Long.class));

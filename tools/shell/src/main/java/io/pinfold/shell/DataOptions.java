@@ -32,7 +32,7 @@ final class DataOptions {
         String file = source.get();
         if (file != null) {
             if (file.equals("-") && workspace.isScript()) {
-                throw new BadArgumentsException(path, "--file -: standard input has the commands; name a file");
+                throw new BadArgumentsException(path, "--file -: standard input is used for commands; specify a file");
             }
             try {
                 return file.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 final class DeleteAllCommand extends ZnodeCommand {
     private final Supplier<String> path = arguments().required(0, "PATH", "The znode.");
 
-    private final Supplier<Boolean> agreed = arguments().flag("Do not ask on a terminal.", "-y", "--yes");
+    private final Supplier<Boolean> agreed = arguments().flag("Do not ask for confirmation.", "-y", "--yes");
 
     DeleteAllCommand(Workspace workspace) {
         super(workspace, "deleteall", "Deletes a znode and all znodes below it.");

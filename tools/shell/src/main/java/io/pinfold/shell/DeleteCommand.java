@@ -10,23 +10,23 @@ final class DeleteCommand extends ZnodeCommand {
     private final Supplier<String> path = arguments().required(0, "PATH", "The znode.");
 
     private final Supplier<@Nullable Integer> formerly = arguments()
-            .add(Arguments.parameter(1, "", "The old way to say -v.")
+            .add(Arguments.parameter(1, "", "Legacy form of -v.")
                     .arity("0..1")
                     .type(Integer.class)
                     .hidden(true));
 
     private final Supplier<Integer> version = arguments()
-            .add(Arguments.option("N", "Fail if its data has another version than this.", "-v", "--version")
+            .add(Arguments.option("N", "Fail unless the znode has this version.", "-v", "--version")
                     .type(int.class)
                     .defaultValue("-1"));
 
     private final Supplier<Boolean> recursive = arguments()
             .flag(
-                    "Also delete all znodes below it. On a terminal, the command asks first. It refuses / and /zookeeper.",
+                    "Also delete all znodes below it. On a terminal, the command asks for confirmation. It refuses / and /zookeeper.",
                     "-r",
                     "--recursive");
 
-    private final Supplier<Boolean> agreed = arguments().flag("Do not ask.", "-y", "--yes");
+    private final Supplier<Boolean> agreed = arguments().flag("Do not ask for confirmation.", "-y", "--yes");
 
     DeleteCommand(Workspace workspace) {
         super(workspace, "delete", "Deletes a znode.");
@@ -36,7 +36,7 @@ final class DeleteCommand extends ZnodeCommand {
     int run(PinfoldClient client) throws IOException, InterruptedException {
         if (recursive.get()) {
             if (version.get() != -1 || formerly.get() != null) {
-                throw wrong("--version is for one znode, not for --recursive");
+                throw wrong("--version cannot be combined with --recursive");
             }
             return new SubtreeDeletion(client, workspace()).delete(path.get(), agreed.get());
         }

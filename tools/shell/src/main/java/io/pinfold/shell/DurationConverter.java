@@ -14,7 +14,8 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     public Duration convert(String value) {
         Matcher text = TEXT.matcher(value);
         if (!text.matches()) {
-            throw new TypeConversionException("'" + value + "' is no length of time; say 500ms, 10s, 5m, 2h or 1d");
+            throw new TypeConversionException(
+                    "'" + value + "' is not a valid duration; use a value such as 500ms, 10s, 5m, 2h or 1d");
         }
         long count = Long.parseLong(text.group(1));
         return switch (text.group(2)) {

@@ -19,31 +19,37 @@ final class FindCommand extends ZnodeCommand {
 
     private final Supplier<@Nullable Pattern> name = arguments()
             .add(Arguments.option(
-                            "PATTERN", "The last name matches, with * for any text and ? for one character.", "--name")
+                            "PATTERN",
+                            "The znode's name matches this pattern, with * for any text and ? for one character.",
+                            "--name")
                     .type(Pattern.class)
                     .converters(new NamePattern()));
 
-    private final Supplier<Boolean> ephemeral =
-            arguments().flag("It is deleted at the end of a session.", "--ephemeral");
+    private final Supplier<Boolean> ephemeral = arguments().flag("The znode is ephemeral.", "--ephemeral");
 
     private final Supplier<@Nullable Long> owner = arguments()
-            .add(Arguments.option("SESSION", "It is deleted at the end of this session, such as 0x1002a.", "--owner")
+            .add(Arguments.option(
+                            "SESSION", "The znode is an ephemeral znode of this session, such as 0x1002a.", "--owner")
                     .type(Long.class)
                     .converters(new SessionId()));
 
     private final Supplier<@Nullable Long> larger = arguments()
-            .add(Arguments.option("SIZE", "Its data has more bytes, such as 500, 100k or 1m.", "--larger")
+            .add(Arguments.option("SIZE", "The data is larger than this size, such as 500, 100k or 1m.", "--larger")
                     .type(Long.class)
                     .converters(new ByteSize()));
 
     private final Supplier<@Nullable Duration> older = arguments()
-            .add(Arguments.option("TIME", "Its data has not changed for this time, such as 10m, 2h or 7d.", "--older")
+            .add(Arguments.option(
+                            "TIME", "The data has not changed for this duration, such as 10m, 2h or 7d.", "--older")
                     .type(Duration.class)
                     .converters(new DurationConverter()));
 
     FindCommand(Workspace workspace) {
-        super(workspace, "find", "Prints the paths of all znodes at and below PATH that have every given property.");
-        arguments().spec().usageMessage().footer("", "It reads while it prints, so it shows no single point in time.");
+        super(workspace, "find", "Prints the paths of all znodes at and below PATH that match all given conditions.");
+        arguments()
+                .spec()
+                .usageMessage()
+                .footer("", "The output is not a consistent snapshot: znodes can change while it is printed.");
     }
 
     @Override
@@ -101,7 +107,8 @@ final class FindCommand extends ZnodeCommand {
             try {
                 return Long.parseUnsignedLong(value.toLowerCase(Locale.ROOT).replaceFirst("^0x", ""), 16);
             } catch (NumberFormatException e) {
-                throw new TypeConversionException("'" + value + "' is no session; say 0x and hexadecimal digits");
+                throw new TypeConversionException(
+                        "'" + value + "' is not a valid session ID; use 0x followed by hexadecimal digits");
             }
         }
     }
@@ -114,7 +121,8 @@ final class FindCommand extends ZnodeCommand {
         public Long convert(String value) {
             Matcher text = TEXT.matcher(value.toLowerCase(Locale.ROOT));
             if (!text.matches()) {
-                throw new TypeConversionException("'" + value + "' is no size; say 500, 100k or 1m");
+                throw new TypeConversionException(
+                        "'" + value + "' is not a valid size; use a value such as 500, 100k or 1m");
             }
             return Long.parseLong(text.group(1)) << " kmg".indexOf(text.group(2).isEmpty() ? " " : text.group(2)) * 10;
         }

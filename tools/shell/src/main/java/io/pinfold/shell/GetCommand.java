@@ -25,7 +25,7 @@ final class GetCommand extends WatchingCommand {
         super(
                 workspace,
                 "get",
-                "Prints the data of a znode: unchanged into a file or pipe, and as visible text on a terminal.");
+                "Prints the data of a znode: as raw bytes to a file or pipe, and as printable text on a terminal.");
     }
 
     @Override

@@ -25,7 +25,8 @@ final class MembershipCommands {
     static final class Config extends ZnodeCommand {
         private final Supplier<Boolean> stat = arguments().flag("Also print the metadata.", "-s", "--stat");
 
-        private final Supplier<Boolean> watch = arguments().flag("Report the next change.", "-w", "--watch");
+        private final Supplier<Boolean> watch =
+                arguments().flag("Set a watch that reports the next change.", "-w", "--watch");
 
         private final Supplier<Boolean> clients =
                 arguments().flag("Print the version and a connect string for clients instead.", "-c", "--clients");
@@ -61,19 +62,19 @@ final class MembershipCommands {
         private final Supplier<Boolean> stat = arguments().flag("Also print the metadata.", "-s", "--stat");
 
         private final Supplier<@Nullable String> version =
-                arguments().add(Arguments.option("VERSION", "Fail if the members have changed since.", "-v"));
+                arguments().add(Arguments.option("VERSION", "Fail unless the configuration has this version.", "-v"));
 
         private final Supplier<@Nullable String> joining = arguments()
-                .add(Arguments.option("server.N=HOST:PORT:PORT;PORT,...", "Members that join.", "-add", "--add"));
+                .add(Arguments.option("server.N=HOST:PORT:PORT;PORT,...", "Members to add.", "-add", "--add"));
 
         private final Supplier<@Nullable String> leaving =
-                arguments().add(Arguments.option("N,...", "Members that leave.", "-remove", "--remove"));
+                arguments().add(Arguments.option("N,...", "Members to remove.", "-remove", "--remove"));
 
         private final Supplier<@Nullable String> members =
                 arguments().add(Arguments.option("server.N=...", "All members.", "-members", "--members"));
 
         private final Supplier<@Nullable Path> file = arguments()
-                .add(Arguments.option("FILE", "A file with the lines of all members.", "-file", "--file")
+                .add(Arguments.option("FILE", "A file with the server.N lines of all members.", "-file", "--file")
                         .type(Path.class));
 
         Reconfig(Workspace workspace) {
@@ -87,7 +88,7 @@ final class MembershipCommands {
             boolean isWhole = all != null || list != null;
             boolean isChange = joining.get() != null || leaving.get() != null;
             if (isWhole == isChange || all != null && list != null) {
-                throw wrong("say -add or -remove, or instead of both either -members or -file");
+                throw wrong("specify -add and/or -remove, or exactly one of -members and -file");
             }
             String known = version.get();
             long expected = known == null ? -1 : Long.parseUnsignedLong(known, 16);

@@ -54,14 +54,14 @@ final class QuotaCommands {
 
     static final class SetQuota extends ZnodeCommand {
         private final Map<String, OptionSpec> limits = new LinkedHashMap<>();
-        private final Supplier<String> path = arguments().required(0, "PATH", "The top of the subtree.");
+        private final Supplier<String> path = arguments().required(0, "PATH", "The root of the subtree.");
 
         SetQuota(Workspace workspace) {
             super(workspace, "setquota", "Limits the znodes or bytes of a subtree.");
-            limits.put("count", limit("N", "Warn beyond so many znodes.", "-n"));
-            limits.put("bytes", limit("BYTES", "Warn beyond so many bytes.", "-b"));
-            limits.put("countHardLimit", limit("N", "Refuse more znodes.", "-N"));
-            limits.put("byteHardLimit", limit("BYTES", "Refuse more bytes.", "-B"));
+            limits.put("count", limit("N", "Soft limit: warn above this number of znodes.", "-n"));
+            limits.put("bytes", limit("BYTES", "Soft limit: warn above this number of bytes.", "-b"));
+            limits.put("countHardLimit", limit("N", "Hard limit on the number of znodes.", "-N"));
+            limits.put("byteHardLimit", limit("BYTES", "Hard limit on the number of bytes.", "-B"));
             arguments().addOneOf(limits.values());
         }
 
@@ -95,7 +95,7 @@ final class QuotaCommands {
                 client.create(top + USAGE, "count=0,bytes=0".getBytes(UTF_8));
             }
             if (wanted.keySet().stream().anyMatch(name -> name.endsWith("HardLimit"))) {
-                note("the servers refuse more only if their configuration has enforceQuota=true");
+                note("the servers enforce hard limits only if their configuration has enforceQuota=true");
             }
             warn(wanted, amounts(read(client, top + USAGE)));
             return 0;
@@ -166,10 +166,10 @@ final class QuotaCommands {
     }
 
     static final class ListQuota extends ZnodeCommand {
-        private final Supplier<String> path = arguments().required(0, "PATH", "The top of the subtree.");
+        private final Supplier<String> path = arguments().required(0, "PATH", "The root of the subtree.");
 
         ListQuota(Workspace workspace) {
-            super(workspace, "listquota", "Prints the limits and the use of a subtree.");
+            super(workspace, "listquota", "Prints the quota and the usage of a subtree.");
         }
 
         @Override
@@ -201,18 +201,18 @@ final class QuotaCommands {
     }
 
     static final class DeleteQuota extends ZnodeCommand {
-        private final Supplier<String> path = arguments().required(0, "PATH", "The top of the subtree.");
+        private final Supplier<String> path = arguments().required(0, "PATH", "The root of the subtree.");
 
-        private final Supplier<Boolean> count = arguments().flag("The znodes beyond which the server warns.", "-n");
+        private final Supplier<Boolean> count = arguments().flag("Remove the soft limit on znodes.", "-n");
 
-        private final Supplier<Boolean> bytes = arguments().flag("The bytes beyond which the server warns.", "-b");
+        private final Supplier<Boolean> bytes = arguments().flag("Remove the soft limit on bytes.", "-b");
 
-        private final Supplier<Boolean> countHardLimit = arguments().flag("The number of znodes.", "-N");
+        private final Supplier<Boolean> countHardLimit = arguments().flag("Remove the hard limit on znodes.", "-N");
 
-        private final Supplier<Boolean> byteHardLimit = arguments().flag("The number of bytes.", "-B");
+        private final Supplier<Boolean> byteHardLimit = arguments().flag("Remove the hard limit on bytes.", "-B");
 
         DeleteQuota(Workspace workspace) {
-            super(workspace, "delquota", "Removes limits of a subtree; without an option all.");
+            super(workspace, "delquota", "Removes quota limits from a subtree; by default, all of them.");
         }
 
         @Override

@@ -12,7 +12,7 @@ final class ServerCommands {
         private final Supplier<String> path = arguments().required(0, "PATH", "Any path.");
 
         Sync(Workspace workspace) {
-            super(workspace, "sync", "Waits until the server has every earlier change.");
+            super(workspace, "sync", "Waits until the server has caught up with the leader.");
         }
 
         @Override
@@ -27,7 +27,7 @@ final class ServerCommands {
         private final Supplier<String> path = arguments().required(0, "PATH", "The znode.");
 
         CountDescendants(Workspace workspace) {
-            super(workspace, "getAllChildrenNumber", "Counts the znodes below one.");
+            super(workspace, "getAllChildrenNumber", "Counts the descendants of a znode.");
         }
 
         @Override
@@ -38,7 +38,8 @@ final class ServerCommands {
     }
 
     static final class Ephemerals extends ZnodeCommand {
-        private final Supplier<String> prefix = arguments().optional(0, "PREFIX", "With which they begin.", "/");
+        private final Supplier<String> prefix =
+                arguments().optional(0, "PREFIX", "List only paths with this prefix.", "/");
 
         Ephemerals(Workspace workspace) {
             super(workspace, "getEphemerals", "Lists the ephemeral znodes of this session.");

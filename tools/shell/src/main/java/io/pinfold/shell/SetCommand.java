@@ -15,7 +15,7 @@ final class SetCommand extends ZnodeCommand {
     private final DataOptions data = new DataOptions(arguments());
 
     private final Supplier<Integer> version = arguments()
-            .add(Arguments.option("N", "Fail if the data has another version than this.", "-v", "--version")
+            .add(Arguments.option("N", "Fail unless the znode has this version.", "-v", "--version")
                     .type(int.class)
                     .defaultValue("-1"));
 
@@ -28,7 +28,7 @@ final class SetCommand extends ZnodeCommand {
     @Override
     int run(PinfoldClient client) throws IOException {
         if (data.isFile() == (argument.get() != null)) {
-            throw wrong("say either DATA or --file FILE");
+            throw wrong("specify either DATA or --file FILE");
         }
         Stat changed = client.set(path.get(), data.read(workspace(), path.get(), argument.get()), version.get());
         if (!printJson(json -> {

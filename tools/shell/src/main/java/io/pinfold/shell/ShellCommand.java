@@ -21,20 +21,20 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         footer = {
             "",
-            "It ends with 0 if the last command succeeded, with 127 if there is no such command, and otherwise with 1."
-                    + " The command help lists all commands.",
+            "The exit code is 0 if the last command succeeded, 127 if that command does not exist, and 1 otherwise."
+                    + " Type help to list all commands.",
             "",
-            "It prints the same as zkCli.sh 3.9, with these differences:",
+            "The output matches zkCli.sh 3.9, with these differences:",
             "- There is no greeting, no prompt in scripts, and no report of connections or removed watches.",
-            "- Messages about wrong options have other words; those of refused requests are the same.",
+            "- Usage errors are worded differently; errors from the server are the same.",
             "- setquota -N and -B say on standard error what the servers need to enforce them.",
             "- deleteall first says how many znodes it deletes, and refuses / and /zookeeper.",
             "- Commands fail after close, and after the expiry of a session that had ephemeral znodes;"
                     + " connect opens a new session.",
             "",
-            "A link with the name zkCli.sh to pinfold starts this shell. In a terminal, Tab completes"
-                    + " commands, options and paths. The history is in $XDG_STATE_HOME/pinfold/history or"
-                    + " ~/.pinfold_history, without passwords. Write $'a\\n' for characters that quotes cannot contain."
+            "A symbolic link to pinfold that is named zkCli.sh starts this shell. In a terminal, Tab"
+                    + " completes commands, options and paths. The history is in $XDG_STATE_HOME/pinfold/history"
+                    + " or ~/.pinfold_history, without passwords. Write $'a\\n' for characters that quotes cannot contain."
         })
 public final class ShellCommand implements Callable<Integer> {
     @Option(names = "-timeout", hidden = true, description = "ZooKeeper's option for the session timeout, in ms.")
@@ -45,7 +45,7 @@ public final class ShellCommand implements Callable<Integer> {
     @SuppressWarnings("unused") // old scripts say it
     private boolean waits;
 
-    @Option(names = "-r", description = "Also use a server without a quorum, whose data may be old.")
+    @Option(names = "-r", description = "Allow a read-only server without a quorum, whose data may be stale.")
     private boolean readOnly;
 
     @Mixin

@@ -25,15 +25,15 @@ final class ShellInterpreter implements IParameterExceptionHandler, IExecutionEx
     private static final int SHOWN = 11;
     /** The commands of this class, with what they do. */
     private static final Map<String, String> OWN = Map.of(
-            "connect", "Uses other servers, or opens a new session.",
+            "connect", "Connects to other servers, or opens a new session.",
             "close", "Ends the session.",
             "history", "Lists the last commands with their numbers.",
             "redo", "Runs the command with this number again.",
-            "printwatches", "Turns the reports of watches on or off.",
+            "printwatches", "Turns the printing of watch events on or off.",
             "version", "Prints the version.",
             "help", "Lists the commands, or explains one.",
-            "quit", "Ends the shell.",
-            "exit", "Ends the shell.");
+            "quit", "Exits the shell.",
+            "exit", "Exits the shell.");
 
     private final Workspace workspace;
     private final List<String> history = new ArrayList<>();

@@ -24,7 +24,7 @@ final class SubtreeDeletion {
     /** {@return 0, or 1 if the user does not agree} */
     int delete(String path, boolean isAgreed) throws IOException {
         if (KEPT.contains(path)) { // before the user is asked
-            throw new BadArgumentsException(path, path + " is not deleted; name a znode below it");
+            throw new BadArgumentsException(path, path + " cannot be deleted; specify a znode below it");
         }
         if (!agrees(path, !isAgreed && Screen.isInteractive())) {
             workspace.err().println("Nothing was deleted");

@@ -14,7 +14,7 @@ final class TreeCommand extends ZnodeCommand {
     private final Supplier<Integer> depth = arguments()
             .add(Arguments.option(
                             "N",
-                            "Show N levels below PATH, and the number of children of the last ones.",
+                            "Show N levels below PATH, and the number of children at the last level.",
                             "-L",
                             "--depth")
                     .type(int.class)
@@ -22,7 +22,10 @@ final class TreeCommand extends ZnodeCommand {
 
     TreeCommand(Workspace workspace) {
         super(workspace, "tree", "Shows a znode and all znodes below it.");
-        arguments().spec().usageMessage().footer("", "It reads while it prints, so it shows no single point in time.");
+        arguments()
+                .spec()
+                .usageMessage()
+                .footer("", "The output is not a consistent snapshot: znodes can change while it is printed.");
     }
 
     @Override

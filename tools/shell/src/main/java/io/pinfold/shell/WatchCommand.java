@@ -18,10 +18,11 @@ import java.util.function.Supplier;
 
 /** {@code watch}: changes as they happen. Confined to the thread that runs it, and to that of the events. */
 final class WatchCommand extends ZnodeCommand {
-    private final Supplier<String> path = arguments().required(0, "PATH", "The znode, which may be created later.");
+    private final Supplier<String> path =
+            arguments().required(0, "PATH", "The znode to watch; it does not have to exist yet.");
 
     private final Supplier<Boolean> only =
-            arguments().flag("Leave out the znodes below it, except for the names of its children.", "-1", "--only");
+            arguments().flag("Watch only the znode and its list of children, not its descendants.", "-1", "--only");
 
     WatchCommand(Workspace workspace) {
         super(workspace, "watch", "Prints each change of a znode and of those below it, until Ctrl-C.");

@@ -23,7 +23,7 @@ final class WatchCommands {
                         .defaultValue("PERSISTENT_RECURSIVE"));
 
         AddWatch(Workspace workspace) {
-            super(workspace, "addWatch", "Reports every change from now on.");
+            super(workspace, "addWatch", "Adds a persistent watch, which reports every change.");
         }
 
         @Override
@@ -36,19 +36,19 @@ final class WatchCommands {
     static final class RemoveWatches extends ZnodeCommand {
         private final Supplier<String> path = arguments().required(0, "PATH", "The znode.");
 
-        private final Supplier<Boolean> children = arguments().flag("That of the children.", "-c");
+        private final Supplier<Boolean> children = arguments().flag("Remove the child watch.", "-c");
 
-        private final Supplier<Boolean> data = arguments().flag("That of the data.", "-d");
+        private final Supplier<Boolean> data = arguments().flag("Remove the data watch.", "-d");
 
-        private final Supplier<Boolean> persistent = arguments().flag("The persistent one.", "-p");
+        private final Supplier<Boolean> persistent = arguments().flag("Remove the persistent watch.", "-p");
 
-        private final Supplier<Boolean> recursive = arguments().flag("The persistent and recursive one.", "-r");
+        private final Supplier<Boolean> recursive = arguments().flag("Remove the persistent recursive watch.", "-r");
 
         RemoveWatches(Workspace workspace) {
-            super(workspace, "removewatches", "Ends watches of this session.");
+            super(workspace, "removewatches", "Removes watches of this session.");
             // Old scripts say these.
             arguments().flag("All (default).", "-a");
-            arguments().flag("Has no effect: also without a connection.", "-l");
+            arguments().flag("Has no effect; accepted for compatibility with zkCli.sh.", "-l");
         }
 
         @Override

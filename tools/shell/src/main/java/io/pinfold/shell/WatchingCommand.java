@@ -7,10 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A command that reads a znode, and may leave a watch behind. Confined to the thread that runs it. */
 abstract class WatchingCommand extends ZnodeCommand {
-    private final Supplier<Boolean> watch = arguments().flag("In the shell: report the next change.", "-w", "--watch");
+    private final Supplier<Boolean> watch =
+            arguments().flag("In the shell: set a watch that reports the next change.", "-w", "--watch");
 
     private final Supplier<String> formerly = arguments()
-            .add(Arguments.parameter(1, "", "The old way to say -w.")
+            .add(Arguments.parameter(1, "", "Legacy form of -w.")
                     .arity("0..1")
                     .defaultValue("")
                     .hidden(true));
@@ -32,7 +33,7 @@ abstract class WatchingCommand extends ZnodeCommand {
     private boolean isWatching() {
         if (!formerly.get().isEmpty() && !workspace().isShell()) {
             throw new BadArgumentsException(
-                    formerly.get(), "unexpected argument " + formerly.get() + ": give one path");
+                    formerly.get(), "unexpected argument " + formerly.get() + ": specify only one path");
         }
         return watch.get() || !formerly.get().isEmpty();
     }

@@ -89,7 +89,7 @@ final class Workspace implements AutoCloseable {
     /** Fails if the output is incomplete, unless its reader has closed the pipe. */
     void requireOutput() throws IOException {
         if (isOutputClosed() && !Screen.isPipe()) {
-            throw new IOException("standard output cannot be written, so it is incomplete; check the disk");
+            throw new IOException("cannot write to standard output, so the output is incomplete; check the disk");
         }
     }
 

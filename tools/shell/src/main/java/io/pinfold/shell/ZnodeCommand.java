@@ -15,7 +15,7 @@ abstract class ZnodeCommand implements Callable<Integer> {
     ZnodeCommand(Workspace workspace, String name, String description) {
         this.workspace = workspace;
         arguments = Arguments.of(this, name, description);
-        json = arguments.flag("Print JSON, one object in each line; binary data is in the field base64.", "--json");
+        json = arguments.flag("Print JSON, one object per line; binary data is in the field base64.", "--json");
         arguments.addHelp();
     }
 

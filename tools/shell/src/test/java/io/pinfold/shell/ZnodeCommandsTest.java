@@ -128,7 +128,7 @@ class ZnodeCommandsTest extends ShellScene {
             Run deleted = run("delete", "-r", path);
 
             assertEquals(1, deleted.exitCode());
-            assertTrue(deleted.err().startsWith(path + " is not deleted"), deleted.err());
+            assertTrue(deleted.err().startsWith(path + " cannot be deleted"), deleted.err());
             assertTrue(client.exists("/kept").isPresent());
         } finally {
             client.delete("/kept");

@@ -95,7 +95,7 @@ record ProcessTable(String system) {
         String all = Files.readString(process.resolve("stat"), ISO_8859_1);
         String[] fields = all.substring(all.lastIndexOf(')') + 1).strip().split(" ", -1);
         if (fields.length <= STARTED) {
-            throw new IOException(process + "/stat has another form");
+            throw new IOException(process + "/stat has an unexpected format");
         }
         return fields;
     }

@@ -83,8 +83,7 @@ final class SessionEnder {
             guard.unlock();
         }
         if (isNew) {
-            problems.accept(
-                    "cannot end the sessions of processes that have ended, and tries again: " + reason.getMessage());
+            problems.accept("cannot end the sessions of terminated processes, and will retry: " + reason.getMessage());
         }
     }
 }

@@ -68,7 +68,7 @@ final class WatchedSession {
             }
             SessionRecord watched = session;
             if (watched == null) {
-                leave("its content has another form", PAUSE);
+                leave("its content is malformed", PAUSE);
             } else if (processes.shows(watched.process()) || isLocked(watched)) {
                 problem = "";
             } else if (servers.isReady()) {
@@ -96,7 +96,7 @@ final class WatchedSession {
     private Finding<Boolean> lock(SessionRecord watched) {
         String file = watched.lockedFile();
         return file == null || !watched.process().hasKernelOf(processes.system())
-                ? Finding.unknown("it has no lock that counts here")
+                ? Finding.unknown("it has no file lock that is reliable here")
                 : LockedFile.isHeld(directory.file(name), file);
     }
 

@@ -97,7 +97,7 @@ class WatchdogTest {
         machine.awaitEnd("/second");
 
         machine.awaitProblem(file + " alone: its process belongs to another system or container");
-        machine.awaitProblem(noText + " alone: its content has another form");
+        machine.awaitProblem(noText + " alone: its content is malformed");
         await().atMost(Machine.SOON).until(() -> machine.files().size() == 2);
         assertTrue(machine.has("/application"));
     }

@@ -45,7 +45,7 @@ final class ProxiedEnsemble {
     LiveEnsemble running() {
         LiveEnsemble present = running;
         if (present == null) {
-            throw new IllegalStateException("The test server does not run; call start() or restart() first");
+            throw new IllegalStateException("The test server is not running; call start() or restart() first");
         }
         return present;
     }

@@ -25,7 +25,7 @@ final class SessionLookup {
             return id;
         }
         throw new IllegalArgumentException(client.getClass().getName()
-                + " is no known client; pass a CuratorFramework, a ZooKeeper, a PinfoldClient or the id of a session");
+                + " is not a supported client; pass a CuratorFramework, a ZooKeeper, a PinfoldClient or a session ID");
     }
 
     private static Object get(Object from, String getter) {

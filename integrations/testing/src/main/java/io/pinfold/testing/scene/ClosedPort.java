@@ -29,7 +29,7 @@ public final class ClosedPort implements AutoCloseable {
         try {
             taken.close();
         } catch (IOException e) {
-            throw new UncheckedIOException("the port cannot be given back", e);
+            throw new UncheckedIOException("the port cannot be released", e);
         }
     }
 }

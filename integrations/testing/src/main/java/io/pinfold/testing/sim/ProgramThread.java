@@ -110,7 +110,7 @@ public final class ProgramThread extends Thread implements SimulatedThread {
         Throwable where = new Throwable("here");
         where.setStackTrace(getStackTrace());
         return new IllegalStateException(
-                getName() + " waits for an event outside the simulation, whose time stands still meanwhile."
+                getName() + " waits for an event outside the simulation, so simulated time cannot advance."
                         + " Use the methods of SimulatedEnsemble to wait",
                 where);
     }

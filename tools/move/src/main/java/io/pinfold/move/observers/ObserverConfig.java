@@ -71,7 +71,7 @@ public record ObserverConfig(
         }
         if (text.matches("(?s).*(^|\\n)\\s*syncEnabled\\s*=\\s*(?i:false)\\b.*")) {
             throw new IOException(
-                    zooCfg + " must be without syncEnabled=false, or the ZooKeeper servers store no changes");
+                    zooCfg + " must not set syncEnabled=false, or the ZooKeeper servers store no changes");
         }
         return new ObserverConfig(learners, elections, observers);
     }

@@ -65,7 +65,7 @@ final class ObserverFeed {
         this.epoch = changes.lastZxid() >>> 32;
         byte[] self = expect(QuorumPacket.OBSERVER_INFO).data();
         if (self == null || self.length < Long.BYTES) {
-            throw new IOException("it does not tell its number; ZooKeeper 3.6 or newer is needed");
+            throw new IOException("it does not send its server ID; ZooKeeper 3.6 or newer is needed");
         }
         this.id = ByteBuffer.wrap(self).getLong();
     }
@@ -74,7 +74,7 @@ final class ObserverFeed {
         QuorumPacket packet = QuorumPacket.read(in);
         if (packet.type() != type) {
             throw new IOException("it sent packet " + packet.type() + " instead of " + type
-                    + "; see that its configuration makes it an observer");
+                    + "; check that its configuration makes it an observer");
         }
         return packet;
     }
@@ -112,7 +112,7 @@ final class ObserverFeed {
         long zxid = expect(QuorumPacket.ACK_EPOCH).zxid();
         if (zxid > changes.lastZxid()) {
             throw new IOException("it has the change 0x" + Long.toHexString(zxid)
-                    + ", which this server does not have (yet); if this does not end, delete the data of the observer");
+                    + ", which this server does not have (yet); if this persists, delete the data of the observer");
         }
         if (changes.reachBackTo(zxid)) {
             send(QuorumPacket.DIFF, zxid, null);

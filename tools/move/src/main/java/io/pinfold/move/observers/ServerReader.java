@@ -72,7 +72,7 @@ final class ServerReader implements AutoCloseable {
     String readCommitted() throws IOException {
         Map<String, String> facts = ask();
         if (facts.containsKey(REFUSAL)) {
-            throw new IOException("the server at " + server + " does not say what it has committed: name srvr in its"
+            throw new IOException("the server at " + server + " does not report what it has committed: add srvr to its"
                     + " 4lw.commands.whitelist, and start it again");
         }
         readUpTo(zxid(facts));
@@ -144,7 +144,7 @@ final class ServerReader implements AutoCloseable {
         long base = newest(storage);
         if (base <= copy.zxid()) {
             throw new IOException("the server at " + server + " has the change 0x" + Long.toHexString(zxid) + ", but "
-                    + dataDir + " does not; see that this is its dataDir");
+                    + dataDir + " does not; check that this is its dataDir");
         }
         copy = new OutgoingCopy(Recovery.tree(storage, base));
         log.close();

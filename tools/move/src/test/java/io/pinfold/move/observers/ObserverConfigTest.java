@@ -73,7 +73,7 @@ class ObserverConfigTest {
     @Test
     void observersThatStoreNoChangesAreRefused() {
         String servers = "server.0=127.0.0.1:2889:3889\nserver.1=127.0.0.1:2888:3888:observer\n";
-        assertRefused("without syncEnabled=false", servers + "standaloneEnabled=false\nsyncEnabled = False");
+        assertRefused("must not set syncEnabled=false", servers + "standaloneEnabled=false\nsyncEnabled = False");
     }
 
     @Test
