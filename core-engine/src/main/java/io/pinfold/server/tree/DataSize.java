@@ -7,9 +7,9 @@ import java.util.List;
  * The logical size of znodes: an estimate of their heap that depends only on their state. It is therefore the same on all members
  * and after a restart, and it falls as soon as a znode is deleted, whatever the garbage collector does.
  */
-final class DataSize {
+public final class DataSize {
     /** The additional bytes of a znode that has children. */
-    static final int CHILD_LIST = 48;
+    public static final int CHILD_LIST = 48;
 
     private static final int ZNODE = 120;
     /** An entry in the index of ephemeral znodes, or in that of containers and znodes with a time to live. */
@@ -19,15 +19,19 @@ final class DataSize {
 
     private DataSize() {}
 
-    /** {@return the size of a znode without its children} */
     static long of(String path, NodeView node) {
-        long size = (long) ZNODE + node.dataLength() + of(node.acl());
+        return of(path, node.dataLength(), node.acl(), node.kind());
+    }
+
+    /** {@return the size of a znode without its children} */
+    public static long of(String path, int dataLength, List<Acl> acl, NodeKind kind) {
+        long size = (long) ZNODE + dataLength + of(acl);
         for (int i = path.length() - 1; i >= 0 && path.charAt(i) != '/'; i--) {
             char c = path.charAt(i);
             size += c < 0x80 ? 1 : c < 0x800 ? 2 : 3;
         }
-        if (node.kind() != NodeKind.PERSISTENT) {
-            size += INDEX_ENTRY + (node.kind().isRemovable() ? path.length() : 0);
+        if (kind != NodeKind.PERSISTENT) {
+            size += INDEX_ENTRY + (kind.isRemovable() ? path.length() : 0);
         }
         return size;
     }

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param limit the limit that the request exceeded; {@code null} if there was none
  */
 public record PrepareResult(
-        @Nullable Txn txn, ErrorCode refusal, @Nullable List<OpResult> failedMulti, @Nullable Limit limit) {
+        @Nullable Txn txn,
+        ErrorCode refusal,
+        @Nullable List<OpResult> failedMulti,
+        @Nullable Limit limit) {
     static PrepareResult of(Txn txn) {
         return new PrepareResult(txn, ErrorCode.OK, null, null);
     }

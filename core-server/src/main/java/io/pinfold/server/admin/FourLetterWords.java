@@ -124,6 +124,7 @@ public final class FourLetterWords {
                 + "\nHeap used MB: " + (runtime.totalMemory() - runtime.freeMemory() >> 20)
                 + "\nHeap limit MB: " + (runtime.maxMemory() >> 20)
                 + (request.info().dataDir() == null ? "" : "\nDisk free MB: " + (free < 0 ? "unknown" : free >> 20))
+                + "\nData free: " + (request.view().dataLimit() - request.view().dataSize())
                 + "\nSessions: " + request.view().sessions().size()
                 + "\nEnsemble: " + request.view().ensemble()
                 + "\nMember: " + request.info().memberId()

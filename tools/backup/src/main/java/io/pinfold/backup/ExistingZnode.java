@@ -37,6 +37,10 @@ record ExistingZnode(Likeness likeness, @Nullable Stat stat, List<Acl> acl) {
         REPLACEABLE
     }
 
+    boolean isOverwrittenBy(ExistingPolicy policy) {
+        return likeness == Likeness.REPLACEABLE || (likeness == Likeness.DIFFERENT && policy == ExistingPolicy.REPLACE);
+    }
+
     /** {@return how many children were ever created below it} */
     long childrenCreated() {
         return stat == null ? 0 : SequenceCounter.of(stat);
@@ -91,7 +95,7 @@ record ExistingZnode(Likeness likeness, @Nullable Stat stat, List<Acl> acl) {
     }
 
     /** No data and empty data look the same to most clients. */
-    private static byte[] bytes(byte @Nullable [] data) {
+    static byte[] bytes(byte @Nullable [] data) {
         return data == null ? new byte[0] : data;
     }
 }

@@ -70,7 +70,7 @@ final class RestoreCommand implements Callable<Integer> {
         }
         try (PinfoldClient client = connector.connect("restore", null, false)) {
             PrintWriter out = spec.commandLine().getOut();
-            if (options.restore(file, selection, client, out, new Checklist(RestoreOptions.PLACED))) {
+            if (options.restore(file, selection, connector, client, out, new Checklist(RestoreOptions.PLACED))) {
                 requireNewerTokens(header);
             }
         }

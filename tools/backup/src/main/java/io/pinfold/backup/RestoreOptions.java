@@ -1,17 +1,16 @@
 package io.pinfold.backup;
 
-import io.pinfold.Op;
-import io.pinfold.TransactionFailedException;
-import io.pinfold.ZnodePath;
+import io.pinfold.PinfoldException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.evidence.Checklist;
 import io.pinfold.evidence.Verdict;
+import io.pinfold.shell.Connector;
+import io.pinfold.shell.EnsembleStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
@@ -51,7 +50,13 @@ final class RestoreOptions {
      * @param checks has {@link #PLACED}, and perhaps what the caller found out about the file
      * @return whether there are znodes left to create, because it was a dry run
      */
-    boolean restore(Path file, Selection selection, PinfoldClient client, PrintWriter out, Checklist checks)
+    boolean restore(
+            Path file,
+            Selection selection,
+            Connector connector,
+            PinfoldClient client,
+            PrintWriter out,
+            Checklist checks)
             throws IOException, InterruptedException {
         RestoreSurvey survey = RestoreSurvey.of(file, client, selection);
         if (survey.znodes() == 0) {
@@ -70,13 +75,22 @@ final class RestoreOptions {
                     survey.different(),
                     survey.examples().get(0)));
         }
+        new RestoreRehearsal(client, selection, policy, survey, new RestoreBudget(client, freeBytes(connector)))
+                .run(file);
         if (isDryRun) {
-            rehearse(client, survey, policy);
             return survey.missing() > 0;
         }
         String last = policy == ExistingPolicy.REPLACE ? "overwriting %,d" : "keeping %,d";
         print(out, "Creating %,d znodes; %,d exist unchanged; " + last + " with another content", survey);
-        long placed = new SubtreeRestore(client, selection, policy, survey, reports(survey, out)).run(file);
+        SubtreeRestore restore = new SubtreeRestore(client, selection, policy, survey, reports(survey, out));
+        long placed;
+        try {
+            placed = restore.run(file);
+        } catch (IOException | PinfoldException | InterruptedException e) {
+            out.println(restore.result());
+            out.println("To continue, remove the cause and run the same command again with the same login.");
+            throw e;
+        }
         if (placed == survey.compared()) {
             checks.good(PLACED);
         } else {
@@ -90,30 +104,9 @@ final class RestoreOptions {
         return false;
     }
 
-    /**
-     * Lets the servers examine a change of each kind, which they refuse without permission or disk space. The last operation always
-     * fails, so nothing is changed.
-     */
-    private static void rehearse(PinfoldClient client, RestoreSurvey survey, ExistingPolicy policy) {
-        List<Op> ops = new ArrayList<>();
-        String missing = survey.firstMissing();
-        if (missing != null) {
-            ops.add(Op.create(ZnodePath.child(ZnodePath.parent(missing), SequenceCounter.COUNTED), new byte[0]));
-        }
-        if (survey.different() > 0 && policy == ExistingPolicy.REPLACE) {
-            ops.add(Op.set(survey.examples().get(0), new byte[0], -1));
-        }
-        if (ops.isEmpty()) {
-            return;
-        }
-        ops.add(Op.check(ZnodePath.ROOT, Integer.MAX_VALUE));
-        try {
-            client.multi(ops);
-        } catch (TransactionFailedException e) {
-            if (e.failedOp() < ops.size() - 1) {
-                throw e;
-            }
-        }
+    private static OptionalLong freeBytes(Connector connector) {
+        String free = EnsembleStatus.firstAnswer(connector).get("Data free");
+        return free == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(free));
     }
 
     private static void print(PrintWriter out, String format, RestoreSurvey survey) {

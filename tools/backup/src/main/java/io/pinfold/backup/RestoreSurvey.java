@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -121,6 +122,19 @@ final class RestoreSurvey {
         return lacksTimeToLive;
     }
 
+    /** {@return what exists now at the paths of these znodes} It does not ask again for those that were missing. */
+    List<ExistingZnode> existing(List<ZnodeState> nodes) throws InterruptedException {
+        Iterator<ExistingZnode> answers = ExistingZnode.compare(
+                        client,
+                        nodes.stream().filter(node -> !isMissing(node.path())).toList())
+                .iterator();
+        List<ExistingZnode> all = new ArrayList<>();
+        for (ZnodeState node : nodes) {
+            all.add(isMissing(node.path()) ? ExistingZnode.MISSING : answers.next());
+        }
+        return all;
+    }
+
     /** {@return whether the znode or one above it was missing} */
     boolean isMissing(String path) {
         if (missingTops.isEmpty()) {
@@ -145,6 +159,11 @@ final class RestoreSurvey {
             return node.kind() == NodeKind.PERSISTENT ? node.childrenCreated() : 0;
         }
         return own.areSequential ? node.childrenCreated() : node.childrenCreated() - own.missing;
+    }
+
+    /** {@return whether the restored subtree has children of this znode} */
+    boolean hasChildren(ZnodeState node) {
+        return children.containsKey(node.path());
     }
 
     /** {@return the first znode to create, or null if there is none} */

@@ -1,13 +1,10 @@
 package io.pinfold.backup;
 
 import io.pinfold.Op;
-import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
-import io.pinfold.framework.Failures;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,8 +18,6 @@ final class SequenceCounter {
 
     private static final int MOST_AT_ONCE = 400;
     private static final int MOST_BYTES = 200 << 10;
-    private static final int ATTEMPTS = 20;
-    private static final Duration LONGEST_OUTAGE = Duration.ofSeconds(60);
 
     private SequenceCounter() {}
 
@@ -62,11 +57,7 @@ final class SequenceCounter {
                 add(path, Math.min(rest, mostAtOnce(path)), ops);
                 client.multi(ops);
             } catch (PinfoldException e) {
-                failures++;
-                if (failures == ATTEMPTS || !(e instanceof OutcomeUnknownException || Failures.mayPass(e))) {
-                    throw e;
-                }
-                client.awaitConnected(LONGEST_OUTAGE);
+                SubtreeRestore.awaitRetry(client, e, ++failures);
             }
         }
     }

@@ -3,21 +3,20 @@ package io.pinfold.backup;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.pinfold.CreateMode;
 import io.pinfold.NodeExistsException;
+import io.pinfold.PinfoldException;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
-import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.server.tree.ZnodeState;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Creates the znodes and quotas of a snapshot in the ensemble of the member in whose process it runs. Confined to one thread. */
 final class SnapshotImport {
@@ -47,20 +46,30 @@ final class SnapshotImport {
     /** {@return the zxid of the snapshot} */
     long run(Path snapshot) throws IOException, InterruptedException {
         long zxid = verify(snapshot);
-        List<ZnodeState> quotas = Snapshots.toBackup(snapshot, zxid, backup);
+        SystemZnodes system = new SystemZnodes(client, policy, Snapshots.toBackup(snapshot, zxid, backup));
         long holder = lock();
         RestoreSurvey survey = RestoreSurvey.of(backup, client, ALL);
         if (policy == ExistingPolicy.REFUSE) {
-            requireNothingElse(survey, quotas);
+            requireNothingElse(survey, system);
         }
         if (policy != ExistingPolicy.KEEP) {
             requireSameKinds();
         }
-        long placed = new SubtreeRestore(client, ALL, policy, survey, done -> {}).run(backup);
+        RestoreBudget budget =
+                new RestoreBudget(client, member.ask(view -> OptionalLong.of(view.dataLimit() - view.dataSize())));
+        new RestoreRehearsal(client, ALL, policy, survey, budget).run(backup);
+        system.protect();
+        SubtreeRestore restore = new SubtreeRestore(client, ALL, policy, survey, done -> {});
+        long placed;
+        try {
+            placed = restore.run(backup);
+        } catch (IOException | PinfoldException e) {
+            throw new IOException(restore.result() + " The cause: " + e.getMessage(), e);
+        }
         if (placed != survey.compared()) {
             throw new IOException(String.format(Locale.ROOT, "%,d of %,d znodes are there", placed, survey.compared()));
         }
-        quotas.forEach(this::restoreQuota);
+        system.complete();
         if (client.exists(LOCK).map(Stat::ephemeralOwner).orElse(0L) != holder) {
             throw new IOException("the session of the restore expired, so another restore may have run beside it");
         }
@@ -88,9 +97,8 @@ final class SnapshotImport {
     }
 
     /** ZooKeeper would drop what the ensemble has. Here its clients may still rely on that. */
-    private void requireNothingElse(RestoreSurvey survey, List<ZnodeState> quotas) throws CommandFailure {
-        long different = survey.different()
-                + quotas.stream().filter(this::hasOtherLimits).count();
+    private void requireNothingElse(RestoreSurvey survey, SystemZnodes system) throws CommandFailure {
+        long different = survey.different() + system.conflicts();
         // The root is in the survey, and the top of the server's znodes is not.
         long others = client.countDescendants(ZnodePath.ROOT)
                 - client.countDescendants(Selection.SYSTEM)
@@ -135,19 +143,5 @@ final class SnapshotImport {
 
     private static CommandFailure conflict(String reason) {
         return new CommandFailure(HttpResponseStatus.CONFLICT, "nothing was changed, because " + reason);
-    }
-
-    private boolean hasOtherLimits(ZnodeState quota) {
-        return ZnodePath.name(quota.path()).equals("zookeeper_limits")
-                && client.exists(quota.path()).isPresent()
-                && !Arrays.equals(quota.data(), client.get(quota.path()).data());
-    }
-
-    private void restoreQuota(ZnodeState quota) {
-        if (client.exists(quota.path()).isEmpty()) {
-            client.create(quota.path(), quota.data(), CreateOptions.PERSISTENT.withAcl(quota.acl()));
-        } else if (policy == ExistingPolicy.REPLACE && hasOtherLimits(quota)) {
-            client.set(quota.path(), quota.data());
-        }
     }
 }

@@ -8,13 +8,10 @@ import io.pinfold.server.tree.ZnodeState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /** Converts between backups and snapshots of Apache ZooKeeper. Stateless. */
 final class Snapshots {
-    private static final String QUOTAS = Selection.SYSTEM + "/quota/";
-
     private Snapshots() {}
 
     /** Writes the znodes of a backup to a new snapshot. */
@@ -39,24 +36,26 @@ final class Snapshots {
     /**
      * Writes the znodes of a snapshot to a backup, except for the ephemeral ones and those of the server.
      *
-     * @return the znodes that describe quotas, in the order in which a client creates them
+     * @return the server's znodes, except for the ephemeral ones
      */
     static List<ZnodeState> toBackup(Path snapshot, long zxid, Path backup) throws IOException {
         Selection all = new Selection(ZnodePath.ROOT);
-        List<ZnodeState> quotas = new ArrayList<>();
+        List<ZnodeState> system = new ArrayList<>();
         try (BackupWriter out =
                 new BackupWriter(backup, new BackupHeader(all.top(), zxid, System.currentTimeMillis()))) {
             SnapshotFile.read(snapshot, node -> {
-                if (node.path().startsWith(QUOTAS)) {
-                    quotas.add(node);
-                } else if (node.kind() != NodeKind.EPHEMERAL && all.contains(node.path())) {
+                if (node.kind() == NodeKind.EPHEMERAL) {
+                    return;
+                }
+                if (all.contains(node.path())) {
                     out.add(node);
+                } else {
+                    system.add(node);
                 }
             });
             out.complete();
         }
-        quotas.sort(Comparator.comparing(ZnodeState::path));
-        return quotas;
+        return system;
     }
 
     private static void checkPath(ZnodeState node) throws IOException {

@@ -10,6 +10,7 @@ import io.pinfold.OpResult;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.Stat;
+import io.pinfold.TransactionFailedException;
 import io.pinfold.UnimplementedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.Blocking;
@@ -25,6 +26,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -41,8 +43,7 @@ final class SubtreeRestore {
     private static final int ATTEMPTS = 20;
     private static final Duration LONGEST_OUTAGE = Duration.ofSeconds(60);
     /** Others may create and delete the same znodes meanwhile. */
-    private static final Set<ErrorCode> RACES =
-            EnumSet.of(ErrorCode.NODE_EXISTS, ErrorCode.NO_NODE, ErrorCode.BAD_VERSION);
+    static final Set<ErrorCode> RACES = EnumSet.of(ErrorCode.NODE_EXISTS, ErrorCode.NO_NODE, ErrorCode.BAD_VERSION);
 
     private final PinfoldClient client;
     private final Selection selection;
@@ -58,6 +59,11 @@ final class SubtreeRestore {
     private int batchOps;
     private long batchBytes;
     private long done;
+    private long created;
+    private long overwritten;
+    /** The last znode of the last complete batch. */
+    private String reached = "";
+
     private Path backup = Path.of("");
 
     /** @param progress is told how many znodes are done */
@@ -86,8 +92,30 @@ final class SubtreeRestore {
                 }
             }
             finishBatch();
+        } catch (TransactionFailedException e) {
+            throw TrialTransaction.rejection("the servers rejected", e);
         }
         return done;
+    }
+
+    /** {@return what a restore that has stopped leaves behind, in sentences} */
+    String result() {
+        String complete = done == 0
+                ? ""
+                : String.format(
+                        Locale.ROOT,
+                        " The first %,d of %,d znodes of the backup are in place, up to %s.",
+                        done,
+                        survey.compared(),
+                        reached);
+        return String.format(
+                Locale.ROOT,
+                "The restore stopped after it created %,d znodes and overwrote %,d.%s If a reply was lost, the next %,d may be in"
+                        + " place too.",
+                created,
+                overwritten,
+                complete,
+                batch.size());
     }
 
     /** Fails early if the ensemble cannot take the backup. A fencing token is the zxid of a creation, so an
@@ -111,9 +139,7 @@ final class SubtreeRestore {
                 results = client.multi(ops);
             } catch (PinfoldException e) {
                 if (e.code() == ErrorCode.UNIMPLEMENTED) {
-                    throw new IOException(
-                            "nothing was restored: znodes with a time to live need extendedTypesEnabled=true on the servers",
-                            e);
+                    throw lacksTimeToLive(e);
                 }
                 boolean isRace = RACES.contains(e.code()) && !parent.equals(ZnodePath.ROOT);
                 if (attempt == ATTEMPTS || !(isRace || isPassing(e))) {
@@ -128,6 +154,12 @@ final class SubtreeRestore {
                 && created.stat().czxid() <= header.zxid()) {
             throw givesOldTokens(created.stat().czxid(), header);
         }
+    }
+
+    static IOException lacksTimeToLive(PinfoldException cause) {
+        return new IOException(
+                "nothing was restored: znodes with a time to live need extendedTypesEnabled=true on the servers",
+                cause);
     }
 
     static IOException givesOldTokens(long zxid, BackupHeader header) {
@@ -167,6 +199,7 @@ final class SubtreeRestore {
             applyBatch();
             complete(batch.get(batch.size() - 1));
             done += batch.size();
+            reached = batch.get(batch.size() - 1).path();
             progress.accept(done);
         }
         batch.clear();
@@ -200,10 +233,7 @@ final class SubtreeRestore {
                 await(interim.stream().map(this::setOwnAcl).toList());
                 interim.clear();
             } catch (PinfoldException e) {
-                if (attempt == ATTEMPTS || !isPassing(e)) {
-                    throw e;
-                }
-                client.awaitConnected(LONGEST_OUTAGE);
+                awaitRetry(client, e, attempt);
             }
         }
     }
@@ -243,7 +273,7 @@ final class SubtreeRestore {
     /** {@return whether the batch is done, and not to be compared again} */
     private boolean apply(int attempt) throws IOException, InterruptedException {
         try {
-            List<ExistingZnode> existing = attempt == 1 ? existing() : ExistingZnode.compare(client, batch);
+            List<ExistingZnode> existing = attempt == 1 ? survey.existing(batch) : ExistingZnode.compare(client, batch);
             List<Op> ops = new ArrayList<>();
             List<ZnodeState> relisted = new ArrayList<>();
             List<CompletableFuture<Stat>> changes = new ArrayList<>();
@@ -264,6 +294,8 @@ final class SubtreeRestore {
             if (!ops.isEmpty()) {
                 client.multi(ops);
             }
+            created += existing.stream().filter(one -> one.stat() == null).count();
+            overwritten += ops.stream().filter(Op.SetData.class::isInstance).count();
             interim.addAll(relisted);
             return true;
         } catch (PinfoldException e) {
@@ -314,17 +346,12 @@ final class SubtreeRestore {
         return e instanceof OutcomeUnknownException || Failures.mayPass(e);
     }
 
-    /** What was missing a moment ago is not asked for again; the transaction fails if that has changed. */
-    private List<ExistingZnode> existing() throws InterruptedException {
-        List<ZnodeState> asked =
-                batch.stream().filter(node -> !survey.isMissing(node.path())).toList();
-        List<ExistingZnode> answers = ExistingZnode.compare(client, asked);
-        List<ExistingZnode> all = new ArrayList<>();
-        int next = 0;
-        for (ZnodeState node : batch) {
-            all.add(survey.isMissing(node.path()) ? ExistingZnode.MISSING : answers.get(next++));
+    /** Rethrows a failure unless it is transient and attempts are left; then waits for a connection. */
+    static void awaitRetry(PinfoldClient client, PinfoldException failure, int attempt) {
+        if (attempt == ATTEMPTS || !isPassing(failure)) {
+            throw failure;
         }
-        return all;
+        client.awaitConnected(LONGEST_OUTAGE);
     }
 
     /** Adds what one znode needs; {@return whether it is replaced} */
@@ -362,17 +389,20 @@ final class SubtreeRestore {
     }
 
     private Op creation(ZnodeState node) {
+        if (!isCountedAlone(node)) {
+            return creation(node, node.acl());
+        }
+        identify();
+        interim.add(node);
+        return creation(node, InterimAcl.whileCounted(node.acl()));
+    }
+
+    static Op creation(ZnodeState node, List<Acl> acl) {
         CreateMode mode = switch (node.kind()) {
             case CONTAINER -> CreateMode.CONTAINER;
             case TTL -> CreateMode.PERSISTENT_WITH_TTL;
             default -> CreateMode.PERSISTENT;
         };
-        List<Acl> acl = node.acl();
-        if (isCountedAlone(node)) {
-            identify();
-            interim.add(node);
-            acl = InterimAcl.whileCounted(acl);
-        }
         return new Op.Create(node.path(), node.data(), acl, mode, mode.hasTtl() ? node.ttlMillis() : -1);
     }
 }

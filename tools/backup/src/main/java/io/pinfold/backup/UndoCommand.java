@@ -82,7 +82,7 @@ final class UndoCommand implements Callable<Integer> {
                 throw new IOException("the state of --at has not come yet");
             }
             out.println(found);
-            options.restore(file, selection, client, out, checks);
+            options.restore(file, selection, connector, client, out, checks);
         } finally {
             Files.deleteIfExists(file);
         }

@@ -140,6 +140,28 @@ class SnapshotCommandsTest extends BackupScene {
     }
 
     @Test
+    void znodesOfTheServerAreProtectedAsInTheSnapshot() throws Exception {
+        List<Acl> onlyAda = List.of(new Acl(Acl.ALL, "digest", "ada:hash"));
+        List<String> paths = List.of("/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config", "/zookeeper/custom");
+        client.addAuth("digest", "super:secret".getBytes(UTF_8));
+        client.create("/zookeeper/custom", null);
+        paths.forEach(path -> client.setAcl(path, onlyAda));
+        byte[] snapshot = snapshot(server);
+
+        try (PinfoldServer empty = emptyServer();
+                PinfoldClient reader = PinfoldClient.connect(empty.connectString())) {
+            assertAnswer(200, "restore", restore(empty, "", snapshot));
+            reader.addAuth("digest", "super:secret".getBytes(UTF_8));
+            paths.forEach(path -> assertEquals(onlyAda, reader.getAcl(path), path));
+
+            reader.setAcl("/zookeeper/quota", Acl.OPEN);
+            assertAnswer(409, "1 znodes with another content", restore(empty, "", snapshot));
+            assertAnswer(200, "restore", restore(empty, "?existing=replace", snapshot));
+            assertEquals(onlyAda, reader.getAcl("/zookeeper/quota"));
+        }
+    }
+
+    @Test
     void headersNameTheSizeAndAZxidAfterEveryAcknowledgedChange() throws Exception {
         client.create("/app", null);
         long changed = client.set("/app", new byte[1]).mzxid();

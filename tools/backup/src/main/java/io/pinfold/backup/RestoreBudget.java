@@ -1,0 +1,175 @@
+package io.pinfold.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pinfold.ErrorCode;
+import io.pinfold.NoAuthException;
+import io.pinfold.NoNodeException;
+import io.pinfold.Op;
+import io.pinfold.TransactionFailedException;
+import io.pinfold.ZnodePath;
+import io.pinfold.client.PinfoldClient;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Adds up what a restore needs, and compares its peak with the hard quotas and the ensemble's data limit. Confined to one thread. */
+final class RestoreBudget {
+    /** A trial that shows whether the servers enforce a quota must exceed it, and must fit into one request. */
+    private static final int MAX_TRIAL_BYTES = 800_000;
+
+    private final PinfoldClient client;
+    /** By the path of the subtree. A znode counts for the nearest quota at or above it. */
+    private final Map<String, Quota> quotas = new TreeMap<>();
+
+    private final Amount growth;
+
+    private record Quota(Amount znodes, Amount bytes) {}
+
+    /** The use of one limit while the restore runs. */
+    private static final class Amount {
+        private final String unit;
+        /** Negative if there is none. */
+        private final long limit;
+
+        private final long before;
+        private long used;
+        private long peak;
+
+        Amount(String unit, long limit, long used) {
+            this.unit = unit;
+            this.limit = limit;
+            this.before = Math.max(0, used);
+            this.used = before;
+        }
+
+        void add(long change) {
+            used += change;
+            peak = change == 0 ? peak : Math.max(peak, used);
+        }
+
+        boolean isExceeded() {
+            return limit >= 0 && peak > limit;
+        }
+
+        /** {@return the smallest growth that exceeds the limit} */
+        long excess() {
+            return Math.max(0, limit - before) + 1;
+        }
+    }
+
+    /** @param freeBytes how much the data may grow; empty if the servers have no data limit or do not tell it */
+    RestoreBudget(PinfoldClient client, OptionalLong freeBytes) {
+        this.client = client;
+        this.growth = new Amount("bytes", freeBytes.isPresent() ? Math.max(0, freeBytes.getAsLong()) : -1, 0);
+        findQuotas("");
+    }
+
+    private void findQuotas(String subtree) {
+        String directory = SystemZnodes.QUOTAS + subtree;
+        try {
+            List<String> names = client.children(directory);
+            if (names.contains(SystemZnodes.LIMITS) && names.contains(SystemZnodes.STATS)) {
+                String limits = text(directory + "/" + SystemZnodes.LIMITS);
+                String stats = text(directory + "/" + SystemZnodes.STATS);
+                quotas.put(
+                        subtree,
+                        new Quota(
+                                new Amount("znodes", number(limits, "countHardLimit"), number(stats, "count")),
+                                new Amount("bytes", number(limits, "byteHardLimit"), number(stats, "bytes"))));
+            }
+            names.stream()
+                    .filter(name -> !name.equals(SystemZnodes.LIMITS) && !name.equals(SystemZnodes.STATS))
+                    .forEach(name -> findQuotas(subtree + "/" + name));
+        } catch (NoNodeException | NoAuthException e) {
+            // The quota was just deleted, or this client may not read it. If it stops the restore, the restore says so.
+        }
+    }
+
+    private String text(String path) {
+        byte[] data = client.get(path).data();
+        return data == null ? "" : new String(data, UTF_8);
+    }
+
+    /** {@return a number in a text such as {@code count=5,bytes=-1=;byteHardLimit=7}, or -1} */
+    private static long number(String text, String name) {
+        Matcher number = Pattern.compile("(?:^|[,;])" + name + "=(\\d{1,18})").matcher(text);
+        return number.find() ? Long.parseLong(number.group(1)) : -1;
+    }
+
+    /**
+     * Records one write.
+     *
+     * @param bytes the change of the data's length, which counts for a quota
+     * @param size the change of the logical size, which counts for the data limit
+     */
+    void add(String path, int znodes, long bytes, long size) {
+        growth.add(size);
+        for (String at = path; !quotas.isEmpty() && at.length() > 1; at = ZnodePath.parent(at)) {
+            Quota quota = quotas.get(at);
+            if (quota != null) {
+                quota.znodes.add(znodes);
+                quota.bytes.add(bytes);
+                return;
+            }
+        }
+    }
+
+    /** Fails if the recorded writes would exceed a limit. */
+    void requireRoom() throws IOException {
+        if (growth.isExceeded()) {
+            throw new IOException(String.format(
+                    Locale.ROOT,
+                    "nothing was changed, because the restore needs %,d bytes and the data limit leaves %,d; give the servers a"
+                            + " larger heap or pinfold.dataLimit, or delete what is not needed",
+                    growth.peak,
+                    growth.limit));
+        }
+        for (Map.Entry<String, Quota> entry : quotas.entrySet()) {
+            Quota quota = entry.getValue();
+            if (quota.znodes.isExceeded()) {
+                requireUnenforced(entry.getKey(), quota.znodes, quota.znodes.excess(), 0);
+            }
+            if (quota.bytes.isExceeded()) {
+                requireUnenforced(entry.getKey(), quota.bytes, 1, quota.bytes.excess());
+            }
+        }
+    }
+
+    /** Servers enforce quotas only with {@code enforceQuota=true}, which a client can find out only by exceeding one. */
+    private void requireUnenforced(String subtree, Amount amount, long znodes, long bytes) throws IOException {
+        String prefix = ZnodePath.child(subtree, SequenceCounter.COUNTED);
+        long bytesPerZnode = prefix.getBytes(UTF_8).length + 64L;
+        String condition = ", if the servers enforce quotas";
+        if (bytes <= MAX_TRIAL_BYTES && znodes <= (MAX_TRIAL_BYTES - bytes) / bytesPerZnode) {
+            List<Op> ops = new ArrayList<>();
+            if (client.exists(subtree).isEmpty()) {
+                ops.add(Op.create(subtree, new byte[0]));
+            }
+            for (int i = 0; i < znodes; i++) {
+                ops.add(Op.create(prefix + i, new byte[(int) bytes]));
+            }
+            try {
+                TrialTransaction.run(client, ops);
+                return;
+            } catch (TransactionFailedException e) {
+                condition = e.code() == ErrorCode.QUOTA_EXCEEDED ? "" : condition;
+            }
+        }
+        throw new IOException(String.format(
+                Locale.ROOT,
+                "nothing was changed, because %s would need %,d %s and its hard quota allows %,d%s; raise the limit with"
+                        + " setquota, or delete what is not needed",
+                subtree,
+                amount.peak,
+                amount.unit,
+                amount.limit,
+                condition));
+    }
+}
