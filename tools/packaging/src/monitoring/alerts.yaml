@@ -1,4 +1,5 @@
 # Rules for Prometheus. Each member is one target of the job "pinfold".
+# ZooKeeper and other Java programs have metrics of the same names, so every metric without the prefix pinfold_ selects that job.
 groups:
   - name: pinfold
     rules:
@@ -43,16 +44,16 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} serves, but is not ready, for example because its disk hangs; /readyz says why"
       - alert: PinfoldMemberMissing
-        expr: synced_followers < quorum_size - 1
+        expr: synced_followers{job="pinfold"} < quorum_size{job="pinfold"} - 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The leader {{ $labels.instance }} misses a member: the next failure may cost the majority"
+          summary: "The leader {{ $labels.instance }} is missing a member, so the next failure may cost the quorum"
       - alert: PinfoldLeaderChangesOften
-        expr: increase(looking_count[15m]) > 3
+        expr: increase(looking_count{job="pinfold"}[15m]) > 3
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} looked for a leader more than three times in 15 minutes"
+          summary: "{{ $labels.instance }} lost its leader more than three times in 15 minutes"
       - alert: PinfoldRestartsOften
         expr: resets(uptime{job="pinfold"}[30m]) > 2
         labels: {severity: warning}
@@ -95,26 +96,26 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} cannot find out how much space its volume has"
+          summary: "{{ $labels.instance }} cannot find out how much free space its volume has"
       - alert: PinfoldCertificateEnds
         expr: pinfold_certificate_end_timestamp_seconds - time() < 21 * 86400
         labels: {severity: warning}
         annotations:
-          summary: "The certificate that {{ $labels.instance }} shows {{ $labels.use }} expires in less than three weeks"
+          summary: "The certificate that {{ $labels.instance }} presents to {{ $labels.use }} expires in less than three weeks"
       - alert: PinfoldHeapNearlyFull
-        expr: jvm_memory_bytes_used{area="heap"} / jvm_memory_bytes_max{area="heap"} > 0.9
+        expr: jvm_memory_bytes_used{job="pinfold",area="heap"} / jvm_memory_bytes_max{job="pinfold",area="heap"} > 0.9
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} uses more than 90 % of its heap"
       - alert: PinfoldFilesNearlyUsedUp
-        expr: open_file_descriptor_count / max_file_descriptor_count > 0.8
+        expr: open_file_descriptor_count{job="pinfold"} / max_file_descriptor_count{job="pinfold"} > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} uses more than 80 % of the files and connections that its system allows"
+          summary: "{{ $labels.instance }} uses more than 80 % of its file descriptors"
       - alert: PinfoldClientsRejected
-        expr: increase(connection_rejected[5m]) > 0 or increase(auth_failed_count[5m]) > 0
+        expr: increase(connection_rejected{job="pinfold"}[5m]) > 0 or increase(auth_failed_count{job="pinfold"}[5m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} rejects clients; its log says which"
@@ -123,4 +124,4 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Clients of {{ $labels.instance }} connect again and again; an application should keep one client"
+          summary: "Clients of {{ $labels.instance }} keep reconnecting; an application should keep one client"

@@ -21,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -39,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each alert fires by the metrics of real servers in the state that it is for, and none does in a rolling restart. */
+/** Each alert fires for the metrics of real servers in its state, but not for other products, and none fires in a rolling restart. */
 @Timeout(300)
 @Tag("long")
 class AlertsTest {
@@ -56,13 +55,17 @@ class AlertsTest {
     private static final Set<String> ALSO_ALARMS =
             Set.of("PinfoldNotServing", "PinfoldMemberMissing", "PinfoldDiskNearlyFull", "PinfoldDiskSpaceUnknown");
 
-    private AlertRules rules = new AlertRules(Instant.now());
+    private final AlertRules rules;
 
     @TempDir
     private Path dir;
 
-    static List<String> names() {
-        return new AlertRules(Instant.EPOCH).names();
+    AlertsTest() throws IOException {
+        rules = new AlertRules();
+    }
+
+    static List<String> names() throws IOException {
+        return new AlertRules().names();
     }
 
     @ParameterizedTest
@@ -94,17 +97,17 @@ class AlertsTest {
             case "PinfoldClientsRejected" -> rejectClient();
             default -> throw new AssertionError("there is no state for " + alert);
         }
-        Set<String> fired = new TreeSet<>(rules.fired());
+        Set<String> tolerated = new TreeSet<>();
         if (!alert.equals("PinfoldMemberDown")) {
-            fired.remove("PinfoldMemberDown"); // for those that were killed
+            tolerated.add("PinfoldMemberDown"); // for those that were killed
         }
         if (alert.equals("PinfoldLeaderChangesOften")) {
-            fired.remove("PinfoldRestartsOften"); // the leaders were killed
+            tolerated.add("PinfoldRestartsOften"); // the leaders were killed
         }
         if (ALSO_ALARMS.contains(alert)) {
-            fired.removeAll(Set.of("PinfoldAlarm", "PinfoldChecksIncomplete")); // if the member has noticed already
+            tolerated.addAll(Set.of("PinfoldAlarm", "PinfoldChecksIncomplete")); // if the member has noticed already
         }
-        assertEquals(Set.of(alert), fired);
+        rules.assertFired(Set.of(alert), tolerated, dir);
     }
 
     private void exceedQuota() throws Exception {
@@ -189,13 +192,11 @@ class AlertsTest {
     }
 
     private void waitForTheEndOfACertificate() throws Exception {
-        String text = withCertificate();
-        Matcher end = Pattern.compile("certificate_end_timestamp_seconds\\{use=\"clients\"} (\\d+)")
-                .matcher(text);
-        assertTrue(end.find(), text);
-        rules = new AlertRules(
-                Instant.ofEpochSecond(Long.parseLong(end.group(1))).minus(Duration.ofDays(20)));
-        rules.pass(LONG, List.of(text));
+        // The clock of promtool begins in 1970.
+        String end = "(pinfold_certificate_end_timestamp_seconds\\{use=\"clients\"})";
+        rules.pass(
+                LONG,
+                List.of(with(withCertificate(), end, "" + Duration.ofDays(20).toSeconds())));
     }
 
     private void rejectClient() throws Exception {
@@ -203,7 +204,7 @@ class AlertsTest {
                 PinfoldClient first = PinfoldClient.connect(ensemble.connectString())) {
             first.sync("/");
             rules.pass(LONG, metrics(ensemble));
-            assertEquals(Set.of(), rules.fired());
+            rules.assertFired(Set.of(), Set.of(), dir);
             try (PinfoldClient second = PinfoldClient.connect(ensemble.connectString())) {
                 awaitMetric(ensemble, 1, "connection_rejected [1-9].*");
             }
@@ -233,7 +234,7 @@ class AlertsTest {
             awaitChecks(ensemble);
             rules.pass(LONG, metrics(ensemble));
         }
-        assertEquals(Set.of(), rules.fired());
+        rules.assertFired(Set.of(), Set.of(), dir);
     }
 
     @Test

@@ -59,6 +59,15 @@ class MonitoringTest {
         assertEquals(Set.of(), used);
     }
 
+    @Test
+    void dashboardShowsOnlyTheChosenJob() throws IOException {
+        for (String expression : expressions(new Yaml().load(Files.readString(DIRECTORY.resolve("grafana.json"))))) {
+            Set<String> metrics = new TreeSet<>();
+            names(expression, metrics);
+            metrics.forEach(metric -> assertTrue(expression.contains(metric + "{job=\"$job\""), expression));
+        }
+    }
+
     /** {@return the values of all keys "expr"; JSON is YAML, too} */
     private static List<String> expressions(Object part) {
         List<String> found = new ArrayList<>();
