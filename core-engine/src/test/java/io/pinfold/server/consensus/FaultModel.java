@@ -33,6 +33,14 @@ final class FaultModel {
         return voterSets(membership).stream().allMatch(voters -> count(voters, matches) > voters.size() / 2);
     }
 
+    /** {@return whether the present members may decide} Only recorded directories count, except that one of two may be new. */
+    static boolean isQuorum(ClusterMembership membership, IntPredicate present, IntPredicate recorded) {
+        return voterSets(membership).stream().allMatch(voters -> {
+            long counting = count(voters, present.and(recorded));
+            return counting > voters.size() / 2 || (voters.size() == 2 && count(voters, present) == 2 && counting > 0);
+        });
+    }
+
     private static List<List<Integer>> voterSets(ClusterMembership membership) {
         return membership.isJoint()
                 ? List.of(membership.voters(), membership.outgoing())

@@ -20,6 +20,9 @@ final class RandomSteps {
     private final SmallCluster cluster;
     private final SplittableRandom random;
     private final Runnable afterStep;
+    /** Any of these may strike a member while it recovers from another one. */
+    private final List<IntConsumer> allFaults;
+
     private final List<IntConsumer> faults = new ArrayList<>();
 
     RandomSteps(Trial trial, SplittableRandom random, Runnable afterStep) {
@@ -27,7 +30,7 @@ final class RandomSteps {
         this.cluster = trial.cluster;
         this.random = random;
         this.afterStep = afterStep;
-        List<IntConsumer> all = List.of(
+        allFaults = List.of(
                 this::restart,
                 this::crash,
                 this::suspect,
@@ -46,9 +49,12 @@ final class RandomSteps {
                 this::swapDisk,
                 this::fallBehind,
                 this::reconnect,
+                this::outrun,
+                this::handOver,
+                this::losePower,
                 this::maintain);
         for (int i = 2 + random.nextInt(5); i > 0; i--) {
-            faults.add(any(all));
+            faults.add(any(allFaults));
         }
     }
 
@@ -230,6 +236,9 @@ final class RandomSteps {
         int peer = other(id);
         say("unlink " + id + "-" + peer);
         say("link " + id + "-" + peer);
+        if (random.nextBoolean()) {
+            say("deliver"); // messages overtake all disks
+        }
     }
 
     /** The member misses a write, after which the leader replaces its log by a snapshot. */
@@ -244,7 +253,37 @@ final class RandomSteps {
         if (random.nextInt(3) == 0) {
             say("slow " + id);
             say("run 100");
+            any(allFaults).accept(someMember());
         }
+    }
+
+    /** The log moves on and is compacted while the member is linked, but does not answer. */
+    private void outrun(int id) {
+        int leader = leaderOr(id);
+        boolean isSlow = random.nextBoolean();
+        say(isSlow ? "slow " + id : "block " + id + ">" + leader);
+        say("propose " + leader + " ahead" + trial.path().length() + "*400");
+        say("settle");
+        say("compact " + leader);
+        say("run 100");
+        if (random.nextBoolean()) {
+            say(isSlow ? "fast " + id : "unblock " + id + ">" + leader);
+        }
+    }
+
+    private void handOver(int id) {
+        say("transfer " + leaderOr(id));
+        say(random.nextBoolean() ? "run 100" : "deliver");
+    }
+
+    /** All members start again, so none has its log in memory. */
+    private void losePower(int id) {
+        List<Integer> running = cluster.running();
+        running.forEach(one -> say("crash " + one));
+        running.forEach(one -> say("start " + one));
+        say("link all");
+        suspect(id);
+        progress(30, true);
     }
 
     private void repair(int id) {
@@ -322,6 +361,9 @@ final class RandomSteps {
             if (random.nextInt(4) > 0 && say("start " + id)) {
                 say("link all");
                 say("time " + any(List.of(0, 1200)) + " " + id);
+                if (random.nextInt(3) == 0) {
+                    any(allFaults).accept(id);
+                }
             }
         }
     }

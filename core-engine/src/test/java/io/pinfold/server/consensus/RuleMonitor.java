@@ -16,7 +16,15 @@ import java.util.function.Supplier;
 final class RuleMonitor {
     private record Sync(SmallMember leader, long token) {}
 
+    private record Term(SmallMember member, long epoch) {}
+
     private final SmallCluster cluster;
+    /** The directory that each vote came from, by server ID. */
+    private final Map<Term, Map<Integer, Long>> votes = new HashMap<>();
+    /** The highest round of the leader that each follower has received. */
+    private final Map<Term, Long> rounds = new HashMap<>();
+    /** The end of the leader's log when each pending sync was requested. */
+    private final Map<Sync, Long> logEnds = new HashMap<>();
     /** The voter's end of each link over which a vote was requested. */
     private final Set<SmallMember.Link> requested = Collections.newSetFromMap(new IdentityHashMap<>());
     /** The members that the leader has heard since each pending sync. */
@@ -50,6 +58,15 @@ final class RuleMonitor {
         if (message instanceof Message.VoteRequest request && !request.pre()) {
             requested.add(to.links.get(from));
         }
+        if (message instanceof Message.VoteReply reply
+                && reply.granted()
+                && !reply.pre()
+                && to.links.containsKey(from)) {
+            votesFor(to, reply.epoch()).put(from, to.links.get(from).peer().disk.incarnation);
+        }
+        if (message instanceof Message.Append append) {
+            rounds.merge(new Term(to, append.epoch()), append.round(), Math::max);
+        }
         heard.forEach((sync, ids) -> {
             if (sync.leader == to) {
                 ids.add(from);
@@ -62,25 +79,55 @@ final class RuleMonitor {
             require(
                     requested.contains(link),
                     () -> "member " + from.id + " grants a vote that was not requested over this link");
+        } else if (message instanceof Message.AppendReply reply) {
+            require(
+                    reply.round() <= rounds.getOrDefault(new Term(from, reply.epoch()), 0L),
+                    () -> "member " + from.id + " answers a round that the leader of its epoch has not begun");
         }
     }
 
     void onEvent(SmallMember member, SafetyOracle.Event event) {
         if (event instanceof SafetyOracle.Proposed proposal) {
             onProposed(member, proposal.membership());
+        } else if (event instanceof SafetyOracle.Elected elected) {
+            onElected(member, votesFor(member, elected.epoch()));
         } else if (event instanceof SafetyOracle.Admitted) {
             require(
                     named.contains(member.disk.incarnation),
                     () -> "member " + member.id + " takes a vote that no membership gives to its directory");
         } else if (event instanceof SafetyOracle.ReadRequested read) {
             heard.put(new Sync(member, read.token()), new HashSet<>(Set.of(member.id)));
+            logEnds.put(new Sync(member, read.token()), member.api.lastZxid());
         } else if (event instanceof SafetyOracle.ReadConfirmed read
                 && heard.containsKey(new Sync(member, read.token()))) {
             Set<Integer> ids = heard.remove(new Sync(member, read.token()));
             require(
                     FaultModel.isMajority(member.membership, ids::contains),
                     () -> "member " + member.id + " confirms a sync before a majority has answered");
+            // The engine holds back a rejection until its confirmation, and must send it before the replies to later
+            // writes.
+            require(
+                    member.appliedZxid <= logEnds.get(new Sync(member, read.token())),
+                    () -> "member " + member.id + " commits a later entry before it confirms a sync");
         }
+    }
+
+    private Map<Integer, Long> votesFor(SmallMember candidate, long epoch) {
+        return votes.computeIfAbsent(
+                new Term(candidate, epoch), first -> new HashMap<>(Map.of(candidate.id, candidate.disk.incarnation)));
+    }
+
+    /** Released members, and all members before the first membership, count votes of directories that are not recorded. */
+    private static void onElected(SmallMember leader, Map<Integer, Long> votes) {
+        ClusterMembership membership = leader.membership;
+        boolean countsAll = leader.setup.isReleased()
+                || membership.members().stream().allMatch(member -> member.incarnation() == 0);
+        require(
+                FaultModel.isQuorum(
+                        membership,
+                        votes::containsKey,
+                        id -> countsAll || membership.incarnationOf(id) == votes.get(id)),
+                () -> "member " + leader.id + " leads " + Told.membership(membership) + " with the votes of " + votes);
     }
 
     private void onProposed(SmallMember leader, ClusterMembership next) {

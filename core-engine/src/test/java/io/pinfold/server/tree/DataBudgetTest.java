@@ -43,7 +43,10 @@ class DataBudgetTest {
     @Test
     void pendingTransactionsCountTowardsTheLimit() {
         int accepted = 0;
-        while (accepted < 2000 && prepare(create("/data/" + accepted, 1000, CreateMode.PERSISTENT)).txn() != null) {
+        while (accepted < 2000
+                && prepare(create("/data/" + accepted, 1000, CreateMode.PERSISTENT))
+                                .txn()
+                        != null) {
             accepted++;
         }
         apply();
