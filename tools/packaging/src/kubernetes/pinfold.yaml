@@ -10,6 +10,9 @@ data:
     dataDir=/var/lib/pinfold
     clientPort=2181
     admin.serverPort=8080
+    metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
+    metricsProvider.httpHost=0.0.0.0
+    metricsProvider.httpPort=7000
     pinfold.allowPlaintext=all
     pinfold.peerSecretFile=/etc/pinfold-members/secret
     server.1=pinfold-0.pinfold-members:2888:3888
@@ -28,7 +31,7 @@ spec:
     - name: client
       port: 2181
 ---
-# For the members, which have to find each other before they are ready.
+# For the members and for Prometheus, which have to find each member even if it is not ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -41,8 +44,10 @@ spec:
   ports:
     - name: peer
       port: 2888
+    - name: metrics
+      port: 7000
 ---
-# Only members reach the port of members.
+# Only members reach the peer port, and only the namespace "monitoring" reaches the metrics port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -61,6 +66,12 @@ spec:
         - podSelector:
             matchLabels:
               app: pinfold
+    - ports:
+        - port: 7000
+      from:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: monitoring
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -87,6 +98,9 @@ spec:
     metadata:
       labels:
         app: pinfold
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "7000"
     spec:
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -94,6 +108,8 @@ spec:
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
+        seccompProfile:
+          type: RuntimeDefault
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -104,6 +120,10 @@ spec:
       containers:
         - name: pinfold
           image: pinfold
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
           command: [sh, -c]
           args: # pinfold-0 is member 1
             - echo $((${HOSTNAME##*-} + 1)) > /var/lib/pinfold/myid && exec pinfold server /etc/pinfold/zoo.cfg
@@ -112,6 +132,8 @@ spec:
               containerPort: 2181
             - name: peer
               containerPort: 2888
+            - name: metrics
+              containerPort: 7000
           readinessProbe:
             exec:
               command: [curl, --fail, --silent, "http://127.0.0.1:8080/readyz"]

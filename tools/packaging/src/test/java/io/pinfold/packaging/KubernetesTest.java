@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.server.ServerConfig;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -16,6 +17,8 @@ import org.yaml.snakeyaml.Yaml;
 
 /** What of the manifest can be checked without a cluster: its configuration, and that its parts fit together. */
 class KubernetesTest {
+    private static final int METRICS_PORT = 7000;
+
     private final List<Map<String, Object>> parts = new ArrayList<>();
 
     @TempDir
@@ -42,6 +45,8 @@ class KubernetesTest {
             assertEquals(member, config.memberId());
             assertEquals(replicas, config.members().size());
             assertEquals(List.of(), config.ignoredKeys());
+            assertEquals(new InetSocketAddress("0.0.0.0", METRICS_PORT), config.metricsAddress());
+            assertTrue(config.adminAddress().getAddress().isLoopbackAddress(), "commands stay inside the pod");
         }
     }
 
@@ -58,6 +63,41 @@ class KubernetesTest {
         assertTrue(parts.stream()
                 .anyMatch(part -> part.get("kind").equals("Service")
                         && part(part, "metadata").get("name").equals(service)));
+    }
+
+    @Test
+    void prometheusCanFindAndReachTheMetricsPort() throws Exception {
+        load();
+        Map<String, Object> template = part(part(find("StatefulSet"), "spec"), "template");
+
+        assertEquals(
+                Map.of("prometheus.io/scrape", "true", "prometheus.io/port", String.valueOf(METRICS_PORT)),
+                part(part(template, "metadata"), "annotations"));
+        assertTrue(list(list(part(template, "spec"), "containers").get(0), "ports")
+                .contains(Map.of("name", "metrics", "containerPort", METRICS_PORT)));
+        assertTrue(list(part(find("NetworkPolicy"), "spec"), "ingress").stream()
+                .anyMatch(rule -> list(rule, "ports").contains(Map.of("port", METRICS_PORT))));
+    }
+
+    @Test
+    void podsHaveWhatTheRestrictedSecurityStandardRequires() throws Exception {
+        load();
+        Map<String, Object> pod = part(part(part(find("StatefulSet"), "spec"), "template"), "spec");
+
+        assertEquals(true, part(pod, "securityContext").get("runAsNonRoot"));
+        assertEquals(Map.of("type", "RuntimeDefault"), part(part(pod, "securityContext"), "seccompProfile"));
+        for (Map<String, Object> container : list(pod, "containers")) {
+            assertEquals(
+                    Map.of("allowPrivilegeEscalation", false, "capabilities", Map.of("drop", List.of("ALL"))),
+                    part(container, "securityContext"));
+        }
+        for (Map<String, Object> volume : list(pod, "volumes")) {
+            assertTrue(volume.containsKey("configMap") || volume.containsKey("secret"), volume::toString);
+        }
+    }
+
+    private static List<Map<String, Object>> list(Map<String, Object> whole, String name) {
+        return ((List<?>) whole.get(name)).stream().map(KubernetesTest::cast).toList();
     }
 
     private void load() throws Exception {
