@@ -1,6 +1,7 @@
 package io.pinfold.server;
 
 import io.pinfold.server.admin.FourLetterWords;
+import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.engine.Policy;
 import io.pinfold.server.move.DirectoryMarker;
 import io.pinfold.server.storage.FileDisk;
@@ -32,6 +33,7 @@ final class ConfigCheck {
         checkConsole(config);
         checkLogins(config.security(), config.policy().values().login());
         warnOfMisspelled(config);
+        warnOfDisabledProtections(config);
         if (!LiveMoveHost.tookOver(config)) {
             checkMove(config);
         }
@@ -47,7 +49,7 @@ final class ConfigCheck {
         Set<String> words = new TreeSet<>(config.fourLetterWords());
         FourLetterWords.known().forEach(words::remove);
         if (!words.isEmpty()) {
-            withoutEffect("4lw.commands.whitelist", words, "there are no such words");
+            withoutEffect("4lw.commands.whitelist", words, "there are no such four-letter words");
         }
         LoginOptions logins = config.security().logins();
         Set<String> users = new TreeSet<>(logins.saslSuperUsers());
@@ -55,6 +57,53 @@ final class ConfigCheck {
         if (!users.isEmpty() && logins.kerberos() == null && !logins.saslUsers().isEmpty()) {
             withoutEffect("superUser", users, "pinfold.saslUsersFile has no such users, so nobody has their rights");
         }
+    }
+
+    private static void warnOfDisabledProtections(ServerConfig config) {
+        TransportSecurity security = config.security();
+        disabled(!config.policy().aclsEnforced(), "skipACL", "every client can read and change every znode");
+        disabled(!config.forceSync(), "forceSync", "a power failure can lose acknowledged writes");
+        disabled(config.audit() == AuditLevel.NONE, "audit.enable", "security events are not logged");
+        disabled(config.zooKeeperPasswords(), "pinfold.zooKeeperPasswords", "a session ID is enough to take a session");
+        disabled(
+                security.plaintextClients() || security.plaintextPeers(),
+                "pinfold.allowPlaintext",
+                "other machines may connect without TLS");
+        warnOfTls("ssl.", security.clients() == null ? security.onPlainPort() : security.clients());
+        warnOfTls("ssl.quorum.", security.peers());
+    }
+
+    private static void warnOfTls(String prefix, @Nullable TlsConfig tls) {
+        if (tls != null) {
+            disabled(!tls.hostNamesCompared(), prefix + "hostnameVerification", "host names are not verified");
+            disabled(
+                    tls.clients() != TlsConfig.PeerCertificate.NEEDED,
+                    prefix + "clientAuth",
+                    "no certificate is required");
+        }
+    }
+
+    private static void disabled(boolean isDisabled, String key, String consequence) {
+        if (isDisabled) {
+            LOG.warn("protection-disabled key={} reason={}", key, consequence);
+        }
+    }
+
+    /** Explains how to shrink an ensemble if its configuration no longer lists a majority, and refuses a start that can never serve. */
+    static void checkMembers(ServerConfig config, ClusterMembership agreed) {
+        ClusterMembership listed = ServerConfigMapper.membership(config);
+        if (config.followedEnsemble() != null || agreed.isQuorum(id -> listed.find(id) != null)) {
+            return;
+        }
+        String problem = "the data belongs to an ensemble with the voters " + agreed.voters()
+                + ", but a majority of them is not listed in the configuration. Deleting server.N lines does not remove members."
+                + " To shrink the ensemble, restore the lines, start the members with reconfigEnabled=true, and run"
+                + " reconfig -remove N for each. If they are gone for good, use pinfold export DATA_DIR --to COPY and pinfold"
+                + " import COPY --data NEW_DIR; this member may lack the latest writes";
+        if (config.members().isEmpty() && !config.policy().readOnlyMode()) {
+            throw new ConfigException(problem);
+        }
+        LOG.warn("configuration-differs member={} reason={}", config.memberId(), problem);
     }
 
     static void withoutEffect(String key, Set<String> values, String reason) {
@@ -87,7 +136,7 @@ final class ConfigCheck {
         }
         InetSocketAddress admin = config.adminAddress();
         if (admin == null || admin.getAddress() == null) {
-            throw new ConfigException("pinfold.console needs a port for operators; set admin.serverPort");
+            throw new ConfigException("pinfold.console needs the admin port; set admin.serverPort");
         }
         TlsConfig tls = config.adminTls();
         boolean isGuarded = tls != null
@@ -126,7 +175,7 @@ final class ConfigCheck {
             if (isCopy) {
                 throw new ConfigException(
                         "dataDir=" + dir + " holds a copy of a running ZooKeeper ensemble; set pinfold.follow,"
-                                + " or give another directory");
+                                + " or use another directory");
             }
             if (config.clientsWhileFollowing()) {
                 throw new ConfigException("pinfold.followClients=true needs pinfold.follow");
@@ -134,20 +183,21 @@ final class ConfigCheck {
             return;
         }
         if (config.policy().readOnlyMode()) {
-            throw new ConfigException("pinfold.follow and readonlymode.enabled exclude each other; remove one of them");
+            throw new ConfigException(
+                    "pinfold.follow and readonlymode.enabled are mutually exclusive; remove one of them");
         }
         // ZooKeeper's servers stop at a change that they cannot read, and then cannot load their own log. Nobody can
         // ask for their limit.
         if (config.clientsWhileFollowing() && config.maxFrameBytes() > ServerConfig.DEFAULT_MAX_FRAME_BYTES) {
             throw new ConfigException(
-                    "jute.maxbuffer=" + config.maxFrameBytes() + " and pinfold.followClients=true exclude"
-                            + " each other, because larger changes can stop the ZooKeeper servers; remove one of them");
+                    "jute.maxbuffer=" + config.maxFrameBytes() + " and pinfold.followClients=true are mutually"
+                            + " exclusive, because larger changes can stop the ZooKeeper servers; remove one of them");
         }
         try {
             LiveMoveHost.open(config);
             if (dir != null && !isCopy && Files.isDirectory(dir) && Storage.isOn(new FileDisk(dir))) {
-                throw new ConfigException("dataDir=" + dir + " holds data of a server of its own, and pinfold.follow"
-                        + " would replace them; give another directory");
+                throw new ConfigException("dataDir=" + dir + " holds data of a standalone server, and pinfold.follow"
+                        + " would replace it; use another directory");
             }
         } catch (IOException e) {
             throw new ConfigException("pinfold.follow=" + config.followedEnsemble() + ": " + e.getMessage(), e);
@@ -159,13 +209,13 @@ final class ConfigCheck {
         if (DirectoryMarker.IMPORT_UNFINISHED.exists(dataDir)) {
             throw new ConfigException(
                     "dataDir=" + dataDir + " holds only a part of the data of Apache ZooKeeper, because an"
-                            + " import did not come to its end; delete it and import again");
+                            + " import did not finish; delete it and import again");
         }
         Path inside = dataDir.resolve("version-2");
         try (Stream<Path> files = Files.isDirectory(inside) ? Files.list(inside) : Stream.empty()) {
             if (files.anyMatch(file -> file.getFileName().toString().matches("(log|snapshot)\\..*"))) {
-                throw new ConfigException("dataDir=" + dataDir + " holds data of Apache ZooKeeper; take it over with"
-                        + " pinfold import, into another directory");
+                throw new ConfigException("dataDir=" + dataDir + " holds data of Apache ZooKeeper; convert it with"
+                        + " pinfold import into another directory");
             }
         } catch (IOException e) {
             throw new ConfigException("dataDir=" + dataDir + " cannot be read: " + e.getMessage(), e);

@@ -30,7 +30,7 @@ final class ConfigFile {
     /** What a key begins with as a system property. */
     static final String PROPERTY_PREFIX = "zookeeper.";
 
-    private static final String DYNAMIC = "dynamicConfigFile";
+    static final String DYNAMIC = "dynamicConfigFile";
     private static final String QUOTES = "\"'`\u2018\u2019\u201a\u201c\u201d\u201e";
     private static final Logger LOG = LoggerFactory.getLogger(ConfigFile.class);
     private static final Pattern QUOTED =
@@ -40,7 +40,7 @@ final class ConfigFile {
     private static final Pattern BLANKS = Pattern.compile("^[\\s\\p{Z}\\p{Cf}]+|[\\s\\p{Z}\\p{Cf}]+$");
 
     private static final Pattern PASSWORDS = Pattern.compile("(?i).*(password|digest)");
-    private static final Pattern NAMES = Pattern.compile(".*superUser(\\..*)?");
+    static final Pattern NAMES = Pattern.compile(".*superUser(\\..*)?");
     private static final Pattern PATHS = Pattern.compile(".*(Dir|File|location|passwordPath)");
 
     private static final Pattern KEY = Pattern.compile("[^=:\\s]+");
@@ -51,6 +51,10 @@ final class ConfigFile {
     private final Map<String, String> entries = new TreeMap<>();
     /** By key the file and the line. */
     private final Map<String, String> places = new HashMap<>();
+    /** The values as ZooKeeper and earlier versions read them: as Latin-1, with quotes and comments. */
+    private final Map<String, String> literals = new HashMap<>();
+
+    private @Nullable Path dynamicFile;
 
     private ConfigFile(Path file) {
         this.file = file;
@@ -68,6 +72,9 @@ final class ConfigFile {
                 file.checkMembers(more);
                 return file;
             });
+            boolean repeatsMembers = file.entries.keySet().stream().anyMatch(key -> key.startsWith("server."));
+            file.dynamicFile = repeatsMembers ? null : more.file;
+            file.literals.putAll(more.literals);
             file.entries.putAll(more.entries);
             file.places.putAll(more.places);
         }
@@ -102,6 +109,7 @@ final class ConfigFile {
             String problem = problemAsProperty(key);
             if (problem.isEmpty()) {
                 entries.put(key, meant(key, system.getProperty(name)));
+                literals.put(key, system.getProperty(name));
                 places.put(key, "-D" + name);
             } else {
                 unused.put("-D" + name, problem);
@@ -117,7 +125,7 @@ final class ConfigFile {
             return "the file has " + key;
         }
         if (key.startsWith("server.") || setting != null && setting.source == Setting.Source.FILE) {
-            return "write " + key + " into the file";
+            return "set " + key + " in the configuration file";
         }
         boolean isKnown = setting != null
                 || key.startsWith("superUser.")
@@ -158,21 +166,31 @@ final class ConfigFile {
         }
     }
 
-    /** {@return a value as versions before this one read it: as Latin-1, with quotes and comments; or null} */
+    /** {@return the dynamic configuration; null if there is none, or this file repeats its lines, so that it must not change} */
     @Nullable
+    Path dynamicFile() {
+        return dynamicFile;
+    }
+
+    /** {@return a value as ZooKeeper sees it; empty if it misses the line} If it cannot read the file at all, this is the plain value. */
     String literal(String key) {
+        return literals.getOrDefault(key, literals.containsKey("dataDir") ? "" : entries.getOrDefault(key, ""));
+    }
+
+    private void readLiterals() {
         Properties properties = new Properties();
         try (InputStream in = Files.newInputStream(file)) {
             properties.load(in);
         } catch (IOException | IllegalArgumentException e) {
-            return null; // those versions could not read it at all
+            return; // ZooKeeper cannot read it either
         }
-        String value = properties.getProperty(key);
-        return value == null ? null : value.trim();
+        properties.forEach(
+                (key, value) -> literals.put(key.toString(), value.toString().trim()));
     }
 
     private void parse() {
         List<String> lines = read();
+        readLiterals();
         for (int i = 0; i < lines.size(); i++) {
             String place = file + ", line " + (i + 1);
             String line = trim(lines.get(i));

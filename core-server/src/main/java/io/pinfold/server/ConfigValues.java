@@ -31,14 +31,14 @@ final class ConfigValues {
     private ConfigValues() {}
 
     static int number(String key, String value, int min, int max) {
-        String allowed = "; allowed is " + min + (max == Integer.MAX_VALUE ? " or more" : " to " + max);
+        String allowed = "; expected " + min + (max == Integer.MAX_VALUE ? " or more" : " to " + max);
         try {
             long number = Long.decode(value.replaceFirst("^0+(?=[0-9])", "")); // 0x… is hexadecimal, 010 is ten
             if (number >= min && number <= max) {
                 return (int) number;
             }
         } catch (NumberFormatException e) {
-            throw new ConfigException(key + "=" + value + " is not a whole number" + allowed, e);
+            throw new ConfigException(key + "=" + value + " is not an integer" + allowed, e);
         }
         throw new ConfigException(key + "=" + value + " is out of range" + allowed);
     }
@@ -48,8 +48,7 @@ final class ConfigValues {
         return switch (value.toLowerCase(Locale.ROOT)) {
             case "true", "yes" -> true;
             case "false", "no" -> false;
-            default ->
-                throw new ConfigException(key + "=" + value + " is not allowed; allowed is true or yes, false or no");
+            default -> throw new ConfigException(key + "=" + value + " is not valid; expected true or false");
         };
     }
 
@@ -59,7 +58,7 @@ final class ConfigValues {
 
     static ConsoleMode console(String key, String value) {
         if (!Set.of("off", "read", "write").contains(value)) {
-            throw new ConfigException(key + "=" + value + " is not known; known are off, read and write");
+            throw new ConfigException(key + "=" + value + " is not valid; expected off, read or write");
         }
         return ConsoleMode.valueOf(value.toUpperCase(Locale.ROOT));
     }
@@ -76,8 +75,8 @@ final class ConfigValues {
         List<String> paths = list(key, value);
         for (String path : paths) {
             if (!path.matches("/|(/[^/*]+)+")) {
-                throw new ConfigException(key + " has " + path + ", which is no path; list the tops of subtrees,"
-                        + " such as /jobs, with commas between them");
+                throw new ConfigException(key + " has " + path + ", which is not a valid path;"
+                        + " expected a comma-separated list of subtrees, such as /jobs");
             }
         }
         return paths;
@@ -101,15 +100,16 @@ final class ConfigValues {
                 return InetAddress.getByName(value);
             }
         } catch (UnknownHostException e) {
-            throw new ConfigException(key + "=" + value + " is not known; give a local host name or IP address", e);
+            throw new ConfigException(
+                    key + "=" + value + " cannot be resolved; expected a local host name or IP address", e);
         }
-        throw new ConfigException(key + " is empty; give a local host name or IP address");
+        throw new ConfigException(key + " is empty; expected a local host name or IP address");
     }
 
     static Path directory(String key, String value) {
         Path path = file(key, value);
         if (value.isEmpty() || Files.exists(path) && !Files.isDirectory(path)) {
-            throw new ConfigException(key + "=" + value + " is not a directory; give one, or a path where none is yet");
+            throw new ConfigException(key + "=" + value + " is not a directory; expected a directory or a new path");
         }
         return path;
     }
@@ -121,22 +121,22 @@ final class ConfigValues {
             path = Path.of(value);
         } catch (InvalidPathException e) {
             throw new ConfigException(
-                    key + "=" + value + " cannot be a path on this machine (" + e.getReason()
-                            + "); if it has letters beyond ASCII, start the server with LANG=C.UTF-8",
+                    key + "=" + value + " is not a valid path on this machine (" + e.getReason()
+                            + "); if it contains non-ASCII characters, start the server with LANG=C.UTF-8",
                     e);
         }
         if (ODD.matcher(WINDOWS ? value.replaceFirst("^[A-Za-z]:", "").replace('\\', '/') : value)
                         .find()
                 && !Files.exists(path)) {
             throw new ConfigException(key + "=" + value + " does not exist, and " + advice(value)
-                    + "; if it is really called that, create it first");
+                    + "; if the name is correct, create it first");
         }
         return path;
     }
 
     private static String advice(String value) {
         if (value.matches("[A-Za-z]:.*|.*\\\\.*")) {
-            return "looks like a path of Windows: write one of this machine, with slashes";
+            return "looks like a Windows path: use a local path with forward slashes";
         }
         String written = VARIABLE.matcher(value).replaceAll(variable -> {
             String known = variable.group(1) == null
@@ -145,8 +145,8 @@ final class ConfigValues {
             return Matcher.quoteReplacement(known);
         });
         return written.equals(value)
-                ? "has characters that paths rarely have: write the path alone"
-                : "no shell reads this file: write the whole path, as " + written;
+                ? "contains characters that are unusual in a path: write only the path"
+                : "~ and variables are not expanded: write the full path, such as " + written;
     }
 
     /** {@return a number of bytes, which must be at least 1 MiB} */

@@ -32,7 +32,7 @@ record LiveMoveHost(ServerConfig config, NodeLoop node, MemberLinks links, long 
                         config.members().isEmpty()
                                 ? List.of()
                                 : ServerConfigMapper.membership(config).members(),
-                        zooCfg == null ? null : () -> ConfigFile.load(zooCfg).text((key, value) -> value),
+                        zooCfg == null ? null : () -> ConfigFile.load(zooCfg).entries(),
                         config.clientsWhileFollowing()));
     }
 

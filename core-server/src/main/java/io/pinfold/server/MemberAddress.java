@@ -3,7 +3,6 @@ package io.pinfold.server;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.MemberText;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -41,13 +40,13 @@ public record MemberAddress(
     public MemberAddress {
         others = List.copyOf(others);
         if (id < 1 || id > 254) {
-            throw new ConfigException("server." + id + ": the number of a member is 1 to 254");
+            throw new ConfigException("server." + id + ": a server ID must be between 1 and 254");
         }
         if (host.isBlank()) {
             throw new ConfigException("server." + id + " has no host");
         }
         if (peerPort < 1 || peerPort > 65_535) {
-            throw new ConfigException("server." + id + ": the port for peers is 1 to 65535, not " + peerPort);
+            throw new ConfigException("server." + id + ": the peer port must be between 1 and 65535, not " + peerPort);
         }
     }
 
@@ -97,29 +96,17 @@ public record MemberAddress(
      * @throws ConfigException if the value does not have this form
      */
     public static MemberAddress parse(int id, String value) {
-        int semicolon = value.indexOf(';');
-        String clients = semicolon < 0 ? "" : value.substring(semicolon);
-        List<ClusterMember> addresses = new ArrayList<>();
-        for (String address :
-                value.substring(0, value.length() - clients.length()).split("\\|", -1)) {
-            try {
-                addresses.add(MemberText.parse(id, address + clients));
-            } catch (IllegalArgumentException e) {
-                throw new ConfigException(String.valueOf(e.getMessage()), e);
-            }
+        try {
+            List<ClusterMember> all = MemberText.parseAll(id, value);
+            return of(
+                    all.get(0),
+                    all.stream().skip(1).map(other -> of(other, List.of())).toList());
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(String.valueOf(e.getMessage()), e);
         }
-        boolean isObserver = addresses.stream().anyMatch(ClusterMember::observer);
-        List<MemberAddress> all = addresses.stream()
-                .map(at -> new MemberAddress(id, at.host(), at.peerPort(), at.electionPort(), isObserver, at.clients()))
-                .toList();
-        MemberAddress first = all.get(0);
-        return new MemberAddress(
-                id,
-                first.host(),
-                first.peerPort(),
-                first.electionPort(),
-                isObserver,
-                first.clients(),
-                all.subList(1, all.size()));
+    }
+
+    private static MemberAddress of(ClusterMember m, List<MemberAddress> others) {
+        return new MemberAddress(m.id(), m.host(), m.peerPort(), m.electionPort(), m.observer(), m.clients(), others);
     }
 }

@@ -7,6 +7,7 @@ import io.pinfold.server.transport.NodeLoop;
 import io.pinfold.server.transport.PeerConnectionManager;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,6 +24,7 @@ final class MemberLinks {
     private final NodeLoop node;
     private final ClientAcceptor clients;
     private final Supplier<String> health;
+    private final @Nullable DynamicConfigFile file;
     private volatile Optional<PeerConnectionManager> peers = Optional.empty();
     private volatile @Nullable AgreedPorts ports;
 
@@ -32,6 +34,11 @@ final class MemberLinks {
         this.config = config;
         this.node = node;
         this.clients = clients;
+        Path dynamic = config.dynamicConfigFile();
+        // As in ZooKeeper, the file belongs to the operator unless reconfig is enabled.
+        file = dynamic != null && config.policy().reconfigEnabled()
+                ? new DynamicConfigFile(dynamic, config.memberId())
+                : null;
     }
 
     /** Takes the address for members, and says nothing to anybody. */
@@ -66,6 +73,20 @@ final class MemberLinks {
             opened.changed(membership);
             Objects.requireNonNull(ports).changed(membership);
         });
+        updateFile();
+    }
+
+    /** Writes the members to the dynamic configuration file, unless this member is still replaying old changes. Any thread. */
+    void updateFile() {
+        DynamicConfigFile dynamic = file;
+        if (dynamic != null && peers.isPresent()) {
+            node.inputLater(engine -> {
+                if (engine.status().inService()) {
+                    dynamic.offer(engine.membership());
+                    node.beside(dynamic::write);
+                }
+            });
+        }
     }
 
     /** {@return whether there is no link to a member} On the node loop. */

@@ -59,8 +59,6 @@ public final class PinfoldServer implements AutoCloseable {
     private static final Duration HAND_OVER_PATIENCE = Duration.ofSeconds(1);
 
     private static final Duration DISK_SPACE_PAUSE = Duration.ofMillis(250);
-    private static final Duration LOOKUP_PAUSE = Duration.ofSeconds(1);
-    private static final int LOOKUPS_PER_MESSAGE = 30;
 
     private final ServerConfig config;
     private final Storage storage;
@@ -113,7 +111,7 @@ public final class PinfoldServer implements AutoCloseable {
 
     /**
      * Starts a server: recovers what its data directory holds, then listens to clients and, as member of an ensemble, to its
-     * peers. Blocks until it does, and before that until the host name of its own {@code server.N} line is known and, after a
+     * peers. Blocks until it does, and before that until the host name of its own {@code server.N} line resolves to this machine and, after a
      * crash, there is disk space for the recovery. A member of an ensemble serves clients as soon as a majority of the members is up, or, the
      * very first time, all of them; {@link #awaitServing} waits for that.
      *
@@ -126,8 +124,7 @@ public final class PinfoldServer implements AutoCloseable {
      *     fails; the message is one sentence for an operator
      */
     public static PinfoldServer start(ServerConfig given) throws IOException {
-        ServerConfig config = current(given);
-        awaitOwnHost(config);
+        ServerConfig config = OwnHost.await(current(given));
         check(config);
         Path dir = config.dataDir();
         if (dir == null) {
@@ -188,27 +185,7 @@ public final class PinfoldServer implements AutoCloseable {
         return LiveMoveHost.afterTakeover(config);
     }
 
-    /** Waits until the address at which peers reach this member is known: a container often starts before its name is in the DNS. */
-    private static void awaitOwnHost(ServerConfig config) throws IOException {
-        for (int attempt = 0; ; attempt++) {
-            InetSocketAddress own = ServerConfigMapper.peerAddress(config);
-            if (own == null || !own.isUnresolved()) {
-                return;
-            }
-            if (attempt % LOOKUPS_PER_MESSAGE == 0) {
-                LOG.warn(
-                        "host-unknown member={} host={} reason=this member cannot listen to its peers before the name"
-                                + " in its server.{} line is known; it looks it up again every second. Correct the name if"
-                                + " it is wrong, or say quorumListenOnAllIPs=true",
-                        config.memberId(),
-                        own.getHostString(),
-                        config.memberId());
-            }
-            sleep(LOOKUP_PAUSE, "the host " + own.getHostString() + " was known");
-        }
-    }
-
-    private static void sleep(Duration pause, String awaited) throws InterruptedIOException {
+    static void sleep(Duration pause, String awaited) throws InterruptedIOException {
         LockSupport.parkNanos(pause.toNanos());
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("interrupted before " + awaited);
@@ -252,6 +229,7 @@ public final class PinfoldServer implements AutoCloseable {
                 new LiveMoveHost(config, node, links, storage.identity().incarnation(), this::restart), storage, start);
         openMemberPort();
         Engine engine = newEngine(start, takenOver);
+        ConfigCheck.checkMembers(config, engine.membership());
         node.prepare(engine);
         openClientPorts();
         node.start(engine);
@@ -342,6 +320,7 @@ public final class PinfoldServer implements AutoCloseable {
     private void onStatus(MemberStatus now) {
         status.accept(now);
         operators.changed(now);
+        links.updateFile();
         if (now.serving() && !hasServed) {
             hasServed = true;
             node.beside(() -> InitializeFile.delete(config.dataDir()));

@@ -51,7 +51,7 @@ final class SecurityKeys {
             return Set.of();
         }
         if (values.get(Setting.LOGIN_SCHEMES).isEmpty()) {
-            throw new ConfigException("enforce.auth.enabled=true needs enforce.auth.schemes, as sasl or x509");
+            throw new ConfigException("enforce.auth.enabled=true needs enforce.auth.schemes, such as sasl or x509");
         }
         return new TreeSet<>(values.get(Setting.LOGIN_SCHEMES));
     }
@@ -69,7 +69,7 @@ final class SecurityKeys {
         String plaintext = values.get(Setting.PLAINTEXT).toLowerCase(Locale.ROOT);
         if (!Set.of("none", "clients", "peers", "all").contains(plaintext)) {
             throw new ConfigException("pinfold.allowPlaintext=" + values.get(Setting.PLAINTEXT)
-                    + " is not allowed; allowed is none, clients, peers or all");
+                    + " is not valid; expected none, clients, peers or all");
         }
         return security.withSaslSuperUsers(superUsers())
                 .withCertificateSuperUser(values.get(Setting.CERTIFICATE_SUPER_USER))
@@ -146,10 +146,10 @@ final class SecurityKeys {
     private TlsConfig.PeerCertificate clientAuth(String key) {
         String value = take(key, "need");
         return switch (value.toLowerCase(Locale.ROOT)) {
-            case "need" -> TlsConfig.PeerCertificate.NEEDED;
+            case "need", "" -> TlsConfig.PeerCertificate.NEEDED;
             case "want" -> TlsConfig.PeerCertificate.WANTED;
             case "none" -> TlsConfig.PeerCertificate.NOT_ASKED;
-            default -> throw new ConfigException(key + "=" + value + " is not allowed; allowed is need, want or none");
+            default -> throw new ConfigException(key + "=" + value + " is not valid; expected need, want or none");
         };
     }
 
@@ -162,8 +162,7 @@ final class SecurityKeys {
             return tls.withProtocols(List.of(value.split("\\s*,\\s*")));
         } catch (IllegalArgumentException e) {
             throw new ConfigException(
-                    prefix + "enabledProtocols=" + value + " is not allowed; allowed is TLSv1.3,TLSv1.2 or one of them",
-                    e);
+                    prefix + "enabledProtocols=" + value + " is not valid; expected TLSv1.3,TLSv1.2 or one of them", e);
         }
     }
 
@@ -172,7 +171,7 @@ final class SecurityKeys {
         try {
             return value == null ? tls : tls.withCiphers(List.of(value.trim().split("\\s*,\\s*")));
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(key + "=" + value + " is not allowed: " + e.getMessage(), e);
+            throw new ConfigException(key + "=" + value + " is not valid: " + e.getMessage(), e);
         }
     }
 

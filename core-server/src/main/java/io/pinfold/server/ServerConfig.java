@@ -38,6 +38,7 @@ public final class ServerConfig {
     private static final Setting<ServicePolicy> POLICY = withoutKey(ServicePolicy.defaults());
     private static final Setting<TransportSecurity> SECURITY = withoutKey(TransportSecurity.defaults());
     private static final Setting<List<IgnoredKey>> IGNORED_KEYS = withoutKey(List.of());
+    private static final Setting<@Nullable Path> DYNAMIC_FILE = withoutKey(null);
     private static final Setting<String> FILE_TEXT = withoutKey("");
 
     private final Setting.Values values;
@@ -454,11 +455,11 @@ public final class ServerConfig {
                 .toList();
         for (int i = 1; i < sorted.size(); i++) {
             if (sorted.get(i).id() == sorted.get(i - 1).id()) {
-                throw new ConfigException("server." + sorted.get(i).id() + " is given twice");
+                throw new ConfigException("server." + sorted.get(i).id() + " is listed twice");
             }
         }
         if (!sorted.isEmpty() && sorted.stream().allMatch(MemberAddress::observer)) {
-            throw new ConfigException("every member is an observer; somebody must have a vote");
+            throw new ConfigException("every member is an observer; at least one must be a participant");
         }
         return with(MEMBERS, sorted);
     }
@@ -646,6 +647,15 @@ public final class ServerConfig {
 
     ServerConfig withFileText(String text) {
         return with(FILE_TEXT, text);
+    }
+
+    @Nullable
+    Path dynamicConfigFile() {
+        return values.get(DYNAMIC_FILE);
+    }
+
+    ServerConfig withDynamicConfigFile(@Nullable Path file) {
+        return with(DYNAMIC_FILE, file);
     }
 
     ServerConfig withIgnoredKeys(List<IgnoredKey> keys) {

@@ -101,7 +101,7 @@ final class ServerConfigMapper {
                 config.members().stream().map(ServerConfigMapper::member).toList());
     }
 
-    private static Optional<MemberAddress> self(ServerConfig config) {
+    static Optional<MemberAddress> self(ServerConfig config) {
         return config.members().stream()
                 .filter(member -> member.id() == config.memberId())
                 .findFirst();

@@ -146,7 +146,7 @@ public final class ServicePolicy {
         for (String scheme : schemes) {
             if (!Set.of("sasl", "x509", "digest", "ip").contains(scheme)) {
                 throw new ConfigException(
-                        "enforce.auth.schemes cannot have " + scheme + "; allowed are sasl, x509, digest and ip");
+                        "enforce.auth.schemes cannot have " + scheme + "; expected sasl, x509, digest or ip");
             }
         }
         return withLogin(login.withRequiredSchemes(schemes));

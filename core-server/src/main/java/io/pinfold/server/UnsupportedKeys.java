@@ -57,22 +57,39 @@ final class UnsupportedKeys {
             return;
         }
         Meaning meaning = ZooKeeperKeys.of(key);
-        if (meaning != null && isMisspelledProtection(key)) {
-            throw unknown(key);
+        if (meaning == null ? isMistake(key) : isMisspelledProtection(key)) {
+            throw new ConfigException(key + " is unknown" + hint(key));
         } else if (meaning != null
                 && meaning.refusal() != Refusal.NEVER
                 && !OFF.contains(value.toLowerCase(Locale.ROOT))) {
             rules.put(key, new Rule(value, meaning));
         } else if (meaning != null) {
             ignore(key, meaning.reason());
-        } else if (key.startsWith(PROPERTY_PREFIX) && isIgnoredWithPrefix(key.substring(PROPERTY_PREFIX.length()))) {
-            ignore(
-                    key,
-                    "in a file, ZooKeeper has no keys that begin with zookeeper; write "
-                            + key.substring(PROPERTY_PREFIX.length()));
+        } else if (key.startsWith(PROPERTY_PREFIX)) {
+            ignore(key, "only system properties have the prefix zookeeper; write " + withoutPrefix(key));
         } else {
-            throw unknown(key);
+            ignore(key, "the key is unknown" + hint(key));
         }
+    }
+
+    /** ZooKeeper accepts any key, and images add their own. So an unknown key is refused only if it was clearly meant to have an effect. */
+    private static boolean isMistake(String key) {
+        String plain = withoutPrefix(key);
+        Meaning meaning = ZooKeeperKeys.of(plain);
+        if (meaning != null || Setting.of(plain) != null) { // a known key with the prefix of a system property
+            return isProtection(plain)
+                    || plain.startsWith("ssl")
+                    || meaning != null && meaning.refusal() != Refusal.NEVER;
+        }
+        return plain.startsWith("pinfold.")
+                || ZooKeeperKeys.isMisspelled(plain, settings())
+                || ZooKeeperKeys.nearest(plain, settings())
+                        .filter(UnsupportedKeys::isProtection)
+                        .isPresent();
+    }
+
+    private static String withoutPrefix(String key) {
+        return key.startsWith(PROPERTY_PREFIX) ? key.substring(PROPERTY_PREFIX.length()) : key;
     }
 
     private static boolean isMisspelledProtection(String key) {
@@ -84,28 +101,21 @@ final class UnsupportedKeys {
         Set<String> settings = Setting.keys();
         settings.addAll(List.of(
                 "ssl.keyStore.location", "ssl.clientAuth", "pinfold.ssl.crlFile", "pinfold.ssl.quorum.crlFile"));
+        settings.add(ConfigFile.DYNAMIC);
         return settings;
     }
 
-    private static ConfigException unknown(String key) {
+    private static String hint(String key) {
         String hint = settings().contains("pinfold." + key)
                 ? "pinfold." + key
                 : ZooKeeperKeys.nearest(key, settings()).orElse(null);
-        return new ConfigException(key + " is unknown" + (hint == null ? "" : "; did you mean " + hint + "?"));
+        return hint == null ? "" : "; did you mean " + hint + "?";
     }
 
     /** {@return whether a key of this server restricts access} */
     static boolean isProtection(String key) {
         return key.startsWith("pinfold.ssl.")
                 || PROTECTIONS.stream().anyMatch(protection -> protection.key.equals(key));
-    }
-
-    /** Whoever wrote a rule about access is told at once that it does not count. */
-    private boolean isIgnoredWithPrefix(String key) {
-        Meaning meaning = ZooKeeperKeys.of(key);
-        boolean restricts =
-                isProtection(key) || key.startsWith("ssl") || meaning != null && meaning.refusal() != Refusal.NEVER;
-        return !restricts && (meaning != null || Setting.of(key) != null);
     }
 
     /** {@return the keys without effect; refuses a configuration that would admit somebody whom ZooKeeper does not} */

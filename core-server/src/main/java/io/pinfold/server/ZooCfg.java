@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Reads a {@code zoo.cfg} once. ZooKeeper's rules, but for three of them: a key that nobody knows is an error instead of
- * a system property, so that a misspelt one does not go unnoticed; {@code jute.maxbuffer}, in ZooKeeper a system
+ * Reads a {@code zoo.cfg} once. ZooKeeper's rules, but for three of them: a near miss of a known key is an error instead of
+ * a system property, so that it does not go unnoticed; {@code jute.maxbuffer}, in ZooKeeper a system
  * property only, may stand in the file; {@code clientPort=0} means any free port. Confined to the thread that loads.
  */
 final class ZooCfg {
@@ -77,10 +77,13 @@ final class ZooCfg {
     private ServerConfig interpret() {
         entries.computeIfPresent("dataDir", (key, value) -> dataDir(value));
         clientAddressNamed = entries.containsKey("clientPortAddress");
+        String text = file.text((key, value) -> SecretMasker.shown(key, entries.get(key)));
+        entries.replaceAll((key, value) -> ZooKeeperSpellings.resolve(key, value, file.literal(key)));
         Map<String, String> rest = readSettings();
         SecurityKeys security = new SecurityKeys(values, rest);
         ServerConfig config = new ServerConfig(values)
-                .withFileText(file.text((key, value) -> SecretMasker.shown(key, entries.get(key))))
+                .withFileText(text)
+                .withDynamicConfigFile(file.dynamicFile())
                 .withSecurity(security.transport())
                 .withPolicy(security.policy());
         rest.forEach((key, value) -> {
@@ -92,7 +95,8 @@ final class ZooCfg {
         });
         Path dataDir = config.dataDir();
         if (dataDir == null) {
-            throw new ConfigException("dataDir is missing; give the directory of log and snapshots");
+            throw new ConfigException(
+                    "dataDir is missing; set it to the directory for the transaction log and snapshots");
         }
         config = withMetrics(withAdmin(keptLocal(withMembers(readMyId(config, dataDir)))));
         checkTogether(config);
@@ -118,13 +122,13 @@ final class ZooCfg {
     /** Versions before this one took quotes, comments and the like as parts of the path; data that they put there stay where they are. */
     private String dataDir(String value) {
         String literal = file.literal("dataDir");
-        if (literal == null || literal.equals(value) || !holdsData(literal)) {
+        if (literal.equals(value) || !holdsData(literal)) {
             return value;
         }
         if (holdsData(value)) {
             throw new ConfigException("dataDir=" + value + " holds data, and so does "
                     + Path.of(literal).toAbsolutePath()
-                    + ", which an earlier version made of this line; move the directory away that is not needed");
+                    + ", which an earlier version derived from this line; move the unused directory away");
         }
         return literal;
     }
@@ -136,8 +140,7 @@ final class ZooCfg {
         } catch (InvalidPathException e) {
             return false; // so nothing was ever stored there
         } catch (IOException e) {
-            throw new ConfigException(
-                    "it cannot be found out whether " + directory + " holds data: " + e.getMessage(), e);
+            throw new ConfigException("cannot determine whether " + directory + " holds data: " + e.getMessage(), e);
         }
     }
 
@@ -171,8 +174,8 @@ final class ZooCfg {
         String value = members.get(key);
         if (value.toLowerCase(Locale.ROOT).contains(":observer")) {
             throw new ConfigException(key + "=" + value
-                    + " is an observer, and there is no other member: an observer has no vote, so nobody could write;"
-                    + " remove :observer, or add the lines of the members that vote");
+                    + " is an observer, and there is no other member: an observer has no vote, so no write could succeed;"
+                    + " remove :observer, or add the lines of the voting members");
         }
         ServerConfig alone = config.withMemberId(memberId(key));
         if (isJoinable()) {
@@ -199,9 +202,8 @@ final class ZooCfg {
 
     private static int memberId(String key) {
         if (key.matches("server\\.0+")) {
-            throw new ConfigException(
-                    key + " is not possible: numbers of members begin with 1; give this member another one, in"
-                            + " the files of all members and in its myid");
+            throw new ConfigException(key + " is not valid: server IDs start at 1; give this member another ID in"
+                    + " the files of all members and in its myid");
         }
         return ConfigValues.number(key, key.substring(SERVER.length()), 1, 254);
     }
@@ -223,7 +225,7 @@ final class ZooCfg {
             if (colon < 0) {
                 return config; // restricts nothing, and earlier versions started with it
             }
-            throw new ConfigException(key + "=" + value + " has another port for clients than clientPort="
+            throw new ConfigException(key + "=" + value + " has a client port that differs from clientPort="
                     + config.clientPort() + "; correct one of them, or remove clientPort");
         }
         TransportSecurity security = config.security().withPlainPort(true);
@@ -277,8 +279,8 @@ final class ZooCfg {
             return config.withMetricsAddress(address(Setting.METRICS_HOST, Setting.METRICS_PORT));
         }
         if (!provider.endsWith(BUILT_IN)) {
-            throw new ConfigException("metricsProvider.className=" + provider + " is not known; known are " + BUILT_IN
-                    + " and " + PROMETHEUS);
+            throw new ConfigException("metricsProvider.className=" + provider + " is not supported; expected "
+                    + BUILT_IN + " or " + PROMETHEUS);
         }
         return config;
     }
@@ -290,7 +292,7 @@ final class ZooCfg {
 
     private void checkTogether(ServerConfig config) {
         if (!config.has(Setting.CLIENT_PORT) && config.security().plainPort()) {
-            throw new ConfigException("clientPort is missing; give the port that clients connect to, 0 to 65535");
+            throw new ConfigException("clientPort is missing; set it to the port that clients connect to (0 to 65535)");
         }
         if (config.heartbeat().multipliedBy(2).compareTo(config.electionTimeout()) > 0) {
             throw new ConfigException("pinfold.heartbeat=" + config.heartbeat().toMillis()
@@ -309,8 +311,8 @@ final class ZooCfg {
         Path file = dataDir.resolve("myid");
         if (!Files.isRegularFile(file)) {
             if (members.size() > 1) {
-                throw new ConfigException("there is no file " + file + "; write into it which of "
-                        + String.join(", ", members.keySet()) + " this is, as the number alone");
+                throw new ConfigException("there is no file " + file
+                        + "; create it with this server's ID, the N of one of " + String.join(", ", members.keySet()));
             }
             return config;
         }

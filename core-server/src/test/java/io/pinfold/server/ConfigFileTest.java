@@ -101,7 +101,7 @@ class ConfigFileTest {
         ConfigException e = assertThrows(ConfigException.class, () -> load("dataDir=~/zk"));
 
         assertTrue(
-                e.getMessage().contains("write the whole path, as " + System.getProperty("user.home") + "/zk"),
+                e.getMessage().contains("write the full path, such as " + System.getProperty("user.home") + "/zk"),
                 e.getMessage());
     }
 
@@ -134,8 +134,34 @@ class ConfigFileTest {
 
         assertTrue(load(data + "reconfigEnabled=" + value).policy().reconfigEnabled());
         assertTrue(load(data + "forceSync=" + value).forceSync());
-        assertFalse(load(data + "skipACL=" + value).policy().aclsEnforced());
-        assertFalse(load(data + "forceSync=False").forceSync());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "Yes", "\"yes\"", "yes # for now"})
+    void aclsAreSkippedOnlyForTheSpellingThatZooKeeperHonours(String value) throws IOException {
+        String data = "dataDir=" + dir.resolve("data") + "\n";
+
+        assertTrue(load(data + "skipACL=" + value).policy().aclsEnforced());
+        assertFalse(load(data + "skipACL = yes ").policy().aclsEnforced());
+    }
+
+    @Test
+    void lineThatZooKeeperMissesTurnsOffNoProtection() throws IOException {
+        String text = MARK + "skipACL=yes\nclientPort=1\ndataDir=" + dir.resolve("data");
+
+        assertTrue(ServerConfig.load(Files.writeString(dir.resolve("zoo.cfg"), text))
+                .policy()
+                .aclsEnforced());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"colour", "myid", "requireClientAuthScheme", "kerberos.x", "zookeeper.log.dir"})
+    void keyThatResemblesNoSettingIsOnlyReported(String key) throws IOException {
+        ServerConfig config = load("dataDir=" + dir.resolve("data") + "\n" + key + "=1");
+
+        assertEquals(
+                List.of(key),
+                config.ignoredKeys().stream().map(ServerConfig.IgnoredKey::key).toList());
     }
 
     @ParameterizedTest

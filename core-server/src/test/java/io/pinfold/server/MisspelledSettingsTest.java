@@ -46,4 +46,19 @@ class MisspelledSettingsTest {
                     words::toString);
         }
     }
+
+    @Test
+    void ambiguousValuesAndDisabledProtectionsAreLogged(@TempDir Path dir) throws Exception {
+        Path file = Files.writeString(
+                dir.resolve("zoo.cfg"),
+                "dataDir=" + dir.resolve("data") + "\nclientPort=0\nskipACL=yes\nforceSync=false\npinfold.jmx=false\n");
+        try (ServerWords words = new ServerWords()) {
+            PinfoldServer.start(ServerConfig.load(file)).close();
+
+            assertTrue(
+                    words.contain("setting-ambiguous key=forceSync value=false effective=true", "forceSync=no"),
+                    words::toString);
+            assertTrue(words.contain("protection-disabled key=skipACL "), words::toString);
+        }
+    }
 }

@@ -99,19 +99,19 @@ class ServerConfigTest {
 
     static Stream<Case<Function<ServerConfig, ServerConfig>>> withersOutOfRange() {
         return Stream.of(
-                new Case<>(c -> c.withClientPort(-1), "clientPort=-1 is out of range; allowed is 0 to 65535"),
-                new Case<>(c -> c.withTickTime(Duration.ZERO), "tickTime=0 is out of range; allowed is 1 to 3600000"),
-                new Case<>(c -> c.withMemberId(255), "myid=255 is out of range; allowed is 1 to 254"),
-                new Case<>(c -> c.withMaxClientCnxns(-1), "maxClientCnxns=-1 is out of range; allowed is 0 or more"),
+                new Case<>(c -> c.withClientPort(-1), "clientPort=-1 is out of range; expected 0 to 65535"),
+                new Case<>(c -> c.withTickTime(Duration.ZERO), "tickTime=0 is out of range; expected 1 to 3600000"),
+                new Case<>(c -> c.withMemberId(255), "myid=255 is out of range; expected 1 to 254"),
+                new Case<>(c -> c.withMaxClientCnxns(-1), "maxClientCnxns=-1 is out of range; expected 0 or more"),
                 new Case<>(
-                        c -> c.withMaxFrameBytes(10), "jute.maxbuffer=10 is out of range; allowed is 1024 to 67108864"),
+                        c -> c.withMaxFrameBytes(10), "jute.maxbuffer=10 is out of range; expected 1024 to 67108864"),
                 new Case<>(
                         c -> c.withElectionTimeout(Duration.ofMillis(9)),
-                        "pinfold.electionTimeout=9 is out of range; allowed is 10 to 60000"),
+                        "pinfold.electionTimeout=9 is out of range; expected 10 to 60000"),
                 new Case<>(
                         c -> c.withMembers(List.of(new MemberAddress(1, "a", 1), new MemberAddress(1, "b", 1))),
-                        "server.1 is given twice"),
-                new Case<>(c -> c.withSnapCount(1), "snapCount=1 is out of range; allowed is 2 or more"));
+                        "server.1 is listed twice"),
+                new Case<>(c -> c.withSnapCount(1), "snapCount=1 is out of range; expected 2 or more"));
     }
 
     @Test
@@ -174,20 +174,23 @@ class ServerConfigTest {
             dataDri=/tmp          | dataDri is unknown; did you mean dataDir?
             maxClientCnxn=1       | maxClientCnxn is unknown; did you mean maxClientCnxns?
             initLimt=5            | initLimt is unknown; did you mean initLimit?
-            colour=red            | colour is unknown
-            clientPort=abc        | clientPort=abc is not a whole number; allowed is 0 to 65535
-            clientPort=70000      | clientPort=70000 is out of range; allowed is 0 to 65535
-            tickTime=0            | tickTime=0 is out of range; allowed is 1 to 3600000
-            tickTime=             | tickTime= is not a whole number; allowed is 1 to 3600000
-            tickTime=99999999999999999999 | tickTime=99999999999999999999 is not a whole number; allowed is 1 to 3600000
-            maxClientCnxns=-1     | maxClientCnxns=-1 is out of range; allowed is 0 or more
-            minSessionTimeout=0   | minSessionTimeout=0 is out of range; allowed is 1 or more
+            pinfold.wallpaper=red | pinfold.wallpaper is unknown
+            sever.2=b:1:2         | sever.2 is unknown
+            dynamicConfigFle=a    | dynamicConfigFle is unknown; did you mean dynamicConfigFile?
+            sessionRequireClientSASL=true | sessionRequireClientSASL is unknown; did you mean sessionRequireClientSASLAuth?
+            clientPort=abc        | clientPort=abc is not an integer; expected 0 to 65535
+            clientPort=70000      | clientPort=70000 is out of range; expected 0 to 65535
+            tickTime=0            | tickTime=0 is out of range; expected 1 to 3600000
+            tickTime=             | tickTime= is not an integer; expected 1 to 3600000
+            tickTime=99999999999999999999 | tickTime=99999999999999999999 is not an integer; expected 1 to 3600000
+            maxClientCnxns=-1     | maxClientCnxns=-1 is out of range; expected 0 or more
+            minSessionTimeout=0   | minSessionTimeout=0 is out of range; expected 1 or more
             minSessionTimeout=90000 | minSessionTimeout=90000 is more than maxSessionTimeout=60000
-            forceSync=maybe       | forceSync=maybe is not allowed; allowed is true or yes, false or no
-            jute.maxbuffer=5      | jute.maxbuffer=5 is out of range; allowed is 1024 to 67108864
-            server.x=a:1:2        | server.x=x is not a whole number; allowed is 1 to 254
-            clientPortAddress=    | clientPortAddress is empty; give a local host name or IP address
-            dataDir=              | dataDir= is not a directory; give one, or a path where none is yet
+            forceSync=maybe       | forceSync=maybe is not valid; expected true or false
+            jute.maxbuffer=5      | jute.maxbuffer=5 is out of range; expected 1024 to 67108864
+            server.x=a:1:2        | server.x=x is not an integer; expected 1 to 254
+            clientPortAddress=    | clientPortAddress is empty; expected a local host name or IP address
+            dataDir=              | dataDir= is not a directory; expected a directory or a new path
             dynamicConfigFile=nil | dynamicConfigFile=nil: there is no such file
             """)
     void aBadLineIsOneSentence(String line, String message) {
@@ -198,8 +201,8 @@ class ServerConfigTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            clientPort=2181 | dataDir is missing; give the directory of log and snapshots
-            dataDir=data    | clientPort is missing; give the port that clients connect to, 0 to 65535
+            clientPort=2181 | dataDir is missing; set it to the directory for the transaction log and snapshots
+            dataDir=data    | clientPort is missing; set it to the port that clients connect to (0 to 65535)
             """)
     void whatIsNeededIsAskedFor(String content, String message) throws IOException {
         Path file = Files.writeString(dir.resolve("zoo.cfg"), content);
@@ -242,7 +245,7 @@ class ServerConfigTest {
 
         assertEquals(
                 dir.resolve("zoo.cfg") + ": there is no file " + dir.resolve("data/myid")
-                        + "; write into it which of server.1, server.2, server.3 this is, as the number alone",
+                        + "; create it with this server's ID, the N of one of server.1, server.2, server.3",
                 e.getMessage());
     }
 
@@ -263,7 +266,7 @@ class ServerConfigTest {
             server.2=b              | server.2=b is not of the form host:peerPort:electionPort[:participant:observer][;[clientHost:]clientPort]
             server.2=b:x:3          | server.2=b:x:3 is not of the form host:peerPort:electionPort[:participant:observer][;[clientHost:]clientPort]
             server.2=b:1:2:learner  | server.2=b:1:2:learner is not of the form host:peerPort:electionPort[:participant:observer][;[clientHost:]clientPort]
-            server.2=b:0:2          | server.2: the port for peers is 1 to 65535, not 0
+            server.2=b:0:2          | server.2: the peer port must be between 1 and 65535, not 0
             weight.1=2              | weight.1=2 is not supported: all voting members have the same weight; remove the key
             pinfold.heartbeat=200   | pinfold.heartbeat=200 is more than half of pinfold.electionTimeout=300
             """)
@@ -279,8 +282,8 @@ class ServerConfigTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            server.1=a:1:2:observer | server.1=a:1:2:observer is an observer, and there is no other member: an observer has no vote, so nobody could write; remove :observer, or add the lines of the members that vote
-            server.0=a:1:2          | server.0 is not possible: numbers of members begin with 1; give this member another one, in the files of all members and in its myid
+            server.1=a:1:2:observer | server.1=a:1:2:observer is an observer, and there is no other member: an observer has no vote, so no write could succeed; remove :observer, or add the lines of the voting members
+            server.0=a:1:2          | server.0 is not valid: server IDs start at 1; give this member another ID in the files of all members and in its myid
             """)
     void onlyMemberThatCannotWorkIsRefused(String line, String message) {
         ConfigException e = assertThrows(ConfigException.class, () -> load("clientPort=1\n" + line));
@@ -363,7 +366,7 @@ class ServerConfigTest {
 
         assertTrue(
                 e.getMessage()
-                        .endsWith("server.1=localhost:2888:3888;127.0.0.1:2182 has another port for clients than"
+                        .endsWith("server.1=localhost:2888:3888;127.0.0.1:2182 has a client port that differs from"
                                 + " clientPort=2181; correct one of them, or remove clientPort"),
                 e.getMessage());
     }
@@ -428,7 +431,7 @@ class ServerConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "enforce.auth.enabled=true | enforce.auth.enabled=true needs enforce.auth.schemes, as sasl or x509",
+                "enforce.auth.enabled=true | enforce.auth.enabled=true needs enforce.auth.schemes, such as sasl or x509",
                 "enforce.auth.enabled=true; enforce.auth.schemes=kerberos | enforce.auth.schemes",
                 "DigestAuthenticationProvider.digestAlg=SHA-0 | this JVM does not have the hash SHA-0 for digests"
             })
@@ -515,13 +518,13 @@ class ServerConfigTest {
                 List.of(
                         "-Dzookeeper.log.dir has no effect: this server has no such setting",
                         "-Dzookeeper.maxCnxns has no effect: the file has maxCnxns",
-                        "-Dzookeeper.tickTime has no effect: write tickTime into the file",
+                        "-Dzookeeper.tickTime has no effect: set tickTime in the configuration file",
                         "preAllocSize has no effect: the files have their own format and sizes"),
                 config.ignoredKeys().stream().map(IgnoredKey::toString).toList());
 
         system.setProperty("zookeeper.snapCount", "x");
         ConfigException e = assertThrows(ConfigException.class, () -> ServerConfig.load(file, system));
-        assertTrue(e.getMessage().startsWith("-Dzookeeper.snapCount: snapCount=x is not a whole number"));
+        assertTrue(e.getMessage().startsWith("-Dzookeeper.snapCount: snapCount=x is not an integer"));
     }
 
     @Test
@@ -537,7 +540,7 @@ class ServerConfigTest {
     @Test
     void keysWithThePrefixOfSystemPropertiesAreReportedUnlessTheyRestrictAccess() throws IOException {
         assertEquals(
-                "zookeeper.snapCount has no effect: in a file, ZooKeeper has no keys that begin with zookeeper; write"
+                "zookeeper.snapCount has no effect: only system properties have the prefix zookeeper; write"
                         + " snapCount",
                 load("zookeeper.snapCount=5").ignoredKeys().get(0).toString());
         assertThrows(ConfigException.class, () -> load("zookeeper.enforce.auth.enabled=true"));
@@ -667,8 +670,7 @@ class ServerConfigTest {
         ConfigException e = assertThrows(ConfigException.class, () -> load(""));
 
         assertEquals(
-                dir.resolve("zoo.cfg") + ": " + myId + "=first is not a whole number; allowed is 1 to 254",
-                e.getMessage());
+                dir.resolve("zoo.cfg") + ": " + myId + "=first is not an integer; expected 1 to 254", e.getMessage());
     }
 
     @Test

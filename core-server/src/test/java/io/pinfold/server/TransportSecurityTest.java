@@ -184,14 +184,14 @@ class TransportSecurityTest {
             strings = {
                 "secureClientPort=2281 | secureClientPort=2281 needs a certificate: set ssl.keyStore.location",
                 "sslQuorum=true | sslQuorum=true needs a certificate: set ssl.quorum.keyStore.location",
-                "ssl.clientAuth=maybe | ssl.clientAuth=maybe is not allowed; allowed is need, want or none",
-                "ssl.enabledProtocols=SSLv3 | ssl.enabledProtocols=SSLv3 is not allowed; allowed is TLSv1.3,TLSv1.2 or"
+                "ssl.clientAuth=maybe | ssl.clientAuth=maybe is not valid; expected need, want or none",
+                "ssl.enabledProtocols=SSLv3 | ssl.enabledProtocols=SSLv3 is not valid; expected TLSv1.3,TLSv1.2 or"
                         + " one of them",
-                "ssl.ciphersuites=ROT13 | ssl.ciphersuites=ROT13 is not allowed: This JVM does not support the cipher"
+                "ssl.ciphersuites=ROT13 | ssl.ciphersuites=ROT13 is not valid: This JVM does not support the cipher"
                         + " suite ROT13",
-                "pinfold.allowPlaintext=yes | pinfold.allowPlaintext=yes is not allowed; allowed is none, clients,"
+                "pinfold.allowPlaintext=yes | pinfold.allowPlaintext=yes is not valid; expected none, clients,"
                         + " peers or all",
-                "secureClientPort=70000 | secureClientPort=70000 is out of range; allowed is 0 to 65535",
+                "secureClientPort=70000 | secureClientPort=70000 is out of range; expected 0 to 65535",
                 "secureClientPor=1 | secureClientPor is unknown; did you mean secureClientPort?"
             })
     void aBadLineIsOneSentence(String lineAndSentence) {

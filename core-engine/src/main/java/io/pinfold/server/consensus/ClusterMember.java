@@ -21,6 +21,16 @@ public record ClusterMember(
         return new ClusterMember(id, other, observer, host, peerPort, electionPort, clients);
     }
 
+    /** {@return this member as an observer, or as a participant} */
+    public ClusterMember withRole(boolean isObserver) {
+        return new ClusterMember(id, incarnation, isObserver, host, peerPort, electionPort, clients);
+    }
+
+    /** {@return this member with another host} */
+    public ClusterMember withHost(String other) {
+        return new ClusterMember(id, incarnation, observer, other, peerPort, electionPort, clients);
+    }
+
     /** {@return whether a host is {@code 0.0.0.0} or {@code ::}, which mean "listen on all interfaces" and identify no machine} */
     public static boolean isWildcard(String host) {
         return host.matches("[0.:\\[\\]]+");

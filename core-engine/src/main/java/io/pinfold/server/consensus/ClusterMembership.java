@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
@@ -180,6 +181,16 @@ public record ClusterMembership(
         List<ClusterMember> changed = members.stream()
                 .map(m -> m.withIncarnation(incarnations.applyAsLong(m.id())))
                 .toList();
+        return new ClusterMembership(changed, voters, outgoing, removed);
+    }
+
+    /** {@return this membership with each wildcard host replaced by the member's real one, unless that is empty or a wildcard too} */
+    public ClusterMembership withoutWildcards(IntFunction<String> hosts) {
+        List<ClusterMember> changed = new ArrayList<>();
+        for (ClusterMember member : members) {
+            String host = ClusterMember.isWildcard(member.host()) ? hosts.apply(member.id()) : "";
+            changed.add(host.isEmpty() || ClusterMember.isWildcard(host) ? member : member.withHost(host));
+        }
         return new ClusterMembership(changed, voters, outgoing, removed);
     }
 

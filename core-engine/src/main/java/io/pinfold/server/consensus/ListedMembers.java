@@ -15,6 +15,8 @@ final class ListedMembers {
     private final ClusterMembership configured;
     private final MembershipHistory memberships;
     private final Map<Integer, PeerHello> links;
+    /** The host under which a peer knows this member; empty until one has said so. */
+    String ownHost = "";
 
     ListedMembers(
             int self, ClusterMembership configured, MembershipHistory memberships, Map<Integer, PeerHello> links) {
@@ -64,6 +66,15 @@ final class ListedMembers {
         return listed == null || !own.host().isEmpty() ? own : listed.withIncarnation(own.incarnation());
     }
 
+    /** {@return the membership as the leader may publish it} A member that lists itself as 0.0.0.0 gets the host that others use. */
+    ClusterMembership published(ClusterMembership membership) {
+        return membership.withoutWildcards(id -> {
+            ClusterMember listed = configured.find(id);
+            String host = listed == null ? "" : listed.host();
+            return id == self && ClusterMember.isWildcard(host) ? ownHost : host;
+        });
+    }
+
     /**
      * {@return how this member's file differs from the agreed members, as one sentence without a full stop; empty if it does not}
      */
@@ -82,7 +93,7 @@ final class ListedMembers {
             } else if (known == null || !agreed.isMember(member.id())) {
                 parts.add("server." + member.id() + " is listed, but is no member yet: " + obstacle(member));
             } else if (known.observer() != member.observer()
-                    || !known.host().equals(member.host())
+                    || !isSameHost(known.host(), member.host())
                     || known.peerPort() != member.peerPort()) {
                 parts.add("server." + member.id() + " is listed as " + value(member) + ", but agreed on as "
                         + value(known) + ": correct the line, or change the member with reconfig -add");
@@ -114,6 +125,10 @@ final class ListedMembers {
                 .map(ClusterMember::id)
                 .toList();
         return down.isEmpty() ? "it joins when it has all data" : "it joins when the members " + down + " are up";
+    }
+
+    private static boolean isSameHost(String agreed, String listed) {
+        return agreed.equals(listed) || ClusterMember.isWildcard(agreed) || ClusterMember.isWildcard(listed);
     }
 
     private static String value(ClusterMember member) {

@@ -1,6 +1,9 @@
 package io.pinfold.server.consensus;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads and writes a member as a line {@code server.N=host:peerPort:electionPort:role;clients}, as in Apache ZooKeeper's files
@@ -52,6 +55,20 @@ public final class MemberText {
         return new ClusterMember(id, 0, observer, parts[0], peerPort, electionPort, clients);
     }
 
+    /**
+     * {@return one entry for each address of a value that may have several, separated by {@code |}} All entries have the same role.
+     *
+     * @throws IllegalArgumentException if the value is malformed; the message is one sentence
+     */
+    public static List<ClusterMember> parseAll(int id, String value) {
+        String peers = value.replaceFirst("(?s);.*", "");
+        List<ClusterMember> all = Stream.of(peers.split("\\|", -1))
+                .map(address -> parse(id, address + value.substring(peers.length())))
+                .toList();
+        boolean observer = all.stream().anyMatch(ClusterMember::observer);
+        return all.stream().map(member -> member.withRole(observer)).toList();
+    }
+
     private static String[] split(int id, String value, String peers) {
         int hostEnd = peers.startsWith("[") ? peers.indexOf(']') + 1 : peers.indexOf(':');
         String[] parts = hostEnd <= 0 ? new String[0] : peers.substring(hostEnd).split(":", -1);
@@ -86,8 +103,16 @@ public final class MemberText {
 
     /** {@return the line of a member, without its end} */
     public static String line(ClusterMember member) {
-        String host = member.host().indexOf(':') < 0 ? member.host() : "[" + member.host() + "]";
-        return KEY + member.id() + "=" + host + ":" + member.peerPort() + ":" + member.electionPort()
+        return line(member, List.of());
+    }
+
+    /** {@return the line of a member that has further addresses} */
+    public static String line(ClusterMember member, List<ClusterMember> others) {
+        return KEY + member.id() + "="
+                + Stream.concat(Stream.of(member), others.stream())
+                        .map(at -> (at.host().contains(":") ? "[" + at.host() + "]" : at.host()) + ":" + at.peerPort()
+                                + ":" + at.electionPort())
+                        .collect(Collectors.joining("|"))
                 + (member.observer() ? ":observer" : ":participant")
                 + (member.clients().isEmpty() ? "" : ";" + member.clients());
     }

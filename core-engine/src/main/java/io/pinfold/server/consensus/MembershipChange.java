@@ -141,7 +141,7 @@ final class MembershipChange {
         for (ClusterMember member : current.completed().members()) {
             members.add(member.id() == replica.self ? replica.listed.withAddress(member) : member);
         }
-        ClusterMembership wanted = ClusterMembership.of(members);
+        ClusterMembership wanted = replica.listed.published(ClusterMembership.of(members));
         if (wanted.members().equals(current.completed().members())) {
             complete = replica.listed.added().isEmpty() ? current : null;
         } else if (wanted.isQuorum(leader::isHeard)) {
@@ -217,7 +217,7 @@ final class MembershipChange {
                     current.withIncarnations(id -> id == replica.self || founders.contains(id) || !current.isVoter(id)
                             ? replica.eligibility.currentIncarnation(id)
                             : ClusterMember.NO_DIRECTORY);
-            leader.propose(first.toPayload());
+            leader.propose(replica.listed.published(first).toPayload());
         }
     }
 

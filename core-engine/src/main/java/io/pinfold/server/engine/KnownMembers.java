@@ -132,9 +132,18 @@ public final class KnownMembers {
                 .toList();
     }
 
-    /** {@return the entries of one member} */
+    /** {@return the entries of one member; those with a wildcard host only if it has no others} */
     public List<ClusterMember> addresses(int id) {
-        return entries().stream().filter(member -> member.id() == id).toList();
+        List<ClusterMember> all =
+                entries().stream().filter(member -> member.id() == id).toList();
+        List<ClusterMember> real =
+                all.stream().filter(member -> !ClusterMember.isWildcard(member.host())).toList();
+        return real.isEmpty() ? all : real;
+    }
+
+    /** {@return the agreed members as peers are told of them} From this, a member that lists itself as 0.0.0.0 learns its host. */
+    public ClusterMembership told() {
+        return agreed.withoutWildcards(id -> addresses(id).get(0).host());
     }
 
     /** {@return the entries that linked members report for a member; none while this one has a leader} */

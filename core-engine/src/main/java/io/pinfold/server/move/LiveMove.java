@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -39,14 +40,14 @@ public interface LiveMove {
      *
      * @param dataDir null if the server keeps its data in memory
      * @param members those of the new ensemble; empty for a server of its own
-     * @param followed reads the configuration of the ZooKeeper ensemble, as {@code key=value} lines; null after the takeover
+     * @param followed reads the configuration of the ZooKeeper ensemble, by key; null after the takeover
      * @param servesClients whether clients are served before the takeover
      */
     record Settings(
             int memberId,
             @Nullable Path dataDir,
             List<ClusterMember> members,
-            @Nullable Supplier<String> followed,
+            @Nullable Supplier<Map<String, String>> followed,
             boolean servesClients) {}
 
     /** The thread that runs the engine. Thread-safe. */

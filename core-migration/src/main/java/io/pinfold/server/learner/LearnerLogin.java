@@ -10,8 +10,6 @@ import java.security.PrivilegedActionException;
 import java.security.PrivilegedExceptionAction;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
@@ -48,25 +46,24 @@ final class LearnerLogin {
     /**
      * {@return the login that servers want; null if they want none}
      *
-     * @param text their configuration; what it leaves open, the system properties of ZooKeeper say
+     * @param entries their configuration; what it leaves open, the system properties of ZooKeeper say
      * @throws IOException if this process does not know how to log in
      */
-    static @Nullable LearnerLogin of(String text) throws IOException {
-        if (!Boolean.parseBoolean(value(text, ENABLED, "false"))) {
+    static @Nullable LearnerLogin of(Map<String, String> entries) throws IOException {
+        if (!Boolean.parseBoolean(value(entries, ENABLED, "false"))) {
             return null;
         }
-        String name = value(text, SECTION, "QuorumLearner");
+        String name = value(entries, SECTION, "QuorumLearner");
         JaasSection section = JaasSection.find(name);
         if (section == null || section.kerberos() == null && section.password() == null) {
             throw new IOException("the servers have " + ENABLED + "=true, and this process has no section " + name
                     + " to log in with: pass the jaas.conf of one of them with -D" + JaasSection.FILE);
         }
-        return new LearnerLogin(section, value(text, PRINCIPAL, "zkquorum/localhost"));
+        return new LearnerLogin(section, value(entries, PRINCIPAL, "zkquorum/localhost"));
     }
 
-    private static String value(String text, String key, String preset) {
-        Matcher line = Pattern.compile("(?m)^" + Pattern.quote(key) + "=(.*)$").matcher(text);
-        return line.find() ? line.group(1).trim() : System.getProperty("zookeeper." + key, preset);
+    private static String value(Map<String, String> entries, String key, String preset) {
+        return entries.getOrDefault(key, System.getProperty("zookeeper." + key, preset));
     }
 
     /** Logs in on a new connection. */

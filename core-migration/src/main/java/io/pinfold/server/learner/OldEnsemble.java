@@ -1,14 +1,17 @@
 package io.pinfold.server.learner;
 
+import io.pinfold.server.consensus.ClusterMember;
+import io.pinfold.server.consensus.MemberText;
 import java.io.IOException;
+import java.io.StringReader;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -42,55 +45,63 @@ public record OldEnsemble(
         }
     }
 
-    private static final Pattern SERVER =
-            Pattern.compile("(?m)^server\\.(\\d+)=\\[?([^|;]*?)]?:(\\d+):\\d+([^;\\n]*)(?:;.*?(\\d+))?$");
-    private static final Pattern CLIENT_PORT = Pattern.compile("(?m)^clientPort=(\\d+)$");
-    private static final Pattern LOCAL_SESSIONS = Pattern.compile("(?m)^localSessionsEnabled=true$");
-    private static final Pattern WEIGHTS = Pattern.compile("(?m)^(group|weight)\\.\\d+=");
-    private static final Pattern ENCRYPTED = Pattern.compile("(?m)^sslQuorum=true$");
+    private static final String SERVER = "server.";
     private static final int HIGHEST_ID = 254;
 
     public OldEnsemble {
         servers = List.copyOf(servers);
     }
 
-    /** {@return whether a server with this address listens on all of its own, so that others cannot find it by that} */
-    public static boolean isWildcard(String host) {
-        return host.equals("0.0.0.0") || host.equals("::");
+    /** {@return the entries of a text in ZooKeeper's format} */
+    public static Map<String, String> entries(String text) throws IOException {
+        Properties properties = new Properties();
+        properties.load(new StringReader(text));
+        Map<String, String> entries = new TreeMap<>();
+        properties.forEach(
+                (key, value) -> entries.put(key.toString(), value.toString().trim()));
+        return entries;
+    }
+
+    /** {@return the servers in the text of {@code /zookeeper/config}} */
+    public static OldEnsemble of(String text) throws IOException {
+        return of(entries(text));
     }
 
     /**
      * {@return the servers of a configuration}
      *
-     * @param text lines {@code key=value}: what clients read from {@code /zookeeper/config}, or a configuration file
      * @throws IOException if there is none, as a server has it that belongs to no ensemble, or if the servers let in only those who
      *     prove who they are in a way that this process cannot
      */
-    public static OldEnsemble of(String text) throws IOException {
-        Matcher all = CLIENT_PORT.matcher(text);
-        String clientPort = all.find() ? all.group(1) : "0";
+    static OldEnsemble of(Map<String, String> entries) throws IOException {
         List<Server> servers = new ArrayList<>();
-        SERVER.matcher(text)
-                .results()
-                .forEach(server -> servers.add(new Server(
-                        Integer.parseInt(server.group(1)),
-                        server.group(2),
-                        Integer.parseInt(server.group(3)),
-                        !server.group(4).toLowerCase(Locale.ROOT).endsWith(":observer"),
-                        Integer.parseInt(server.group(5) == null ? clientPort : server.group(5)))));
+        try {
+            for (Map.Entry<String, String> entry : entries.entrySet()) {
+                if (entry.getKey().startsWith(SERVER)) {
+                    int id = Integer.parseInt(entry.getKey().substring(SERVER.length()));
+                    ClusterMember at = MemberText.parseAll(id, entry.getValue()).get(0);
+                    int port = at.clientPort() > 0
+                            ? at.clientPort()
+                            : Integer.parseInt(entries.getOrDefault("clientPort", "0"));
+                    servers.add(new Server(id, at.host(), at.peerPort(), !at.observer(), port));
+                }
+            }
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the configuration of the ZooKeeper ensemble is malformed: " + e.getMessage(), e);
+        }
         if (servers.isEmpty()) {
             throw new IOException(
                     "this server is standalone, so it cannot be followed; stop it and use pinfold import");
         }
-        if (ENCRYPTED.matcher(text).find()) {
+        if (Boolean.parseBoolean(entries.get("sslQuorum"))) {
             throw new IOException("the servers have sslQuorum=true, and pinfold cannot join such an ensemble yet;"
                     + " stop it and use pinfold import");
         }
         return new OldEnsemble(
                 servers,
-                LOCAL_SESSIONS.matcher(text).find(),
-                WEIGHTS.matcher(text).find(),
-                LearnerLogin.of(text));
+                Boolean.parseBoolean(entries.get("localSessionsEnabled")),
+                entries.keySet().stream().anyMatch(key -> key.matches("(group|weight)\\.\\d+")),
+                LearnerLogin.of(entries));
     }
 
     /** {@return the numbers of the servers that vote} */

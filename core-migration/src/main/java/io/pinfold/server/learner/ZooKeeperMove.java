@@ -57,7 +57,7 @@ final class ZooKeeperMove implements LiveMove {
         OldEnsemble ensemble =
                 OldEnsemble.of(Objects.requireNonNull(settings.followed()).get());
         for (OldEnsemble.Server server : ensemble.servers()) {
-            if (OldEnsemble.isWildcard(server.host())) {
+            if (ClusterMember.isWildcard(server.host())) {
                 throw new IOException("server." + server.id() + " has the address " + server.host()
                         + ", which refers to this machine; use the real address of that server");
             }

@@ -55,6 +55,19 @@ class OldEnsembleTest {
     }
 
     @Test
+    void flagsAreReadInAnyCaseAsZooKeeperDoes() throws IOException {
+        assertThrows(IOException.class, () -> OldEnsemble.of("server.1=a:1:2\nsslQuorum=True"));
+        assertTrue(OldEnsemble.of("server.1=a:1:2\nlocalSessionsEnabled = TRUE").hasLocalSessions());
+    }
+
+    @Test
+    void serverWithSeveralAddressesHasItsFirstAndItsRole() throws IOException {
+        assertEquals(
+                List.of(new OldEnsemble.Server(1, "a", 1, false, 2181)),
+                OldEnsemble.of("server.1=a:1:2|b:3:4:observer;2181").servers());
+    }
+
+    @Test
     void onlyVotersCountForAMajority() throws IOException {
         String servers =
                 "server.1=a:1:2\nserver.2=b:1:2:participant;2181\nserver.3=c:1:2\nserver.4=d:1:2:observer;2181\n"

@@ -90,11 +90,16 @@ public final class ZooKeeperKeys {
      * @param used the keys that have an effect
      */
     public static boolean isMisspelled(String key, Set<String> used) {
+        String lower = key.toLowerCase(Locale.ROOT);
+        if (lower.matches("\\D+\\d+") && distance(lower.replaceAll("\\d", ""), "server.") <= 2) {
+            return true; // the server would run without that member
+        }
         return !ALL.containsKey(key)
                 && Stream.concat(used.stream(), ALL.keySet().stream())
                         .filter(known -> !known.endsWith("."))
-                        .map(known -> known.replaceFirst("^pinfold\\.", "").toLowerCase(Locale.ROOT))
-                        .anyMatch(known -> distance(key.toLowerCase(Locale.ROOT), known) <= 2);
+                        .flatMap(known -> Stream.of(known, known.replaceFirst("^pinfold\\.", "")))
+                        .anyMatch(known ->
+                                distance(lower, known.toLowerCase(Locale.ROOT)) <= Math.min(2, known.length() / 5));
     }
 
     /** Edits (insert, delete, replace, swap of neighbours) that turn one word into the other. */
@@ -144,6 +149,11 @@ public final class ZooKeeperKeys {
             maxConcurrentDiffSyncs maxTimeToWaitForEpoch quorumCnxnTimeoutMs messageTracker. forceSnapshotSync
             leaderConnectDelayDuringRetryMs forward_learner_requests_to_commit_processor_disabled\
             """);
+        put(all, "the server ID is read from the file myid in dataDir", "myid");
+        put(
+                all,
+                "ZooKeeper ignores it too; to require logins, set sessionRequireClientSASLAuth=true",
+                "requireClientAuthScheme");
         put(all, "the leader always serves clients", "leaderServes");
         put(all, "all sessions are known to all members", "localSessionsEnabled localSessionsUpgradingEnabled");
         put(all, "the server.N line of a member says whether it is an observer", "peerType");

@@ -182,7 +182,7 @@ public final class PeerConnectionManager implements AutoCloseable {
     public void changed(ClusterMembership current) {
         known.agree(current);
         known.listed().forEach(this::dial);
-        links.values().forEach(link -> link.sendMembers(current));
+        links.values().forEach(link -> link.sendMembers(known.told()));
     }
 
     private void dial(int id) {
@@ -391,6 +391,10 @@ public final class PeerConnectionManager implements AutoCloseable {
     void reported(PeerHandler link, ClusterMembership members) {
         if (links.get(link.peer()) == link) {
             known.report(link.peer(), members);
+            ClusterMember own = members.find(memberId);
+            if (own != null && !ClusterMember.isWildcard(own.host())) {
+                node.input(engine -> engine.onOwnHost(own.host()));
+            }
         }
     }
 
@@ -418,7 +422,7 @@ public final class PeerConnectionManager implements AutoCloseable {
         audit(Integer.toString(peer), "", AuditLine.Result.SUCCESS);
         node.input(engine -> engine.limits().setDataLimit(peer, hello.view().dataLimit()));
         node.input(engine -> engine.onPeerUp(peer, hello.state(), key, link));
-        link.sendMembers(known.agreed());
+        link.sendMembers(known.told());
     }
 
     /** Says what this member answers when another one asks for its health; the supplier must not block. Any thread. */

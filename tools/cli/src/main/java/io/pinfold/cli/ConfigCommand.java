@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 /** {@code pinfold config}: what a configuration means. Confined to the thread that runs it. */
 @Command(
         name = "config",
-        description = "Explains a configuration.",
+        description = "Validates and explains a configuration file.",
         mixinStandardHelpOptions = true,
         subcommands = ConfigCommand.Check.class)
 final class ConfigCommand implements Runnable {
@@ -58,13 +58,14 @@ final class ConfigCommand implements Runnable {
             footer = {
                 "",
                 "The file can be UTF-8, UTF-16 or Latin-1. Quotes around a value and a comment after it are"
-                        + " ignored, except in passwords. true and yes, false and no are the same, in any case."
+                        + " ignored, except in passwords. Write flags as true or false, but skipACL and forceSync"
+                        + " as yes or no. Values that ZooKeeper reads differently than they appear cause a warning."
             })
     static final class Check implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
 
-        @Parameters(index = "0", paramLabel = "CONFIG", description = "A zoo.cfg.")
+        @Parameters(index = "0", paramLabel = "CONFIG", description = "A zoo.cfg file.")
         private Path file = Path.of("");
 
         @Override
@@ -84,13 +85,13 @@ final class ConfigCommand implements Runnable {
             }
             ignored.forEach((property, reason) -> out.println("pinfold: " + property + " has no effect: " + reason));
             if (config.clientsKeptLocal()) {
-                out.println("pinfold: clients of other machines are not served, for the file has neither TLS nor"
+                out.println("pinfold: clients on other machines are not served, because the file has neither TLS nor"
                         + " pinfold.allowPlaintext=clients");
             }
             for (MemberAddress member : config.members()) {
                 if (new InetSocketAddress(member.host(), member.peerPort()).isUnresolved()) {
                     out.println("pinfold: the host " + member.host() + " of server." + member.id()
-                            + " is not known on this machine yet; members look it up until it is");
+                            + " cannot be resolved yet; members keep trying until it can");
                 }
             }
             PinfoldServer.check(config);

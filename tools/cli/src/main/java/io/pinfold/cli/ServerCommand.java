@@ -32,25 +32,25 @@ final class ServerCommand implements Callable<Integer> {
     private static final Path DEFAULT_DATA = Path.of("pinfold-data");
 
     private final Arguments arguments =
-            Arguments.of(this, "server", "Runs one server in the foreground, until SIGTERM or Ctrl-C.");
-    private final Supplier<@Nullable Path> file =
-            arguments.add(Arguments.parameter(0, "CONFIG", "A zoo.cfg; pinfold config check CONFIG explains its keys.")
+            Arguments.of(this, "server", "Runs one server in the foreground until SIGTERM or Ctrl-C.");
+    private final Supplier<@Nullable Path> file = arguments.add(
+            Arguments.parameter(0, "CONFIG", "A zoo.cfg file. To validate it, run pinfold config check CONFIG.")
                     .arity("0..1")
                     .type(Path.class));
     private final Supplier<@Nullable Integer> port =
-            arguments.add(Arguments.option("P", "Port for clients; 0 chooses a free one; default 2181.", "--port")
+            arguments.add(Arguments.option("P", "Client port (default: 2181); 0 selects a free port.", "--port")
                     .type(Integer.class));
     private final Supplier<@Nullable String> address =
-            arguments.add(Arguments.option("A", "Address for clients; default 127.0.0.1.", "--address"));
+            arguments.add(Arguments.option("A", "Address to listen on (default: 127.0.0.1).", "--address"));
     private final Supplier<Boolean> allowPlaintext = arguments.flag(
             "Serve clients without TLS on an address that other machines can reach.", "--allow-plaintext");
     private final Supplier<@Nullable Path> data =
-            arguments.add(Arguments.option("DIR", "Data directory; default pinfold-data.", "--data")
+            arguments.add(Arguments.option("DIR", "Data directory (default: pinfold-data).", "--data")
                     .type(Path.class));
     private final Supplier<Boolean> memory =
             arguments.flag("Keep the data in memory only: it is lost when the server stops.", "--memory");
     private final Supplier<@Nullable Integer> tickTime = arguments.add(
-            Arguments.option("MS", "Length of a tick; a session timeout is 2 to 20 ticks; default 2000.", "--tick-time")
+            Arguments.option("MS", "Tick length (default: 2000); session timeouts are 2 to 20 ticks.", "--tick-time")
                     .type(Integer.class));
     private final Supplier<Boolean> listEvents =
             arguments.flag("Explain the events in the logs of servers and clients, and exit.", "--list-events");
@@ -60,7 +60,7 @@ final class ServerCommand implements Callable<Integer> {
         arguments.addVersion(new Main.Version());
         Map<String, String> exitCodes = new LinkedHashMap<>();
         exitCodes.put("1", "the server cannot run: port or data directory in use, damaged data, disk failure");
-        exitCodes.put("2", "wrong options or configuration");
+        exitCodes.put("2", "invalid options or configuration");
         exitCodes.put("3", "out of memory");
         exitCodes.put("130, 143", "clean stop after Ctrl-C or SIGTERM");
         spec().usageMessage()
@@ -126,7 +126,9 @@ final class ServerCommand implements Callable<Integer> {
         while (!server.awaitServing(PATIENCE) && !server.failure().isDone()) {
             if (!waiting && hasPeers) {
                 waiting = true;
-                log.info("waiting member={} reason=too few other members are up", server.memberId());
+                log.info(
+                        "waiting member={} reason=too few other members are up, or this one is catching up",
+                        server.memberId());
             }
         }
         if (!server.failure().isDone()) {
@@ -145,12 +147,13 @@ final class ServerCommand implements Callable<Integer> {
                     || tickTime.get() != null
                     || allowPlaintext.get();
             if (options) {
-                throw new ConfigException("give either CONFIG or options, not both: " + configured + " says it all");
+                throw new ConfigException(
+                        "specify either CONFIG or options, not both: put all settings in " + configured);
             }
             return ServerConfig.load(configured, System.getProperties());
         }
         if (memory.get() && data.get() != null) {
-            throw new ConfigException("give either --memory or --data " + data.get() + ", not both");
+            throw new ConfigException("specify either --memory or --data " + data.get() + ", not both");
         }
         try {
             return fromOptions();
@@ -180,7 +183,7 @@ final class ServerCommand implements Callable<Integer> {
             return InetAddress.getByName(address);
         } catch (UnknownHostException e) {
             throw new ConfigException(
-                    "--address " + address + " is not known; give a local host name or IP address", e);
+                    "--address " + address + " cannot be resolved; expected a local host name or IP address", e);
         }
     }
 }

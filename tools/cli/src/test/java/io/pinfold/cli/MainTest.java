@@ -54,12 +54,12 @@ class MainTest {
             serve                | Unmatched argument at index 0: 'serve'
             server --prot        | Unknown option: '--prot'
             server --port x      | Invalid value for option '--port': 'x' is not an int
-            server --port 70000  | --port 70000 is out of range; allowed is 0 to 65535
-            server --tick-time 0 | --tick-time 0 is out of range; allowed is 1 to 3600000
-            server --memory --data d | give either --memory or --data d, not both
-            server zoo.cfg --port 1  | give either CONFIG or options, not both: zoo.cfg says it all
+            server --port 70000  | --port 70000 is out of range; expected 0 to 65535
+            server --tick-time 0 | --tick-time 0 is out of range; expected 1 to 3600000
+            server --memory --data d | specify either --memory or --data d, not both
+            server zoo.cfg --port 1  | specify either CONFIG or options, not both: put all settings in zoo.cfg
             server no-such.cfg   | no-such.cfg: there is no such file
-            server --address no.such.host.invalid | --address no.such.host.invalid is not known; give a local host name or IP address
+            server --address no.such.host.invalid | --address no.such.host.invalid cannot be resolved; expected a local host name or IP address
             demo now             | Unmatched argument at index 1: 'now'
             """)
     void aWrongCallIsOneSentenceAndExitCode2(String args, String sentence) {

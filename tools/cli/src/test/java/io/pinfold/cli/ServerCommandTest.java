@@ -74,6 +74,29 @@ class ServerCommandTest {
 
     @Test
     @Tag("long")
+    void aMemberWaitsWhileItsOwnNameHasItsPreviousAddress() throws IOException, InterruptedException {
+        Path hosts = Files.writeString(dir.resolve("hosts"), "192.0.2.1 one.test\n"); // reserved for documentation
+        Path data = Files.createDirectories(dir.resolve("data"));
+        Files.writeString(data.resolve("myid"), "1\n");
+        Path config = Files.writeString(
+                dir.resolve("zoo.cfg"),
+                "dataDir=" + data + "\nstandaloneEnabled=false\nserver.1=one.test:" + freePort() + ":0;one.test:0\n");
+
+        Process server = launch(
+                List.of("-Djdk.net.hosts.file=" + hosts, "-Dsun.net.inetaddr.ttl=0"), "server", config.toString());
+        try {
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> Files.readString(dir.resolve("log")).contains("host=one.test address=192.0.2.1"));
+            Files.writeString(hosts, "127.0.0.1 one.test\n");
+
+            assertTrue(address(server).startsWith("127.0.0.1:"));
+        } finally {
+            server.destroyForcibly();
+        }
+    }
+
+    @Test
+    @Tag("long")
     void aMemberWaitsUntilItsOwnNameIsKnown() throws IOException, InterruptedException {
         Path hosts = Files.writeString(dir.resolve("hosts"), "127.0.0.1 localhost\n"); // takes the place of the DNS
         Path data = Files.createDirectories(dir.resolve("data"));

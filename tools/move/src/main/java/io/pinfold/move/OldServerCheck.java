@@ -6,6 +6,7 @@ import io.pinfold.client.net.ConnectString;
 import io.pinfold.client.session.ServerAddress;
 import io.pinfold.evidence.Checklist;
 import io.pinfold.evidence.Verdict;
+import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.learner.OldEnsemble;
 import io.pinfold.server.learner.Sockets;
 import io.pinfold.shell.Connector;
@@ -85,7 +86,7 @@ final class OldServerCheck {
             String place = "server " + server.id() + " is at " + server.host()
                     + (server.clientPort() == 0 ? "" : ", port " + server.clientPort());
             try {
-                if (OldEnsemble.isWildcard(server.host()) || isAmong(server, configured)) {
+                if (ClusterMember.isWildcard(server.host()) || isAmong(server, configured)) {
                     checks.good(ADDRESSES);
                 } else {
                     checks.bad(

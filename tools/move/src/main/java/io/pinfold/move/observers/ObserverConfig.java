@@ -1,6 +1,8 @@
 package io.pinfold.move.observers;
 
 import io.pinfold.server.config.OperatorFile;
+import io.pinfold.server.consensus.ClusterMember;
+import io.pinfold.server.consensus.MemberText;
 import io.pinfold.server.learner.OldEnsemble;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,10 +29,7 @@ public record ObserverConfig(
     /** The number of the leader. An observer opens connections only to servers with a lower number. */
     static final long LEADER_ID = 0;
 
-    private static final Pattern SERVER = Pattern.compile("(?m)^\\s*server\\.(\\d+)\\s*[=:]([^;\\n]*)");
-    private static final Pattern ADDRESS =
-            Pattern.compile("\\s*\\[?(.*?)]?:(\\d+):(\\d+)(?::(observer|participant))?\\s*", Pattern.CASE_INSENSITIVE);
-    private static final Pattern DYNAMIC = Pattern.compile("(?m)^\\s*dynamicConfigFile\\s*[=:]\\s*(.*\\S)");
+    private static final Pattern SERVER = Pattern.compile("server\\.(\\d{1,18})");
 
     public ObserverConfig {
         observers = Map.copyOf(observers);
@@ -42,21 +41,24 @@ public record ObserverConfig(
      * @throws IOException if the servers could not start with it, or would not find this program
      */
     public static ObserverConfig load(Path zooCfg) throws IOException {
-        String text = text(zooCfg);
-        Matcher dynamic = DYNAMIC.matcher(text);
-        Path members = dynamic.find() ? Path.of(dynamic.group(1)) : zooCfg;
+        Map<String, String> entries = entries(zooCfg);
+        String dynamic = entries.get("dynamicConfigFile");
+        Path members = dynamic == null ? zooCfg : Path.of(dynamic);
         Map<Long, List<String>> observers = new TreeMap<>();
         InetSocketAddress learners = null;
         InetSocketAddress elections = null;
-        Matcher server = SERVER.matcher(members.equals(zooCfg) ? text : text(members));
-        while (server.find()) {
+        for (Map.Entry<String, String> entry : entries(members).entrySet()) {
+            Matcher server = SERVER.matcher(entry.getKey());
+            if (!server.matches()) {
+                continue;
+            }
             long id = Long.parseLong(server.group(1));
             String line = members + ": server." + id;
-            List<Matcher> addresses = addresses(server.group(2), line);
+            List<ClusterMember> addresses = addresses(entry.getValue(), line);
             if (id == LEADER_ID) {
-                Matcher own = addresses.get(0);
-                learners = new InetSocketAddress(own.group(1), Integer.parseInt(own.group(2)));
-                elections = new InetSocketAddress(own.group(1), Integer.parseInt(own.group(3)));
+                ClusterMember own = addresses.get(0);
+                learners = new InetSocketAddress(own.host(), own.peerPort());
+                elections = new InetSocketAddress(own.host(), own.electionPort());
             } else {
                 observers.put(id, hosts(addresses, line));
             }
@@ -66,36 +68,37 @@ public record ObserverConfig(
                     members + " needs a line server.0=HOST:PORT:PORT, with the address of this machine, and"
                             + " one for each ZooKeeper server, with :observer at its end");
         }
-        if (!text.matches("(?s).*(^|\\n)\\s*standaloneEnabled\\s*=\\s*false\\b.*")) {
+        if (Boolean.parseBoolean(entries.getOrDefault("standaloneEnabled", "true"))) {
             throw new IOException(zooCfg + " needs the line standaloneEnabled=false");
         }
-        if (text.matches("(?s).*(^|\\n)\\s*syncEnabled\\s*=\\s*(?i:false)\\b.*")) {
+        if (!Boolean.parseBoolean(entries.getOrDefault("syncEnabled", "true"))) {
             throw new IOException(
                     zooCfg + " must not set syncEnabled=false, or the ZooKeeper servers store no changes");
         }
         return new ObserverConfig(learners, elections, observers);
     }
 
-    private static List<Matcher> addresses(String value, String line) throws IOException {
-        List<Matcher> addresses = new ArrayList<>();
-        for (String address : value.split("\\|", -1)) {
-            Matcher parts = ADDRESS.matcher(address);
-            if (!parts.matches()) {
-                throw new IOException(line + " needs HOST:PORT:PORT, not " + address.strip());
+    private static List<ClusterMember> addresses(String value, String line) throws IOException {
+        String malformed = line + " needs HOST:PORT:PORT, not " + value;
+        try {
+            List<ClusterMember> addresses = MemberText.parseAll(0, value);
+            if (addresses.stream().anyMatch(address -> address.electionPort() == 0)) {
+                throw new IOException(malformed);
             }
-            addresses.add(parts);
+            return addresses;
+        } catch (IllegalArgumentException e) {
+            throw new IOException(malformed, e);
         }
-        return addresses;
     }
 
-    private static List<String> hosts(List<Matcher> addresses, String line) throws IOException {
+    private static List<String> hosts(List<ClusterMember> addresses, String line) throws IOException {
         List<String> hosts = new ArrayList<>();
-        for (Matcher address : addresses) {
-            String host = address.group(1);
-            if (!"observer".equalsIgnoreCase(address.group(4))) {
+        for (ClusterMember address : addresses) {
+            String host = address.host();
+            if (!address.observer()) {
                 throw new IOException(line + " needs :observer at its end");
             }
-            if (OldEnsemble.isWildcard(host)) {
+            if (ClusterMember.isWildcard(host)) {
                 throw new IOException(line + " needs the address from which it connects, instead of " + host);
             }
             hosts.add(host);
@@ -103,9 +106,9 @@ public record ObserverConfig(
         return hosts;
     }
 
-    private static String text(Path zooCfg) throws IOException {
+    private static Map<String, String> entries(Path zooCfg) throws IOException {
         try {
-            return String.join("\n", OperatorFile.lines(zooCfg));
+            return OldEnsemble.entries(String.join("\n", OperatorFile.lines(zooCfg)));
         } catch (IOException e) {
             throw new IOException(zooCfg + " cannot be read: " + e.getMessage(), e);
         }

@@ -1,0 +1,77 @@
+package io.pinfold.server;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Waits for the host name in a member's own {@code server.N} line. A container often starts while the DNS lacks its name, or still has
+ * its previous address. Stateless.
+ */
+final class OwnHost {
+    private static final Logger LOG = LoggerFactory.getLogger(PinfoldServer.class);
+    private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(1);
+    private static final int LOOKUPS_PER_MESSAGE = 30;
+
+    private OwnHost() {}
+
+    /** {@return the configuration, with the current address for each client port that is bound to that name} Blocks until the name is right. */
+    static ServerConfig await(ServerConfig config) throws InterruptedIOException {
+        if (!config.peersOnAllAddresses() && !ownName(config).isEmpty()) {
+            lookUp(config);
+        }
+        InetAddress clients = current(config.clientAddress(), config);
+        InetAddress secure = config.security().secureAddress();
+        ServerConfig moved = clients.equals(config.clientAddress()) ? config : config.withClientAddress(clients);
+        return secure == null
+                ? moved
+                : moved.withSecurity(config.security().withSecureAddress(current(secure, config)));
+    }
+
+    /** {@return the host in the member's own line; empty if there is none, or it is an IP address, which waiting cannot correct} */
+    private static String ownName(ServerConfig config) {
+        return ServerConfigMapper.self(config)
+                .map(MemberAddress::host)
+                .filter(host -> !host.matches("[\\d.]+|.*:.*"))
+                .orElse("");
+    }
+
+    private static InetAddress current(InetAddress address, ServerConfig config) throws InterruptedIOException {
+        String name = new InetSocketAddress(address, 0).getHostString(); // without a reverse lookup
+        return name.equalsIgnoreCase(ownName(config)) && !isLocal(address) ? lookUp(config) : address;
+    }
+
+    private static InetAddress lookUp(ServerConfig config) throws InterruptedIOException {
+        String host = ownName(config);
+        for (int attempt = 0; ; attempt++) {
+            InetAddress address = new InetSocketAddress(host, 0).getAddress();
+            if (address != null && isLocal(address)) {
+                return address;
+            }
+            if (attempt % LOOKUPS_PER_MESSAGE == 0) {
+                LOG.warn(
+                        "host-unknown member={} host={} address={} reason=the host in this member's own server.N line does not"
+                                + " resolve to an address of this machine yet, so the member waits. Correct the name if it is"
+                                + " wrong, or set quorumListenOnAllIPs=true",
+                        config.memberId(),
+                        host,
+                        address == null ? "none" : address.getHostAddress());
+            }
+            PinfoldServer.sleep(LOOKUP_INTERVAL, "the host " + host + " was known");
+        }
+    }
+
+    private static boolean isLocal(InetAddress address) {
+        try (Socket probe = new Socket()) {
+            probe.bind(new InetSocketAddress(address, 0));
+            return true;
+        } catch (IOException e) {
+            return false; // the caller waits, and says why
+        }
+    }
+}
