@@ -185,7 +185,7 @@ final class ReadResponder {
     }
 
     private boolean refuseWatch(Connection connection, int xid, String path) {
-        if (watches.isFull(path)) {
+        if (watches.isFull(connection, path)) {
             replies.reply(connection, xid, ErrorCode.NO_ROOM);
             return true;
         }

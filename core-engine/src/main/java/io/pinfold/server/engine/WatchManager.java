@@ -35,6 +35,9 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     /** The number of watches of closed connections that one turn removes, which takes a few milliseconds. */
     private static final int SWEPT_AT_ONCE = 10_000;
 
+    /** A connection with at most this many may use a reserve above the limit, so that its locks and queues keep working. */
+    private static final int FEW_WATCHES = 64;
+
     private static final int PERSISTENT = 0;
     private static final int PERSISTENT_RECURSIVE = 1;
 
@@ -72,16 +75,20 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     }
 
     /** {@return whether the limit does not allow a watch on this path} */
-    boolean isFull(String path) {
-        return isBeyondLimit(List.of(path));
+    boolean isFull(Connection connection, String path) {
+        return isBeyondLimit(connection, List.of(path));
     }
 
     /** {@return whether the limit does not allow these watches} A client that reconnects may need the share of its old connection. */
-    private boolean isBeyondLimit(List<String> paths) {
-        boolean beyond = index.isBeyond(limit, paths);
+    private boolean isBeyondLimit(Connection connection, List<String> paths) {
+        if (!index.isBeyond(limit, paths)) {
+            return false;
+        }
+        long allowed = (long) limit + (index.sizeOf(connection) + paths.size() <= FEW_WATCHES ? limit / 16 : 0);
+        boolean beyond = index.isBeyond(allowed, paths);
         while (beyond && index.isSweeping()) {
             index.sweep(SWEPT_AT_ONCE);
-            beyond = index.isBeyond(limit, paths);
+            beyond = index.isBeyond(allowed, paths);
         }
         if (beyond) {
             limits.reject(Limit.WATCHES);
@@ -195,7 +202,7 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     // ---- requests ----
 
     void add(Connection connection, int xid, Request.AddWatch request) {
-        if (isFull(request.path())) {
+        if (isFull(connection, request.path())) {
             replies.reply(connection, xid, ErrorCode.NO_ROOM);
         } else if (request.mode() == PERSISTENT || request.mode() == PERSISTENT_RECURSIVE) {
             if (request.mode() == PERSISTENT) {
@@ -237,7 +244,7 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
                         request.persistentRecursive())
                 .flatMap(List::stream)
                 .toList();
-        if (isBeyondLimit(all)) {
+        if (isBeyondLimit(connection, all)) {
             replies.reply(connection, xid, ErrorCode.NO_ROOM);
             return;
         }

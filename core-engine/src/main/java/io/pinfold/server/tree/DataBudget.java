@@ -7,7 +7,7 @@ import java.util.List;
  * Decides whether a transaction may grow the data. Confined to one {@link TxnPreparer}.
  *
  * <p>Above the limit lies a reserve of one sixteenth of it, for the small writes that locks, elections and the consumers of queues
- * need. A client that floods the server with ephemeral znodes or containers must not exhaust it. So a creation may use only half of
+ * need. A client that floods the server with ephemeral znodes or containers must not exhaust it. So such a write may use only half of
  * the reserve, another quarter if the znode has few siblings, and another quarter if its session owns few ephemeral znodes.
  */
 final class DataBudget {
@@ -52,32 +52,38 @@ final class DataBudget {
     private int quartersFor(List<Txn.Body> ops, long sessionId) {
         int quarters = 4;
         int addedPersistent = 0;
-        boolean writesPersistent = false;
+        boolean writesOther = false;
         boolean holdsLease = false;
         for (Txn.Body op : ops) {
             if (op instanceof Txn.Create create
                     && (create.kind() == NodeKind.EPHEMERAL || create.kind() == NodeKind.CONTAINER)) {
-                quarters = Math.min(quarters, quartersFor(create, sessionId));
+                quarters = Math.min(quarters, quartersFor(create.path(), sessionId));
+            } else if (op instanceof Txn.SetData set && isSmallEphemeral(set.path())) {
+                quarters = Math.min(quarters, quartersFor(set.path(), sessionId));
             } else if (op instanceof Txn.Delete delete) {
                 holdsLease |= isEphemeral(delete.path());
                 addedPersistent -= isEphemeral(delete.path()) ? 0 : 1;
             } else if (op instanceof Txn.Check check) {
                 holdsLease |= isEphemeral(check.path());
             } else {
-                quarters = Math.min(quarters, 3);
                 addedPersistent += op instanceof Txn.Create ? 1 : 0;
-                writesPersistent |= !(op instanceof Txn.SetData set && isEphemeral(set.path()));
+                writesOther = true;
             }
         }
         // The holder of a lock or of a claim may update and move persistent znodes, but not add any.
-        return addedPersistent > 0 || (writesPersistent && !holdsLease) ? 0 : quarters;
+        return !writesOther ? quarters : holdsLease && addedPersistent <= 0 ? Math.min(quarters, 3) : 0;
     }
 
-    private int quartersFor(Txn.Create create, long sessionId) {
-        NodeView parent = pending.view(ZnodePath.parent(create.path()));
+    private int quartersFor(String path, long sessionId) {
+        NodeView parent = pending.view(ZnodePath.parent(path));
         int owned = tree.sessions().ephemeralCount(sessionId)
                 + pending.sessions().pendingEphemerals(sessionId).size();
         return 2 + (parent != null && parent.childCount() <= FEW ? 1 : 0) + (owned <= FEW ? 1 : 0);
+    }
+
+    private boolean isSmallEphemeral(String path) {
+        NodeView node = pending.view(path);
+        return node != null && node.kind() == NodeKind.EPHEMERAL && node.dataLength() <= MAX_RESERVED_WRITE_BYTES;
     }
 
     private boolean isEphemeral(String path) {

@@ -250,7 +250,7 @@ public final class WatchIndex<W> {
      *
      * @param more the paths of the watches to come; those that are there already count again
      */
-    public boolean isBeyond(int limit, List<String> more) {
+    public boolean isBeyond(long limit, List<String> more) {
         long wanted = weight() + more.size();
         for (int i = 0; i < more.size() && wanted <= limit; i++) {
             wanted += more.get(i).length() / CHARACTERS;
@@ -305,6 +305,12 @@ public final class WatchIndex<W> {
                 visitor.accept(watched.path);
             }
         });
+    }
+
+    /** {@return on how many paths a watcher has watches} */
+    public int sizeOf(W watcher) {
+        WatcherEntry<W> entry = watchers.get(watcher);
+        return entry == null ? 0 : entry.size;
     }
 
     /** {@return how many watches operators see of a watcher} */

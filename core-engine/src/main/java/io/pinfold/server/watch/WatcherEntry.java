@@ -9,6 +9,7 @@ final class WatcherEntry<W> {
     final int number;
     /** The last change that the watcher was told of: no change is told twice. */
     long toldOf;
+    int size;
     /** How many of its watches operators see. */
     int listed;
     /** Whether the watcher is gone, so that it is told of nothing while its watches are removed. */
@@ -28,9 +29,11 @@ final class WatcherEntry<W> {
             first.previousOfWatcher = watch;
         }
         first = watch;
+        size++;
     }
 
     void remove(Watch<W> watch) {
+        size--;
         Watch<W> before = watch.previousOfWatcher;
         Watch<W> after = watch.nextOfWatcher;
         if (before == null) {

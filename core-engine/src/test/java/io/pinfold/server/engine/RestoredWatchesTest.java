@@ -255,6 +255,22 @@ class RestoredWatchesTest {
     }
 
     @Test
+    void connectionWithFewWatchesUsesAReserveAboveTheLimit() {
+        for (int i = 0; i < 100; i++) {
+            returning.send(new Request.Exists("/w" + i, true));
+        }
+        harness.settle();
+        Client waiter = harness.session();
+
+        for (int i = 0; i < 7; i++) {
+            waiter.send(new Request.Exists("/lock" + i, true));
+        }
+        harness.settle();
+
+        assertEquals(List.of("1 -101", "2 -101", "3 -101", "4 -101", "5 -101", "6 -101", "7 -7"), waiter.received());
+    }
+
+    @Test
     void restoringTooManyWatchesSetsNone() {
         Client client = harness.session();
         List<String> paths = IntStream.range(0, 99).mapToObj(i -> "/n" + i).toList();
