@@ -171,6 +171,25 @@ class DocsTest {
                         block.document() + " has code that is in no source file:\n" + block.text())));
     }
 
+    /** {@code TutorialTest} and {@code ReleaseTest}, which take minutes, cannot read these pages otherwise. */
+    @Test
+    void codeBlocksOfExecutedPagesNameTheirLanguage() {
+        assertAll(Stream.concat(TUTORIAL.stream(), Stream.of("contributing.md", "../README.md"))
+                .map(name -> () -> {
+                    String page = read(ROOT.resolve("docs").resolve(name));
+                    assertEquals(
+                            page.lines()
+                                    .filter(line -> line.strip().startsWith("```"))
+                                    .count(),
+                            2
+                                    * Pattern.compile("\\R\\R *```\\w")
+                                            .matcher(page)
+                                            .results()
+                                            .count(),
+                            name + " has a code block without a language, or without an empty line before it");
+                }));
+    }
+
     @Test
     void artifactsThatTheDocumentsNameExist() {
         String modules = read(ROOT.resolve("integrations/bom/pom.xml"));
