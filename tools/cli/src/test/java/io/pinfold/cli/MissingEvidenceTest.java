@@ -91,7 +91,7 @@ class MissingEvidenceTest {
             0    | next: start ZooKeeper              | export
             0    | next: ./pinfold server             | import
             1    | does not follow a ZooKeeper        | move status
-            1    | no server of the ensemble leads    | move check
+            1    | the ensemble has no leader         | move check
             1    | has not taken over from ZooKeeper  | move verify
             0    | read                               | bench
             0    |                                    | lock, elect
@@ -196,7 +196,7 @@ class MissingEvidenceTest {
             -    | see FrameBrowserTest               | GET /console/api/ensemble
 
             EMPTY_DIRECTORY
-            1    | is no data directory of a Pinfold  | backup, history, undo, export
+            1    | is not a Pinfold data directory    | backup, history, undo, export
             1    | is no backup of Pinfold            | backup --verify, restore --dry-run
             1    | neither a snapshot nor a log       | import
             1    | has not taken over from ZooKeeper  | move verify
