@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class DirectoryLock implements AutoCloseable {
     static final String FILE = "lock";
 
+    /** The lock covers one byte far beyond the end of the file, because on Windows not even this process could read locked bytes. */
+    private static final long LOCKED_POSITION = 1 << 30;
+
     /**
      * Begins the name of a system property for each directory that this process has locked: an application server loads these
      * classes once for each application, and all of them have to know.
@@ -81,7 +84,7 @@ final class DirectoryLock implements AutoCloseable {
         FileChannel channel = FileChannel.open(
                 file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), PrivateFiles.rights(file));
         try {
-            if (channel.tryLock() != null) {
+            if (channel.tryLock(LOCKED_POSITION, 1, false) != null) {
                 return channel;
             }
         } catch (OverlappingFileLockException e) {

@@ -140,9 +140,18 @@ public final class FileDisk implements Disk {
         force(directory);
     }
 
-    /** Makes a file, or the names in a directory, durable. */
+    /**
+     * Makes a file, or the names in a directory, durable. On Windows, Java cannot open a directory, so its names are only as durable as
+     * the file system's journal makes them. On every other system, a failure is an error.
+     */
     static void force(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+        boolean isDirectory = Files.isDirectory(path);
+        if (isDirectory && System.getProperty("os.name").startsWith("Windows")) {
+            return;
+        }
+        // Windows flushes only files that are open for writing.
+        try (FileChannel channel =
+                FileChannel.open(path, isDirectory ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
             channel.force(true);
         }
     }
@@ -183,11 +192,9 @@ public final class FileDisk implements Disk {
 
     /** An open file. */
     private final class OpenFile implements DiskFile {
-
         private final FileChannel channel;
 
         OpenFile(FileChannel channel) {
-
             this.channel = channel;
         }
 

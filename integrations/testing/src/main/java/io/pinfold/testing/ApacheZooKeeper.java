@@ -114,7 +114,8 @@ public final class ApacheZooKeeper implements AutoCloseable {
 
     private void writeFiles(Map<String, String> settings) {
         StringBuilder config = new StringBuilder();
-        config.append("dataDir=").append(directory.resolve("data")).append('\n');
+        String dataDir = directory.resolve("data").toString();
+        config.append("dataDir=").append(dataDir.replace("\\", "\\\\")).append('\n');
         config.append("clientPortAddress=127.0.0.1\nclientPort=").append(port).append('\n');
         settings.forEach(
                 (key, value) -> config.append(key).append('=').append(value).append('\n'));

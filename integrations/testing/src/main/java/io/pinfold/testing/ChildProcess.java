@@ -132,6 +132,10 @@ final class ChildProcess {
 
     /** Sends a signal; the name is without "SIG". */
     void signal(String name) {
+        if (System.getProperty("os.name").startsWith("Windows")) {
+            throw new UnsupportedOperationException(
+                    "Windows has no SIG" + name + ", so a server process cannot be paused or resumed");
+        }
         try {
             Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(pid())).start();
             if (kill.waitFor() != 0) {

@@ -107,7 +107,8 @@ final class EnsembleCommand implements Callable<Integer> {
                 .mapToObj(i -> "server." + i + "=127.0.0.1:" + (basePort + PEERS + i - 1) + ":0;127.0.0.1:"
                         + (basePort + i - 1) + "\n")
                 .collect(Collectors.joining());
-        return "dataDir=" + folder(id).resolve("data").toAbsolutePath() + "\ntickTime=2000\nmaxClientCnxns=0\n" + peers;
+        String dataDir = folder(id).resolve("data").toAbsolutePath().toString().replace("\\", "\\\\");
+        return "dataDir=" + dataDir + "\ntickTime=2000\nmaxClientCnxns=0\n" + peers;
     }
 
     /** Tells what becomes of the members; returns when none is left. */

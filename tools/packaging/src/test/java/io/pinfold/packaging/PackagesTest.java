@@ -74,6 +74,7 @@ class PackagesTest {
         assertKeepsAValue(servers, servers);
         await().atMost(Duration.ofMinutes(2)).until(() -> hasClasses(home.resolve("lib"))); // made in the background
         assertTrue(Files.exists(home.resolve("licenses/README.txt")));
+        assertTrue(Files.readString(home.resolve("bin/pinfold.cmd")).startsWith("@echo off\r\n"));
         run(home.resolve("bin/pinfold").toString(), "sample", "fenced-table"); // needs h2.jar
     }
 

@@ -1,0 +1,34 @@
+@echo off
+rem Runs the pinfold command on Windows. In a source tree, it builds the jar if it is missing; delete the jar to build it again.
+rem JAVA_HOME selects the JDK, and PINFOLD_JAVA_OPTS adds options to its command line.
+setlocal DisableDelayedExpansion
+
+set "_java=%JAVA_HOME%\bin\java.exe"
+if not defined JAVA_HOME for %%j in (java.exe) do set "_java=%%~$PATH:j"
+if not exist "%_java%" goto noJava
+
+set "_jar=%~dp0..\lib\pinfold.jar"
+if exist "%_jar%" goto run
+set "_module=tools\cli"
+if "%~1"=="sim" set "_module=checks\simulator"
+set "_jar=%~dp0%_module%\target\pinfold.jar"
+if exist "%_jar%" goto run
+>&2 echo pinfold: building with Maven, tests skipped
+call mvn -q -ntp -B -f "%~dp0pom.xml" -Dmaven.test.skip=true package -pl "%_module%" -am 1>&2
+if errorlevel 1 goto noBuild
+
+:run
+set "_opts=-XX:TieredStopAtLevel=1"
+if "%~1"=="sim" set "_opts="
+if "%~1"=="server" set "_opts=-XX:+ExitOnOutOfMemoryError"
+rem The line is expanded before endlocal runs, so the command of "pinfold lock" does not inherit these variables.
+endlocal & "%_java%" %_opts% %PINFOLD_JAVA_OPTS% -jar "%_jar%" %*
+exit /b %ERRORLEVEL%
+
+:noJava
+>&2 echo pinfold: no Java found; install a JDK 17 or newer, or set JAVA_HOME
+exit /b 1
+
+:noBuild
+>&2 echo pinfold: the build failed; it needs Maven 3.8 or newer on the PATH
+exit /b 1
