@@ -2,6 +2,7 @@ package io.pinfold.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.pinfold.shell.UserLocale;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ final class Child {
     static Child start(List<String> command, Map<String, String> more) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().putAll(more);
-        return new Child(builder.start());
+        return new Child(UserLocale.start(builder));
     }
 
     /** {@return the exit code, when the command has ended; 128 and more for a signal} */

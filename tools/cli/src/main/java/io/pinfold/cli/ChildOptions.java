@@ -10,18 +10,20 @@ import picocli.CommandLine.Parameters;
 /** What to run while holding, and what to do with it when that is over. Confined to the thread that runs the command. */
 final class ChildOptions {
     static final String ENVIRONMENT =
-            "Environment of COMMAND: PINFOLD_TOKEN is the fencing token; send it with each write to a resource that"
-                    + " rejects older ones. PINFOLD_PATH is PATH, PINFOLD_LEASE the znode of the lease (for a check in a"
-                    + " transaction), PINFOLD_SESSION the session id. With PINFOLD_SERVERS and the variables of the"
-                    + " security options, a pinfold command inside COMMAND uses the same servers and identities.";
+            "Environment: COMMAND inherits your environment and these variables. PINFOLD_TOKEN is the fencing token; send"
+                    + " it with each write to a resource that rejects older tokens. PINFOLD_PATH is PATH, PINFOLD_LEASE is"
+                    + " the znode of the lease (which a transaction can check), and PINFOLD_SESSION is the session ID."
+                    + " PINFOLD_SERVERS and the variables of the security options let a pinfold command inside COMMAND use"
+                    + " the same servers and credentials.";
     static final String LOSS =
-            "Loss: COMMAND and all processes that it started get SIGTERM, and SIGKILL after --grace. By default they"
-                    + " have ended before the server can give the lock or the leadership to another process. A lost"
-                    + " connection alone is no loss: the session may survive it.";
+            "Losing the lease: COMMAND and all processes that it started receive SIGTERM, and SIGKILL after --grace. By"
+                    + " default, they have exited before the server can grant the lock or the leadership to another"
+                    + " process. A lost connection alone does not end the lease, because the session may survive it.";
     static final String SIGNALS =
-            "Signals: pinfold passes SIGTERM, SIGINT and SIGHUP on as SIGTERM, and releases when COMMAND has ended. It"
-                    + " ends processes that COMMAND left behind. If pinfold itself gets SIGKILL, COMMAND continues without"
-                    + " protection after the session timeout; then only the fencing token helps.";
+            "Signals: pinfold forwards SIGTERM, SIGINT and SIGHUP to COMMAND as SIGTERM. When COMMAND has exited, pinfold"
+                    + " terminates the processes that it left behind and releases the lease. If pinfold itself receives"
+                    + " SIGKILL, COMMAND keeps running, and after the session timeout only the fencing token protects your"
+                    + " data. Windows has no SIGTERM, so processes are killed immediately there.";
 
     /** What to do when the connection is lost, and whoever holds may lose soon. */
     enum Uncertain {
@@ -38,28 +40,30 @@ final class ChildOptions {
             index = "1..*",
             arity = "1..*",
             paramLabel = "COMMAND",
-            description = "The command and its arguments; write -- before it.")
+            description = "The command and its arguments. Put -- before it.")
     private List<String> command = List.of();
 
     @Option(
             names = "--wait",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "Longest time to wait, such as 500ms, 30s or 5m; default: no limit.")
+            description = "Maximum time to wait, such as 500ms, 30s or 5m; default: no limit.")
     private @Nullable Duration wait;
 
     @Option(
             names = "--grace",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "Time between SIGTERM and SIGKILL after a loss; default: a quarter of the session timeout.")
+            description =
+                    "Time between SIGTERM and SIGKILL when the lease is lost; default: a quarter of the session timeout.")
     private @Nullable Duration grace;
 
     @Option(
             names = "--uncertain",
             paramLabel = "WHAT",
             defaultValue = "continue",
-            description = "When the connection is lost: continue until a loss (default), or stop COMMAND at once.")
+            description =
+                    "What to do when the connection is lost: continue (default) runs COMMAND until the lease is lost; stop terminates it immediately.")
     private Uncertain uncertain = Uncertain.CONTINUE;
 
     @Option(

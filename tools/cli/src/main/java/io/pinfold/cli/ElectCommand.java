@@ -21,21 +21,21 @@ import picocli.CommandLine.Spec;
 /** {@code pinfold elect}: a command that runs while this candidate leads. Confined to the thread that runs it. */
 @Command(
         name = "elect",
-        description = "Runs a command while its candidate is the leader.",
+        description = "Joins a leader election, and runs a command while it is the leader.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0-255:exit code of COMMAND; 128 and more if a signal ended it",
-            "69:no server answers",
+            "0-255:exit code of COMMAND; 128 plus the signal number if a signal terminated it",
+            "69:no server is reachable",
             "73:the candidate was not elected in time",
-            "75:leadership was lost while COMMAND ran, even if COMMAND ended by itself meanwhile",
-            "126, 127:COMMAND cannot be executed, or was not found"
+            "75:leadership was lost while COMMAND was running, even if COMMAND then exited on its own",
+            "126:COMMAND cannot be executed",
+            "127:COMMAND was not found"
         },
         footer = {
             "",
-            ChildOptions.ENVIRONMENT
-                    + " PINFOLD_TERM is the same number as the token, PINFOLD_CANDIDATE the candidate's name.",
+            ChildOptions.ENVIRONMENT + " PINFOLD_TERM equals the token, and PINFOLD_CANDIDATE is the candidate's name.",
             "",
             ChildOptions.LOSS,
             "",
@@ -45,7 +45,7 @@ final class ElectCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--candidate", paramLabel = "NAME", description = "The candidate's name; default HOST/PID.")
+    @Option(names = "--candidate", paramLabel = "NAME", description = "The candidate's name; default: HOST/PID.")
     private @Nullable String candidate;
 
     @Option(
@@ -54,12 +54,14 @@ final class ElectCommand implements Callable<Integer> {
             description = "Text that observers see, such as the address of the leader.")
     private @Nullable String metadata;
 
-    @Option(names = "--again", description = "Campaign again after a loss, and run COMMAND again when elected.")
+    @Option(
+            names = "--again",
+            description = "Rejoin the election after losing leadership, and restart COMMAND when elected.")
     private boolean again;
 
     @Option(
             names = "--selector",
-            description = "Use the znodes of Curator's LeaderSelector instead of its LeaderLatch.")
+            description = "Use the znode layout of Curator's LeaderSelector instead of its LeaderLatch.")
     private boolean selector;
 
     @Mixin
@@ -86,7 +88,7 @@ final class ElectCommand implements Callable<Integer> {
                 if (elected.isEmpty()) {
                     err.println("pinfold: not elected at " + child.path()
                             + (wait == null ? "" : " within " + DurationConverter.words(wait))
-                            + "; see who leads: pinfold why "
+                            + "; to see the leader, run: pinfold why "
                             + child.path());
                     return Failure.NOT_IN_TIME;
                 }

@@ -65,10 +65,10 @@ final class LeasedCommandRunner {
     private Outcome run(Child child, Lease lease, CompletableFuture<String> over) throws InterruptedException {
         Integer exitCode = firstOf(child, over);
         if (exitCode != null && lease.state() != LeaseState.LOST) {
-            tell("the command ended with " + exitCode);
+            tell("the command exited with code " + exitCode);
             return new Outcome(exitCode, false);
         }
-        String why = over.getNow("it was lost while the command ended");
+        String why = over.getNow("the lease was lost while the command was exiting");
         err.println("pinfold: lost " + lease.path() + ": " + why);
         child.end(grace());
         return new Outcome(Failure.LOST, true);
@@ -82,7 +82,7 @@ final class LeasedCommandRunner {
             try {
                 first.get();
             } catch (InterruptedException e) { // this process is to end: so is the command, in its own time
-                tell("passing the signal on");
+                tell("forwarding the signal");
                 child.terminate();
                 first.get();
                 if (!over.isDone()) {
@@ -102,7 +102,7 @@ final class LeasedCommandRunner {
     private void stopIfUncertain(Lease lease, CompletableFuture<String> over) {
         LeaseState state = lease.state();
         if (state == LeaseState.UNCERTAIN && options.stopsWhenUncertain()) {
-            over.complete("the connection is lost");
+            over.complete("the connection was lost");
         }
     }
 
@@ -126,10 +126,10 @@ final class LeasedCommandRunner {
 
     private static String sentence(LeaseLost.Reason reason) {
         return switch (reason) {
-            case TIME_RAN_OUT -> "no server answered for so long that the session may end";
-            case SESSION_EXPIRED -> "the server ended the session";
-            case NODE_DELETED -> "somebody deleted its znode";
-            case CLIENT_CLOSED -> "this process ends";
+            case TIME_RAN_OUT -> "no server responded in time, so the session may expire";
+            case SESSION_EXPIRED -> "the session expired";
+            case NODE_DELETED -> "its znode was deleted";
+            case CLIENT_CLOSED -> "this process is shutting down";
         };
     }
 }

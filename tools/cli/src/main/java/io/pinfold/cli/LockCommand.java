@@ -19,16 +19,17 @@ import picocli.CommandLine.Spec;
 /** {@code pinfold lock}: a command that runs while a lock is held. Confined to the thread that runs it. */
 @Command(
         name = "lock",
-        description = "Runs a command while it holds a lock.",
+        description = "Runs a command while holding a lock.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0-255:exit code of COMMAND; 128 and more if a signal ended it",
-            "69:no server answers",
-            "73:another process held the lock for the whole time",
-            "75:the lock was lost while COMMAND ran, even if COMMAND ended by itself meanwhile",
-            "126, 127:COMMAND cannot be executed, or was not found"
+            "0-255:exit code of COMMAND; 128 plus the signal number if a signal terminated it",
+            "69:no server is reachable",
+            "73:the lock was not acquired in time",
+            "75:the lock was lost while COMMAND was running, even if COMMAND then exited on its own",
+            "126:COMMAND cannot be executed",
+            "127:COMMAND was not found"
         },
         footer = {
             "",
@@ -48,7 +49,7 @@ final class LockCommand implements Callable<Integer> {
     @Option(
             names = "--owner",
             paramLabel = "TEXT",
-            description = "Name of the holder that pinfold why shows; default HOST/PID.")
+            description = "The holder's name, as shown by pinfold why; default: HOST/PID.")
     private @Nullable String owner;
 
     @Mixin
@@ -69,9 +70,9 @@ final class LockCommand implements Callable<Integer> {
             Optional<Lease> held = acquire(client);
             if (held.isEmpty()) {
                 Duration wait = child.timeout();
-                err.println("pinfold: did not get the lock " + child.path()
+                err.println("pinfold: could not acquire the lock " + child.path()
                         + (once || wait == null ? "" : " within " + DurationConverter.words(wait))
-                        + "; see who holds it: pinfold why "
+                        + "; to see who holds it, run: pinfold why "
                         + child.path());
                 return Failure.NOT_IN_TIME;
             }

@@ -7,6 +7,7 @@ import io.pinfold.client.net.SocketEnvironment;
 import io.pinfold.move.MoveCommand;
 import io.pinfold.shell.ConnectedCommands;
 import io.pinfold.shell.ShellCommand;
+import io.pinfold.shell.UserLocale;
 import io.pinfold.shell.ZnodeCommands;
 import java.io.PrintWriter;
 import java.util.List;
@@ -76,6 +77,11 @@ public final class Main implements Runnable {
 
     /** Runs a command to its end and returns the exit code. */
     static int run(PrintWriter out, PrintWriter err, String... args) {
+        Optional<String> damage = UserLocale.checkArguments(args);
+        if (damage.isPresent()) {
+            err.println("pinfold: " + damage.get());
+            return CommandLine.ExitCode.USAGE;
+        }
         CommandLine pinfold =
                 args.length > 0 && (isClient(args[0]) || args[0].equals(SERVER)) ? only(args[0]) : commandLine();
         return pinfold.setOut(out).setErr(err).execute(args);

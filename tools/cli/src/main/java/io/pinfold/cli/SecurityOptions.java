@@ -47,7 +47,7 @@ final class SecurityOptions {
         trust = file(
                 arguments,
                 TRUST,
-                "Use TLS, and trust these authorities: PEM, or a key store without password. The server must accept clients without a certificate, unless --tls-cert is given. Also $PINFOLD_TLS_TRUST.",
+                "Use TLS, and trust the certificate authorities in this PEM file or passwordless key store. Without --tls-cert, the server must accept clients that have no certificate. Also $PINFOLD_TLS_TRUST.",
                 "--tls-trust");
         certificate = file(
                 arguments,
@@ -141,7 +141,7 @@ final class SecurityOptions {
         if (!authFile.get().isEmpty()) {
             for (String line : secret("--auth-file", authFile.get())) {
                 if (!line.isBlank()) {
-                    identities.add(checked(authFile.get(), line));
+                    identities.add(checked(authFile.get(), line.strip()));
                 }
             }
         }

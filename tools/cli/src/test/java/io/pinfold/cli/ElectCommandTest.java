@@ -55,7 +55,7 @@ class ElectCommandTest extends CommandScene {
 
             assertEquals(4, run.join().exitCode(), run.join().err());
             assertTrue(
-                    run.join().err().endsWith(": the server ended the session\n"),
+                    run.join().err().endsWith(": the session expired\n"),
                     run.join().err());
             List<String> led = Files.readAllLines(terms);
             assertEquals(2, led.size());

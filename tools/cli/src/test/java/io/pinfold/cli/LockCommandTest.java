@@ -71,7 +71,7 @@ class LockCommandTest extends CommandScene {
         Invocation late = lock("/locks/held", "--wait", "100ms", "true");
         assertEquals(73, late.exitCode());
         assertEquals(
-                "pinfold: did not get the lock /locks/held within 100 ms; see who holds it: pinfold why /locks/held\n",
+                "pinfold: could not acquire the lock /locks/held within 100 ms; to see who holds it, run: pinfold why /locks/held\n",
                 late.err());
         Files.writeString(dir.resolve("go"), "\n");
         assertEquals(0, run.join().exitCode(), run.join().err());
@@ -91,7 +91,7 @@ class LockCommandTest extends CommandScene {
 
         assertEquals(75, run.join().exitCode());
         assertEquals(
-                "pinfold: lost " + holder.path() + ": the server ended the session\n",
+                "pinfold: lost " + holder.path() + ": the session expired\n",
                 run.join().err());
         for (ProcessHandle each : family) {
             each.onExit().get(30, TimeUnit.SECONDS);
@@ -115,7 +115,7 @@ class LockCommandTest extends CommandScene {
 
         assertEquals(75, run.join().exitCode());
         assertEquals(
-                "pinfold: lost " + holder.path() + ": somebody deleted its znode\n",
+                "pinfold: lost " + holder.path() + ": its znode was deleted\n",
                 run.join().err());
         assertFalse(child.isAlive());
     }
@@ -144,7 +144,7 @@ class LockCommandTest extends CommandScene {
 
         assertEquals(75, run.join().exitCode());
         assertTrue(
-                run.join().err().endsWith("no server answered for so long that the session may end\n"),
+                run.join().err().endsWith("no server responded in time, so the session may expire\n"),
                 run.join().err());
     }
 
@@ -172,7 +172,7 @@ class LockCommandTest extends CommandScene {
 
         assertEquals(75, run.join().exitCode());
         assertTrue(
-                run.join().err().endsWith(": the connection is lost\n"),
+                run.join().err().endsWith(": the connection was lost\n"),
                 run.join().err());
     }
 

@@ -71,7 +71,7 @@ class SecurityOptionsTest extends CommandScene {
             owner.addAuth("digest", "orders:geheim".getBytes(UTF_8));
             owner.create("/closed", new byte[0], CreateOptions.PERSISTENT.withAcl(Acl.CREATOR_ALL));
         }
-        Path secret = secret("\uFEFFdigest:orders:geheim\r\n", "rw-------"); // as an editor of Windows saves it
+        Path secret = secret("\uFEFFdigest:orders:geheim \r\n", "rw-------"); // as an editor of Windows saves it
 
         assertEquals(77, invoke("lock", "/closed/lock", "--", "true").exitCode());
         Invocation run = invoke("lock", "--auth-file", secret.toString(), "/closed/lock", "--", "true");

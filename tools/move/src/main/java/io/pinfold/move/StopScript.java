@@ -1,5 +1,6 @@
 package io.pinfold.move;
 
+import io.pinfold.shell.UserLocale;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,7 +25,7 @@ final class StopScript implements AutoCloseable {
         starting.lock();
         try {
             Runtime.getRuntime().addShutdownHook(atExit);
-            process = new ProcessBuilder("sh", "-c", command).inheritIO().start();
+            process = UserLocale.start(new ProcessBuilder("sh", "-c", command).inheritIO());
             isStarted = true;
         } finally {
             starting.unlock();

@@ -1,0 +1,120 @@
+package io.pinfold.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the real launcher and JVM from a shell script, so that the locale of the test's own JVM does not matter. */
+@EnabledOnOs(OS.LINUX)
+@Tag("slow")
+class LocaleTest extends CommandScene {
+    private static final String TEXT = "M\u00fcller \u65e5\u672c \uFFFD";
+
+    @BeforeEach
+    void install() throws IOException {
+        Files.copy(
+                Path.of("../../pinfold"),
+                Files.createDirectory(dir.resolve("bin")).resolve("pinfold"));
+        Path lib = Files.createDirectory(dir.resolve("lib"));
+        Manifest manifest = new Manifest();
+        Attributes attributes = manifest.getMainAttributes();
+        attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        attributes.put(Attributes.Name.MAIN_CLASS, Main.class.getName());
+        attributes.put(
+                Attributes.Name.CLASS_PATH,
+                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                        .map(entry -> Path.of(entry).toUri().toString())
+                        .collect(joining(" ")));
+        new JarOutputStream(Files.newOutputStream(lib.resolve("pinfold.jar")), manifest).close();
+        // An empty class archive that is newer than the jar keeps the launcher from building one.
+        Path archive = Files.createFile(lib.resolve("pinfold-" + System.getProperty("java.version") + ".jsa"));
+        Files.setLastModifiedTime(archive, FileTime.from(Instant.now().plusSeconds(3600)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "lock, ''",
+        "elect, LC_ALL=C",
+        "lock, LANG=xx_XX.UTF-8 LC_ALL=",
+        "lock, LANG=C.UTF-8 LC_TIME=xx_XX.UTF-8"
+    })
+    void commandGetsItsArgumentsAndEnvironmentUnchanged(String command, String locale) throws Exception {
+        Invocation run = sh("""
+                export %s version=1.2 home=/srv jar=app.jar lock=mine
+                env | sort >before
+                sh bin/pinfold %s '/%s' -- sh -c 'printf "%%s|" "$PINFOLD_PATH" "$@"; env | sort >after' sh '%s' '' -- @x
+                """.formatted(locale, command, "gr\u00fcn", TEXT));
+
+        assertEquals(0, run.exitCode(), run.err());
+        assertEquals("/gr\u00fcn|" + TEXT + "||--|@x|", run.out());
+        assertEquals(variables("before"), variables("after"));
+    }
+
+    @Test
+    void argumentThatIsNotTextIsRefusedInsteadOfChanged() throws Exception {
+        Invocation run = sh("sh bin/pinfold lock /latin -- touch started \"$(printf 'M\\374ller')\"");
+
+        assertEquals(2, run.exitCode());
+        assertTrue(run.err().startsWith("pinfold: argument 6 is not valid UTF-8 text"), run.err());
+        assertFalse(Files.exists(dir.resolve("started")));
+    }
+
+    /** Java 17 would encode the argument with the wrong charset; later versions ignore the option here. */
+    @Test
+    void otherDefaultCharsetNeverChangesAnArgument() throws Exception {
+        Invocation run =
+                sh("PINFOLD_JAVA_OPTS=-Dfile.encoding=ISO-8859-1 sh bin/pinfold lock /other -- echo gr\u00fcn");
+
+        assertEquals(run.exitCode() == 0 ? "gr\u00fcn\n" : "", run.out());
+        assertTrue(run.exitCode() == 0 || run.err().contains("Remove -Dfile.encoding"), run.err());
+    }
+
+    private List<String> variables(String file) throws IOException {
+        return Files.readAllLines(dir.resolve(file)).stream()
+                .filter(line -> !line.matches("(PINFOLD_.*|SHLVL|_)=.*"))
+                .toList();
+    }
+
+    private Invocation sh(String script) throws IOException, InterruptedException {
+        Files.writeString(dir.resolve("script"), script, UTF_8);
+        ProcessBuilder builder = new ProcessBuilder("sh", "script")
+                .directory(dir.toFile())
+                .redirectOutput(dir.resolve("out").toFile())
+                .redirectError(dir.resolve("err").toFile());
+        builder.environment().clear();
+        builder.environment()
+                .putAll(Map.of(
+                        "PATH", "/usr/bin:/bin",
+                        "JAVA_HOME", System.getProperty("java.home"),
+                        "PINFOLD_SERVERS", server.connectString()));
+        Process process = builder.start();
+        assertTrue(process.waitFor(2, TimeUnit.MINUTES), "The command hangs");
+        return new Invocation(
+                process.exitValue(),
+                new String(Files.readAllBytes(dir.resolve("out")), UTF_8),
+                Files.readString(dir.resolve("err")));
+    }
+}

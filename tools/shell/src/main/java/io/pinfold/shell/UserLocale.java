@@ -1,0 +1,73 @@
+package io.pinfold.shell;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Keeps text unchanged on its way from the command line to a child process. Java converts arguments with the encoding of the locale, and
+ * silently replaces what it cannot convert. The launcher therefore sets {@code LC_ALL} if the user's locale has only ASCII. Stateless.
+ */
+public final class UserLocale {
+    /** Set by the launcher if it has changed {@code LC_ALL}: {@code LC_ALL=} and the user's value, or empty if it was unset. */
+    private static final String SAVED = "pinfold.userLocale";
+
+    private static final String VARIABLE = "LC_ALL";
+    private static final char REPLACEMENT = '\uFFFD';
+    /** Earlier versions encode the arguments of a child with the default charset instead of that of the locale. */
+    private static final int FIRST_CONSISTENT_JAVA = 18;
+
+    private UserLocale() {}
+
+    /** {@return an error message if Java has damaged one of the arguments of this process while decoding it} */
+    public static Optional<String> checkArguments(String[] args) {
+        for (int i = 0; i < args.length; i++) {
+            if (args[i].indexOf(REPLACEMENT) >= 0 && !isCommandLineValid()) {
+                return Optional.of(
+                        "argument " + (i + 1) + " is not valid " + encoding()
+                                + " text and would be changed. Set LC_ALL to an installed locale with the argument's encoding, such as C.UTF-8");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** {@return whether a replacement character is known to be the user's own} */
+    private static boolean isCommandLineValid() {
+        try {
+            encoding().newDecoder().decode(ByteBuffer.wrap(Files.readAllBytes(Path.of("/proc/self/cmdline"))));
+            return true;
+        } catch (IOException e) {
+            return false; // the bytes are malformed, or this system does not show them
+        }
+    }
+
+    /**
+     * Starts a user's command with the locale that the user has set.
+     *
+     * @throws IOException if it cannot be started, or not with exactly these arguments
+     */
+    public static Process start(ProcessBuilder command) throws IOException {
+        boolean usesDefaultCharset = Runtime.version().feature() < FIRST_CONSISTENT_JAVA
+                && !System.getProperty("os.name").startsWith("Windows");
+        String text = String.join(" ", command.command());
+        if (usesDefaultCharset && !Arrays.equals(text.getBytes(encoding()), text.getBytes(Charset.defaultCharset()))) {
+            throw new IOException("cannot pass non-ASCII arguments unchanged, because file.encoding is "
+                    + Charset.defaultCharset() + " and the locale uses " + encoding() + ". Remove -Dfile.encoding");
+        }
+        String saved = System.getProperty(SAVED);
+        if (saved != null && saved.isEmpty()) {
+            command.environment().remove(VARIABLE);
+        } else if (saved != null) {
+            command.environment().put(VARIABLE, saved.substring(saved.indexOf('=') + 1));
+        }
+        return command.start();
+    }
+
+    private static Charset encoding() {
+        return Charset.forName(System.getProperty("sun.jnu.encoding", System.getProperty("native.encoding")));
+    }
+}
