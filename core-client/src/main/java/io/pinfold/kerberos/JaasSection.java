@@ -1,12 +1,15 @@
 package io.pinfold.kerberos;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.URIParameter;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,6 +26,7 @@ public final class JaasSection {
     public static final String FILE = "java.security.auth.login.config";
 
     private static final String USER = "user_";
+    private static final byte UTF_8_MARK = (byte) 0xef;
 
     private final String name;
     private final Configuration configuration;
@@ -42,13 +46,12 @@ public final class JaasSection {
      * @throws IOException if the configuration cannot be read; the message is the end of a sentence
      */
     public static @Nullable JaasSection find(String name) throws IOException {
+        String file = System.getProperty(FILE);
         try {
-            return find(Configuration.getConfiguration(), name);
-        } catch (SecurityException e) { // what the JDK says if there is no file, or a malformed one
-            if (System.getProperty(FILE) == null) {
-                return null;
-            }
-            throw new IOException(KerberosTickets.reason(e), e);
+            JaasSection section = find(Configuration.getConfiguration(), name);
+            return section == null && file != null && isMarked(file) ? find(file, name) : section;
+        } catch (SecurityException e) { // the file is missing or malformed, or begins with a byte-order mark
+            return file == null ? null : find(file, name);
         }
     }
 
@@ -61,21 +64,45 @@ public final class JaasSection {
      * @throws IOException if the file cannot be read; the message is the end of a sentence
      */
     public static @Nullable JaasSection find(String file, String name) throws IOException {
-        String place = file.startsWith("=") ? file.substring(1) : file;
-        URI uri = place.startsWith("file:") ? URI.create(place) : Path.of(place).toUri();
-        if (!Files.isReadable(Path.of(uri))) {
-            throw new IOException("there is no such file that this process can read");
+        Path path = path(file);
+        if (!Files.isReadable(path)) {
+            throw new IOException("there is no such file, or this user cannot read it");
         }
+        // The JDK's parser reads only files, and only UTF-8 without a byte-order mark. Temporary files are private.
+        Path copy = isMarked(file) ? Files.createTempFile("pinfold-jaas", ".conf") : null;
         try {
-            return find(Configuration.getInstance("JavaLoginConfig", new URIParameter(uri)), name);
+            if (copy != null) {
+                byte[] bytes = Files.readAllBytes(path);
+                String text = new String(bytes, bytes[0] == UTF_8_MARK ? UTF_8 : UTF_16);
+                path = Files.writeString(copy, text.replace("\uFEFF", ""));
+            }
+            return find(Configuration.getInstance("JavaLoginConfig", new URIParameter(path.toUri())), name);
         } catch (GeneralSecurityException | SecurityException e) {
             throw new IOException(KerberosTickets.reason(e), e);
+        } finally {
+            if (copy != null) {
+                Files.delete(copy);
+            }
+        }
+    }
+
+    private static Path path(String file) {
+        String place = file.startsWith("=") ? file.substring(1) : file;
+        return place.startsWith("file:") ? Path.of(URI.create(place)) : Path.of(place);
+    }
+
+    /** {@return whether a file begins with the byte-order mark of UTF-8 or UTF-16} */
+    private static boolean isMarked(String file) {
+        try (InputStream in = Files.newInputStream(path(file))) {
+            return List.of(0xef, 0xfe, 0xff).contains(in.read());
+        } catch (IOException | IllegalArgumentException e) {
+            return false; // not a local file; the JDK also accepts other URLs
         }
     }
 
     private static @Nullable JaasSection find(Configuration configuration, String name) {
         AppConfigurationEntry[] modules = configuration.getAppConfigurationEntry(name);
-        return modules == null ? null : new JaasSection(name, configuration, List.copyOf(Arrays.asList(modules)));
+        return modules == null ? null : new JaasSection(name, configuration, List.of(modules));
     }
 
     /** {@return its name} */

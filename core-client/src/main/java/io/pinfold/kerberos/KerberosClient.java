@@ -3,7 +3,6 @@ package io.pinfold.kerberos;
 import io.pinfold.client.session.SaslExchange;
 import io.pinfold.client.session.ServerAddress;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.security.PrivilegedActionException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,7 +40,8 @@ public final class KerberosClient implements SaslExchange {
      * @param section with a {@code Krb5LoginModule}
      */
     public KerberosClient(JaasSection section) {
-        this.tickets = new KerberosTickets(section);
+        this.tickets = new KerberosTickets(
+                section, Long.getLong("zookeeper.kerberos.minReLoginTimeMs", KerberosTickets.MIN_RELOGIN_MILLIS));
     }
 
     // ---- the client's loop -----------------------------------------------------------------------------------------
@@ -79,7 +79,7 @@ public final class KerberosClient implements SaslExchange {
             byte[] next = current.evaluateChallenge(challenge);
             return next == null ? NOTHING : next;
         } catch (SaslException | IllegalStateException e) {
-            throw new Refused("the server could not prove its identity: " + KerberosTickets.reason(e), e);
+            throw new Refused("the server failed to authenticate: " + KerberosTickets.reason(e), e);
         }
     }
 
@@ -115,7 +115,7 @@ public final class KerberosClient implements SaslExchange {
             beginning = begin(service);
             return null;
         } catch (IOException | LoginException | PrivilegedActionException | RuntimeException e) {
-            String reason = "no Kerberos ticket for it: " + KerberosTickets.reason(e);
+            String reason = "no Kerberos ticket for the server: " + KerberosTickets.reason(e);
             if (tickets.haveWorked() || isSilence(e)) {
                 return reason;
             }
@@ -135,7 +135,7 @@ public final class KerberosClient implements SaslExchange {
                     Map.of(),
                     null);
             if (begun == null) {
-                throw new SaslException("this JVM has no " + MECHANISM);
+                throw new SaslException("this JVM does not support " + MECHANISM);
             }
             return new Beginning(begun, begun.evaluateChallenge(NOTHING), null);
         });
@@ -150,9 +150,7 @@ public final class KerberosClient implements SaslExchange {
         }
         String host = server.host();
         if (Boolean.parseBoolean(System.getProperty("zookeeper.sasl.client.canonicalize.hostname", "true"))) {
-            InetAddress address = InetAddress.getByName(host);
-            String full = address.getCanonicalHostName();
-            host = full.equals(address.getHostAddress()) ? host : full;
+            host = KerberosTickets.canonicalName(host);
         }
         return System.getProperty("zookeeper.sasl.client.username", "zookeeper") + "/" + host;
     }

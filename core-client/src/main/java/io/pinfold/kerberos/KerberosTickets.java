@@ -1,5 +1,7 @@
 package io.pinfold.kerberos;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.security.PrivilegedActionException;
 import java.security.PrivilegedExceptionAction;
 import java.util.Date;
@@ -31,28 +33,43 @@ public final class KerberosTickets implements AutoCloseable {
     /** The part of its life after which a ticket is renewed, so that a KDC may be down for the rest of it. */
     private static final double USED_PART = 0.7;
 
-    private static final long SHORTEST_PAUSE_MILLIS = 2_000;
-    private static final long LONGEST_PAUSE_MILLIS = 60_000;
+    /** The default for the key {@code kerberos.minReLoginTimeMs}. */
+    public static final int MIN_RELOGIN_MILLIS = 2_000;
+
+    private static final long MAX_BACKOFF_MILLIS = 60_000;
 
     private final JaasSection section;
-    private final ScheduledThreadPoolExecutor thread;
+    private final long minReloginMillis;
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, KerberosTickets::newThread);
     private final Set<String> services = new LinkedHashSet<>();
     private @Nullable Subject subject;
     private boolean isRenewing;
-    private long pauseMillis = SHORTEST_PAUSE_MILLIS;
+    private long pauseMillis;
 
     /**
      * Has no tickets yet.
      *
      * @param section with a {@code Krb5LoginModule}
+     * @param minReloginMillis the minimum time between renewals; a ticket that has expired is still replaced when it is needed
      */
-    public KerberosTickets(JaasSection section) {
+    public KerberosTickets(JaasSection section, long minReloginMillis) {
         this.section = section;
-        this.thread = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread created = new Thread(task, "pinfold-kerberos");
-            created.setDaemon(true);
-            return created;
-        });
+        this.minReloginMillis = Math.max(1, minReloginMillis);
+        this.pauseMillis = this.minReloginMillis;
+    }
+
+    /** {@return a daemon thread for steps that block} */
+    public static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "pinfold-kerberos");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** {@return the canonical name of a host, or the given name if it has none} Blocks on DNS. */
+    public static String canonicalName(String host) throws UnknownHostException {
+        InetAddress address = InetAddress.getByName(host);
+        String canonical = address.getCanonicalHostName();
+        return canonical.equals(address.getHostAddress()) ? host : canonical;
     }
 
     /** Runs something on the thread. {@return whether it will run; not after the end} Any thread. */
@@ -145,7 +162,9 @@ public final class KerberosTickets implements AutoCloseable {
             failure = e;
         }
         if (former == null || old == null || !old.isRenewable()) {
-            throw failure == null ? new LoginException("the ticket is expiring; renew it with kinit") : failure;
+            throw failure == null
+                    ? new LoginException("the ticket is expiring and is not renewable; run kinit")
+                    : failure;
         }
         try {
             old.refresh();
@@ -161,7 +180,7 @@ public final class KerberosTickets implements AutoCloseable {
         long millis = renewalMillis(System.currentTimeMillis());
         if (!isRenewing && millis >= 0) {
             isRenewing = true;
-            thread.schedule(this::renewAll, Math.max(millis, SHORTEST_PAUSE_MILLIS), TimeUnit.MILLISECONDS);
+            thread.schedule(this::renewAll, Math.max(millis, minReloginMillis), TimeUnit.MILLISECONDS);
         }
     }
 
@@ -173,12 +192,12 @@ public final class KerberosTickets implements AutoCloseable {
                 fetch(current, service);
             }
             isRenewing = false;
-            pauseMillis = SHORTEST_PAUSE_MILLIS;
+            pauseMillis = minReloginMillis;
             renewLater();
         } catch (LoginException | PrivilegedActionException | RuntimeException e) {
             LOG.warn("kerberos-ticket-not-renewed retry={}ms reason={}", pauseMillis, reason(e));
             thread.schedule(this::renewAll, pauseMillis, TimeUnit.MILLISECONDS);
-            pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
+            pauseMillis = Math.max(minReloginMillis, Math.min(2 * pauseMillis, MAX_BACKOFF_MILLIS));
         }
     }
 

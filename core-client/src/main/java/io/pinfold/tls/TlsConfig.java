@@ -31,7 +31,7 @@ public final class TlsConfig {
     }
 
     /** Changed only between being copied and being wrapped. */
-    private static final class Values {
+    private static final class Values implements Cloneable {
         private @Nullable Path certificates;
         private @Nullable Path key;
         private String keyPassword = "";
@@ -47,21 +47,11 @@ public final class TlsConfig {
         private @Nullable Path revoked;
 
         private Values copy() {
-            Values copy = new Values();
-            copy.certificates = certificates;
-            copy.key = key;
-            copy.keyPassword = keyPassword;
-            copy.keyStoreType = keyStoreType;
-            copy.trust = trust;
-            copy.trustPassword = trustPassword;
-            copy.trustStoreType = trustStoreType;
-            copy.hostNames = hostNames;
-            copy.clientAddresses = clientAddresses;
-            copy.clients = clients;
-            copy.protocols = protocols;
-            copy.ciphers = ciphers;
-            copy.revoked = revoked;
-            return copy;
+            try {
+                return (Values) clone(); // the values of all fields are immutable
+            } catch (CloneNotSupportedException e) {
+                throw new AssertionError(e);
+            }
         }
     }
 
@@ -248,7 +238,7 @@ public final class TlsConfig {
      */
     public TlsConfig withProtocols(List<String> names) {
         if (names.isEmpty() || !List.of("TLSv1.3", "TLSv1.2").containsAll(names)) {
-            throw new IllegalArgumentException("The TLS versions " + names + " must be TLSv1.3, TLSv1.2 or both");
+            throw new IllegalArgumentException("Expected TLSv1.3, TLSv1.2 or both, but got " + names);
         }
         return change(draft -> draft.protocols = List.copyOf(names));
     }

@@ -5,10 +5,8 @@ import io.pinfold.server.kerberos.KerberosMembers;
 import io.pinfold.server.kerberos.KerberosService;
 import io.pinfold.server.kerberos.PrincipalNames;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads ZooKeeper's {@code jaas.conf}, with which clients and members log in, and the keys that belong to it. Confined to the thread that loads. */
@@ -17,8 +15,8 @@ final class JaasKeys {
     private static final String CALLED = "quorum.auth.server.saslLoginContext";
     private static final String CALLING = "quorum.auth.learner.saslLoginContext";
     private static final String PRINCIPAL = "quorum.auth.kerberos.servicePrincipal";
-    private static final List<String> REQUIRED =
-            List.of("quorum.auth.learnerRequireSasl", "quorum.auth.serverRequireSasl");
+    private static final String LEARNER_REQUIRES = "quorum.auth.learnerRequireSasl";
+    private static final String SERVER_REQUIRES = "quorum.auth.serverRequireSasl";
 
     private final Setting.Values values;
     private final Map<String, String> rest;
@@ -49,17 +47,22 @@ final class JaasKeys {
         if (keytab == null || calling.kerberos() == null) {
             return security; // passwords, which are refused
         }
-        String principal = rest.getOrDefault(PRINCIPAL, "zkquorum/localhost");
-        List.of(ENABLED, CALLED, CALLING, PRINCIPAL).forEach(rest::remove);
-        REQUIRED.forEach(rest::remove);
-        Supplier<KerberosMembers> members = () -> KerberosMembers.open(keytab, calling, principal);
+        // Unlike in ZooKeeper, authentication is required unless the file says otherwise.
+        boolean serverRequires = ConfigValues.flag(SERVER_REQUIRES, rest.getOrDefault(SERVER_REQUIRES, "true"));
+        KerberosMembers.Options members = new KerberosMembers.Options(
+                keytab,
+                calling,
+                rest.getOrDefault(PRINCIPAL, "zkquorum/localhost"),
+                values.get(Setting.CANONICAL_HOSTS),
+                ConfigValues.flag(LEARNER_REQUIRES, rest.getOrDefault(LEARNER_REQUIRES, "true")) || serverRequires,
+                serverRequires,
+                values.get(Setting.MIN_RELOGIN));
+        rest.keySet().removeAll(Set.of(ENABLED, CALLED, CALLING, PRINCIPAL, LEARNER_REQUIRES, SERVER_REQUIRES));
         try {
-            members.get().close();
+            new KerberosMembers(members).close();
         } catch (IllegalArgumentException e) {
             throw new ConfigException(
-                    place + ": members cannot prove who they are as section " + called.name() + " says: "
-                            + e.getMessage(),
-                    e);
+                    place + ": section " + called.name() + " cannot authenticate members: " + e.getMessage(), e);
         }
         return security.withPeerKerberos(members);
     }
@@ -106,12 +109,10 @@ final class JaasKeys {
         }
         PrincipalNames names = names(values.get(Setting.NAME_RULES));
         try {
-            return security.withJaas(KerberosService.open(kerberos, names), section.users());
+            return security.withJaas(new KerberosService(kerberos, names), section.users());
         } catch (IllegalArgumentException e) {
             throw new ConfigException(
-                    place + ": clients cannot log in with Kerberos as section " + section.name() + " says: "
-                            + e.getMessage(),
-                    e);
+                    place + ": section " + section.name() + " cannot authenticate clients: " + e.getMessage(), e);
         }
     }
 
@@ -123,7 +124,7 @@ final class JaasKeys {
                     !values.get(Setting.REMOVE_HOST),
                     !values.get(Setting.REMOVE_REALM));
         } catch (IllegalArgumentException e) {
-            throw new ConfigException("security.auth_to_local=" + rules + " is not allowed: " + e.getMessage(), e);
+            throw new ConfigException("security.auth_to_local=" + rules + " is invalid: " + e.getMessage(), e);
         }
     }
 

@@ -30,7 +30,7 @@ final class SecretFile {
         List<String> written = lines.stream().filter(line -> !line.isBlank()).toList();
         if (written.size() != 1) {
             throw new ConfigException(
-                    file + " has " + written.size() + " lines; it must hold " + what + " in one line");
+                    file + " has " + written.size() + " lines; it must contain " + what + " on one line");
         }
         return written.get(0);
     }
@@ -55,15 +55,15 @@ final class SecretFile {
             }
             return lines;
         } catch (IOException e) {
-            throw new ConfigException(file + ", which must hold " + what + ", cannot be read: " + e.getMessage(), e);
+            throw new ConfigException(file + ", which must contain " + what + ", cannot be read: " + e.getMessage(), e);
         }
     }
 
     private static void requirePrivate(Path file, String what, Set<PosixFilePermission> permissions) {
         if (permissions.contains(PosixFilePermission.OTHERS_READ)
                 || permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
-            throw new ConfigException(file + " holds " + what + ", and everybody on this machine has access to it; "
-                    + "allow that only to its owner (chmod 600)");
+            throw new ConfigException(
+                    file + " contains " + what + ", but all users can access it; run chmod 600 on it");
         }
     }
 }

@@ -80,7 +80,7 @@ public final class ServicePolicy {
      * @throws ConfigException if the file cannot be read, others have access to it, or it has not exactly one line
      */
     public ServicePolicy withSuperPasswordFile(Path file) {
-        String password = SecretFile.line(file, "the super user's password");
+        String password = SecretFile.line(file, "the super user's password").stripTrailing();
         if (login.digestAlgorithm().isEmpty()) {
             throw new ConfigException("the super user of " + file + " could not log in, because clients cannot"
                     + " authenticate by digest; use X509AuthenticationProvider.superUser or superUser");

@@ -99,6 +99,8 @@ class Setting<T extends @Nullable Object> {
     static final Setting<String> JAAS_SECTION = text("sasl.serverconfig", PROPERTY, "Server");
     static final Setting<Boolean> REMOVE_HOST = flag("kerberos.removeHostFromPrincipal", PROPERTY, false);
     static final Setting<Boolean> REMOVE_REALM = flag("kerberos.removeRealmFromPrincipal", PROPERTY, false);
+    static final Setting<Boolean> CANONICAL_HOSTS = flag("kerberos.canonicalizeHostNames", PROPERTY, false);
+    static final Range MIN_RELOGIN = new Range("kerberos.minReLoginTimeMs", PROPERTY, 2000, 0, MAX);
     static final Setting<String> NAME_RULES = text("security.auth_to_local", PROPERTY, PrincipalNames.DEFAULT_RULES);
 
     // ---- encryption ----

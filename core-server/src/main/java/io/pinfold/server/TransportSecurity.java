@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +27,7 @@ public final class TransportSecurity {
     private static final Setting<@Nullable TlsConfig> PLAIN_PORT_TLS = withoutKey(null);
     private static final Setting<@Nullable TlsConfig> PEER_TLS = withoutKey(null);
     private static final Setting<byte[]> PEER_SECRET = withoutKey(new byte[0]);
-    private static final Setting<@Nullable Supplier<KerberosMembers>> PEER_KERBEROS = withoutKey(null);
+    private static final Setting<KerberosMembers.@Nullable Options> PEER_KERBEROS = withoutKey(null);
     private static final Setting<Boolean> PLAINTEXT_CLIENTS = withoutKey(false);
     private static final Setting<Boolean> PLAINTEXT_PEERS = withoutKey(false);
     private static final Setting<Map<String, String>> SASL_USERS = withoutKey(Map.of());
@@ -86,7 +85,8 @@ public final class TransportSecurity {
 
     /** {@return whether members prove anything to each other} */
     boolean provesPeers() {
-        return peers() != null || hasPeerSecret() || hasPeerKerberos();
+        KerberosMembers.Options kerberos = values.get(PEER_KERBEROS);
+        return peers() != null || hasPeerSecret() || kerberos != null && kerberos.serverRequires();
     }
 
     boolean hasPeerKerberos() {
@@ -96,8 +96,8 @@ public final class TransportSecurity {
     /** {@return how peers prove with Kerberos who they are; null if they do not} The caller closes it. */
     @Nullable
     KerberosMembers peerKerberos() {
-        Supplier<KerberosMembers> opened = values.get(PEER_KERBEROS);
-        return opened == null ? null : opened.get();
+        KerberosMembers.Options options = values.get(PEER_KERBEROS);
+        return options == null ? null : new KerberosMembers(options);
     }
 
     byte[] peerSecret() {
@@ -185,8 +185,8 @@ public final class TransportSecurity {
     public TransportSecurity withPeerSecretFile(Path file) {
         byte[] secret = SecretFile.ofPeers(file);
         if (secret.length < SHORTEST_SECRET) {
-            throw new ConfigException(file + " holds a secret of " + secret.length + " bytes; it must have "
-                    + SHORTEST_SECRET + " or more");
+            throw new ConfigException(
+                    file + " contains a secret of " + secret.length + " bytes; the minimum is " + SHORTEST_SECRET);
         }
         return with(PEER_SECRET, secret);
     }
@@ -215,7 +215,7 @@ public final class TransportSecurity {
      * <p>Blocking: reads the file.
      *
      * @param file a file with {@code user:password} in each line, which others than its owner and group can neither read nor
-     *     write; empty lines and those that begin with # do not count
+     *     write; trailing spaces, empty lines and lines that begin with # are ignored
      * @throws ConfigException if the file cannot be read, others have access to it, or a line has no colon or no password
      */
     public TransportSecurity withSaslUsersFile(Path file) {
@@ -228,7 +228,7 @@ public final class TransportSecurity {
             if (colon <= 0) {
                 throw new ConfigException(file + " has a line that is not of the form user:password");
             }
-            users.put(line.substring(0, colon), line.substring(colon + 1));
+            users.put(line.substring(0, colon), line.substring(colon + 1).stripTrailing());
         }
         return withUsers(users, file.toString());
     }
@@ -270,7 +270,7 @@ public final class TransportSecurity {
         return with(Setting.CERTIFICATE_SUPER_USER, subject);
     }
 
-    TransportSecurity withPeerKerberos(Supplier<KerberosMembers> members) {
+    TransportSecurity withPeerKerberos(KerberosMembers.Options members) {
         return with(PEER_KERBEROS, members);
     }
 
@@ -305,8 +305,8 @@ public final class TransportSecurity {
         }
         if (plainPort() && !plaintextClients() && !clients.isLoopbackAddress()) {
             throw new ConfigException("clients would be served without TLS on " + clients.getHostAddress()
-                    + ", where others can listen: use secureClientPort instead of clientPort, or"
-                    + " clientPortAddress=127.0.0.1, or say pinfold.allowPlaintext=clients if the network is safe");
+                    + ", which other machines can reach. Use secureClientPort instead of clientPort, set"
+                    + " clientPortAddress=127.0.0.1, or set pinfold.allowPlaintext=clients if the network is trusted");
         }
     }
 
@@ -317,8 +317,8 @@ public final class TransportSecurity {
                     + (peers.isUnresolved()
                             ? peers.getHostString()
                             : peers.getAddress().getHostAddress())
-                    + ", where others can listen: set sslQuorum=true, or say pinfold.allowPlaintext=peers if the"
-                    + " network is safe");
+                    + ", which other machines can reach. Set sslQuorum=true, or set pinfold.allowPlaintext=peers if the"
+                    + " network is trusted");
         }
     }
 

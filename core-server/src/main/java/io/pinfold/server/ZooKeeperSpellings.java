@@ -26,6 +26,7 @@ final class ZooKeeperSpellings {
     private static final Set<String> FEATURES = Set.of(
             Setting.EXTENDED_TYPES.key,
             Setting.READ_ONLY.key,
+            Setting.CANONICAL_HOSTS.key,
             Setting.DIGEST_LOGINS.key,
             Setting.TLS_ON_PLAIN_PORT.key,
             Setting.ADMIN_SNAPSHOT.key,

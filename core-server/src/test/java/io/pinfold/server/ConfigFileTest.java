@@ -286,7 +286,7 @@ class ConfigFileTest {
                 ConfigException.class, () -> TransportSecurity.defaults().withPeerSecretFile(file));
 
         assertEquals(
-                file + ", which must hold the secret of the peers, cannot be read: there is no such file",
+                file + ", which must contain the secret of the peers, cannot be read: there is no such file",
                 e.getMessage());
     }
 

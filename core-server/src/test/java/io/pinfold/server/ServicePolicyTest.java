@@ -45,6 +45,13 @@ class ServicePolicyTest {
     }
 
     @Test
+    void spacesAfterThePasswordAreIgnored() throws IOException {
+        ServicePolicy policy = ServicePolicy.defaults().withSuperPasswordFile(file("rw-------", "\uFEFFsecret \t\r\n"));
+
+        assertEquals(DIGEST, policy.values().login().superDigest());
+    }
+
+    @Test
     void everyWayToTheSuperUserIsTheSame() throws IOException {
         Path file = file("rw-------", "secret");
         ServicePolicy fromFile = ServicePolicy.defaults().withSuperPasswordFile(file);
@@ -110,8 +117,7 @@ class ServicePolicyTest {
         ConfigException e = assertThrows(
                 ConfigException.class, () -> ServicePolicy.defaults().withSuperPasswordFile(file));
         assertEquals(
-                file + " holds the super user's password, and everybody on this machine has access to it; "
-                        + "allow that only to its owner (chmod 600)",
+                file + " contains the super user's password, but all users can access it; run chmod 600 on it",
                 e.getMessage());
     }
 
@@ -127,7 +133,8 @@ class ServicePolicyTest {
         Path missing = dir.resolve("missing");
         ConfigException e = assertThrows(
                 ConfigException.class, () -> ServicePolicy.defaults().withSuperPasswordFile(missing));
-        assertTrue(e.getMessage().startsWith(missing + ", which must hold the super user's password"), e.getMessage());
+        assertTrue(
+                e.getMessage().startsWith(missing + ", which must contain the super user's password"), e.getMessage());
     }
 
     @ParameterizedTest

@@ -56,9 +56,9 @@ class TransportSecurityTest {
         ConfigException refusal = assertThrows(ConfigException.class, () -> PinfoldServer.start(heard));
 
         assertEquals(
-                "clients would be served without TLS on 0.0.0.0, where others can listen: use secureClientPort instead"
-                        + " of clientPort, or clientPortAddress=127.0.0.1, or say pinfold.allowPlaintext=clients if the"
-                        + " network is safe",
+                "clients would be served without TLS on 0.0.0.0, which other machines can reach. Use secureClientPort instead"
+                        + " of clientPort, set clientPortAddress=127.0.0.1, or set pinfold.allowPlaintext=clients if the"
+                        + " network is trusted",
                 refusal.getMessage());
         heard.security().withPlaintextClients(true).checkClients(EVERYWHERE);
         heard.security().withPlainPort(false).withSecureClients(identity(), 0).checkClients(EVERYWHERE);
@@ -72,8 +72,8 @@ class TransportSecurityTest {
         ConfigException refusal = assertThrows(ConfigException.class, () -> security.checkPeers(at(elsewhere)));
 
         assertEquals(
-                "peers would be served without TLS on 192.0.2.1, where others can listen: set sslQuorum=true, or say"
-                        + " pinfold.allowPlaintext=peers if the network is safe",
+                "peers would be served without TLS on 192.0.2.1, which other machines can reach. Set sslQuorum=true, or set"
+                        + " pinfold.allowPlaintext=peers if the network is trusted",
                 refusal.getMessage());
         security.checkPeers(at(LOOPBACK));
         security.withPlaintextPeers(true).checkPeers(at(elsewhere));
@@ -211,7 +211,7 @@ class TransportSecurityTest {
         ConfigException refusal = assertThrows(
                 ConfigException.class, () -> TransportSecurity.defaults().withPeerSecretFile(file));
 
-        assertEquals(file + " holds a secret of 5 bytes; it must have 16 or more", refusal.getMessage());
+        assertEquals(file + " contains a secret of 5 bytes; the minimum is 16", refusal.getMessage());
     }
 
     @Test
@@ -234,6 +234,15 @@ class TransportSecurityTest {
         assertEquals(
                 List.of(new AuthId("x509", "")),
                 TransportSecurity.defaults().logins().ownerOf(certificate));
+    }
+
+    @Test
+    void spacesAfterAPasswordAreIgnored() throws IOException {
+        Path users = privateFile("users", "\uFEFFalice:two words \t\r\n");
+
+        assertEquals(
+                Map.of("alice", "two words"),
+                TransportSecurity.defaults().withSaslUsersFile(users).logins().saslUsers());
     }
 
     @Test

@@ -121,6 +121,7 @@ class ConfigDifferentialTest {
                         .with("ssl.quorum.keyStore.location=a.pem\n"),
                 kerberosFlag(Setting.REMOVE_HOST),
                 kerberosFlag(Setting.REMOVE_REALM),
+                inlineFlag(Setting.CANONICAL_HOSTS.key, c -> values(c).get(Setting.CANONICAL_HOSTS)),
                 inlineFlag("client.portUnification", c -> c.security().onPlainPort() != null)
                         .with(TLS),
                 inlineFlag("admin.snapshot.enabled", c -> !c.disabledCommands().contains("snapshot")),

@@ -97,6 +97,21 @@ class KerberosLoginTest {
     }
 
     @Test
+    void serviceMayHaveAnyName() throws Exception {
+        Path jaas = realm.jaas("Server", "zk/localhost@" + KerberosRealm.NAME);
+        System.setProperty("zookeeper.sasl.client.username", "zk");
+        try (PinfoldServer server = PinfoldServer.start(realm.server(jaas, Map.of()));
+                ZooKeeper theirs = login(server.connectString(), "alice");
+                PinfoldClient ours = ours(server.connectString(), "alice")) {
+            theirs.create("/hers", null, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+
+            assertEquals(0, ours.get("/hers").version());
+        } finally {
+            System.clearProperty("zookeeper.sasl.client.username");
+        }
+    }
+
+    @Test
     void ourClientLogsInOnEachConnection() throws Exception {
         try (PinfoldServer server = start(Map.of());
                 PinfoldClient carol = ours(server.connectString(), "carol")) {

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members prove to each other with Kerberos on which hosts they are, as ZooKeeper's keys {@code quorum.auth} ask for. */
 @Isolated
@@ -77,8 +79,66 @@ class KerberosMembersTest {
         assertApart(realm.member(2, ports, null));
     }
 
+    @Test
+    void membersMayCallAsAnotherPrincipalOfTheirHost() throws Exception {
+        Path jaas = realm.jaasOfMember(KerberosRealm.MEMBER, "learner/localhost@" + KerberosRealm.NAME);
+
+        assertTogether(realm.member(1, ports, jaas), realm.member(2, ports, jaas));
+    }
+
+    @Test
+    void principalsMayContainTheCanonicalNameOfAHost() throws Exception {
+        Path jaas = realm.jaasOfMember(KerberosRealm.MEMBER);
+        String canonical = "kerberos.canonicalizeHostNames=true";
+
+        assertTogether(
+                realm.member(1, ports, jaas, "127.0.0.1", canonical),
+                realm.member(2, ports, jaas, "127.0.0.1", canonical));
+    }
+
+    /** Each pair has a member before and after one of ZooKeeper's three steps; the last has a member that always requires Kerberos. */
+    @ParameterizedTest
+    @CsvSource({"0, 1", "1, 0", "1, 2", "2, 1", "2, 3", "3, 2", "3, 1"})
+    void kerberosCanBeEnabledInRollingRestarts(int stepOfFirst, int stepOfSecond) throws Exception {
+        assertTogether(afterStep(1, stepOfFirst), afterStep(2, stepOfSecond));
+    }
+
+    @Test
+    void memberThatOnlyRequiresKerberosOfItselfStillRefusesAWrongPrincipal() throws Exception {
+        Path elsewhere = realm.jaasOfMember("zkquorum/elsewhere@" + KerberosRealm.NAME);
+
+        assertApart(afterStep(1, 2), realm.member(2, ports, elsewhere));
+    }
+
+    @Test
+    void kerberosIsRequiredUnlessTheFileSaysOtherwise() throws Exception {
+        String lines = "quorum.auth.enableSasl=true\njava.security.auth.login.config="
+                + realm.jaasOfMember(KerberosRealm.MEMBER);
+
+        assertApart(realm.member(1, ports, null, "localhost", lines), realm.member(2, ports, null));
+    }
+
+    private ServerConfig afterStep(int id, int step) throws Exception {
+        if (step == 0) {
+            return realm.member(id, ports, null);
+        }
+        String lines = "quorum.auth.learnerRequireSasl=" + (step > 1) + "\nquorum.auth.serverRequireSasl=" + (step > 2);
+        return realm.member(id, ports, realm.jaasOfMember(KerberosRealm.MEMBER), "localhost", lines);
+    }
+
+    private static void assertTogether(ServerConfig first, ServerConfig second) throws Exception {
+        try (PinfoldServer one = PinfoldServer.start(first);
+                PinfoldServer other = PinfoldServer.start(second)) {
+            assertTrue(one.awaitServing(PATIENCE) && other.awaitServing(PATIENCE));
+        }
+    }
+
     private void assertApart(ServerConfig second) throws Exception {
-        try (PinfoldServer one = PinfoldServer.start(realm.member(1, ports, realm.jaasOfMember(KerberosRealm.MEMBER)));
+        assertApart(realm.member(1, ports, realm.jaasOfMember(KerberosRealm.MEMBER)), second);
+    }
+
+    private static void assertApart(ServerConfig first, ServerConfig second) throws Exception {
+        try (PinfoldServer one = PinfoldServer.start(first);
                 PinfoldServer other = PinfoldServer.start(second)) {
             assertFalse(one.awaitServing(LONG_ENOUGH));
             assertFalse(other.isServing());

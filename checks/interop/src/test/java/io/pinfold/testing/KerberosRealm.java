@@ -100,8 +100,14 @@ final class KerberosRealm implements AutoCloseable {
 
     /** {@return a file with the two sections of a member of an ensemble} */
     Path jaasOfMember(String principal) throws IOException, KrbException {
-        Path file = jaas("QuorumServer", principal);
-        return Files.writeString(file, Files.readString(file) + Files.readString(jaas("QuorumLearner", principal)));
+        return jaasOfMember(principal, principal);
+    }
+
+    /** {@return the same for a member that accepts connections as one principal and makes them as another} */
+    Path jaasOfMember(String server, String learner) throws IOException, KrbException {
+        return Files.writeString(
+                Files.createTempFile(directory, "member", ".conf"),
+                Files.readString(jaas("QuorumServer", server)) + Files.readString(jaas("QuorumLearner", learner)));
     }
 
     /** {@return a file with one section of a JAAS configuration} */
@@ -139,6 +145,11 @@ final class KerberosRealm implements AutoCloseable {
      * @param jaas null for a member that proves nothing
      */
     ServerConfig member(int id, int[] ports, @Nullable Path jaas) throws IOException {
+        return member(id, ports, jaas, "localhost", "");
+    }
+
+    /** {@return the same with another name for both members' host, and with lines that override the usual ones} */
+    ServerConfig member(int id, int[] ports, @Nullable Path jaas, String host, String lines) throws IOException {
         Path data = Files.createTempDirectory(directory, "data");
         Files.writeString(data.resolve("myid"), Integer.toString(id));
         Properties properties = new Properties();
@@ -153,16 +164,18 @@ final class KerberosRealm implements AutoCloseable {
                     """;
         }
         return ServerConfig.load(
-                Files.writeString(data.resolve("zoo.cfg"), """
+                Files.writeString(
+                        data.resolve("zoo.cfg"), """
                 dataDir=%s
                 clientPort=0
                 clientPortAddress=127.0.0.1
                 forceSync=no
                 admin.enableServer=false
-                server.1=localhost:%d:1
-                server.2=localhost:%d:1
+                server.1=%s:%d:1
+                server.2=%s:%d:1
                 %s
-                """.formatted(data, ports[0], ports[1], auth)), properties);
+                """.formatted(data, host, ports[0], host, ports[1], auth + lines)),
+                properties);
     }
 
     /** The next clients of this JVM log in as somebody. */

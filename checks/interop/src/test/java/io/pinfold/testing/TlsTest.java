@@ -279,9 +279,11 @@ class TlsTest {
                     .build()) {
                 Awaitility.await()
                         .atMost(SOON)
-                        .until(() -> assertThrows(PinfoldException.class, () -> client.exists("/"))
-                                .getMessage()
-                                .contains("TLS failed: the certificate has no host name among its alternative names"));
+                        .until(
+                                () -> assertThrows(PinfoldException.class, () -> client.exists("/"))
+                                        .getMessage()
+                                        .contains(
+                                                "TLS failed: the certificate has no host name among its subject alternative names"));
             }
             try (PinfoldClient careless = PinfoldClient.builder(address)
                     .tls(trusting.withHostNamesCompared(false))
@@ -312,7 +314,7 @@ class TlsTest {
             ConfigException refusal =
                     assertThrows(ConfigException.class, () -> serve(NOBODY.withIdentity(file, file, "guess")));
             assertTrue(
-                    refusal.getMessage().startsWith(file + " cannot be read as a key store of the type " + type + ": "),
+                    refusal.getMessage().startsWith(file + " cannot be read as a " + type + " key store: "),
                     refusal.getMessage());
         }
     }

@@ -8,6 +8,7 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks host names against certificates, by the rules of RFC 6125 without the common name. Stateless. */
@@ -19,21 +20,19 @@ public final class CertificateNames {
 
     /** {@return whether a certificate is valid for this host name or address} */
     public static boolean match(X509Certificate certificate, String host) {
-        try {
-            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-            return names != null && names.stream().anyMatch(name -> isName(name, host));
-        } catch (CertificateParsingException e) {
-            return false; // a name that cannot be read proves nothing
-        }
+        return names(certificate).anyMatch(name -> isName(name, host));
     }
 
     /** {@return whether a certificate has host names, right or wrong, where they belong} */
     static boolean hasHosts(@Nullable X509Certificate certificate) {
+        return certificate != null && names(certificate).anyMatch(name -> DNS.equals(name.get(0)));
+    }
+
+    private static Stream<List<?>> names(X509Certificate certificate) {
         try {
-            Collection<List<?>> names = certificate == null ? null : certificate.getSubjectAlternativeNames();
-            return names != null && names.stream().anyMatch(name -> DNS.equals(name.get(0)));
+            return Stream.ofNullable(certificate.getSubjectAlternativeNames()).flatMap(Collection::stream);
         } catch (CertificateParsingException e) {
-            return false; // a name that cannot be read proves nothing
+            return Stream.empty(); // a name that cannot be read proves nothing
         }
     }
 

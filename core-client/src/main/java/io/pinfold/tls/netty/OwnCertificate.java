@@ -1,7 +1,10 @@
 package io.pinfold.tls.netty;
 
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.handler.ssl.SslContext;
 import io.pinfold.tls.TlsConfig;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -13,17 +16,20 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 
 /**
  * The certificate that this end shows, and the private key that belongs to it. Immutable.
  *
  * @param files where they come from, for messages
  * @param keys gives them to TLS
- * @param begins when the certificate becomes valid
- * @param ends when it expires
+ * @param shown the certificate; of several, the one that expires first
  */
-record OwnCertificate(String files, KeyManagerFactory keys, Instant begins, Instant ends) {
+record OwnCertificate(String files, KeyManagerFactory keys, X509Certificate shown) {
     private static final String ONLY = "own";
+    /** The object identifiers of serverAuth and anyExtendedKeyUsage. */
+    private static final List<String> SERVER_USAGES = List.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
 
     /**
      * Reads the files of a configuration that has an identity.
@@ -43,11 +49,7 @@ record OwnCertificate(String files, KeyManagerFactory keys, Instant begins, Inst
             X509Certificate shown = keepMatching(store, password);
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             keys.init(store, password);
-            return new OwnCertificate(
-                    files,
-                    keys,
-                    shown.getNotBefore().toInstant(),
-                    shown.getNotAfter().toInstant());
+            return new OwnCertificate(files, keys, shown);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw TlsFiles.unusable(files, e);
         }
@@ -84,10 +86,39 @@ record OwnCertificate(String files, KeyManagerFactory keys, Instant begins, Inst
         return first;
     }
 
-    /** {@return why nobody accepts the certificate at this time; empty if it is valid} */
-    String problemAt(Instant now) {
-        return now.isBefore(begins)
-                ? files + ": the certificate is not valid before " + begins
-                : now.isAfter(ends) ? files + ": the certificate expired at " + ends : "";
+    /** {@return when the certificate expires} */
+    Instant ends() {
+        return shown.getNotAfter().toInstant();
+    }
+
+    /** Throws if no peer accepts the certificate at this time. */
+    void checkValidity(Instant now) throws IOException {
+        Instant begins = shown.getNotBefore().toInstant();
+        if (now.isBefore(begins) || now.isAfter(ends())) {
+            throw new IOException(files + ": the certificate is valid only from " + begins + " to " + ends());
+        }
+    }
+
+    /**
+     * Throws if no client can connect to a server with this certificate. The server answers the first message of a handshake in memory,
+     * which fails if its key fits none of its cipher suites and protocols.
+     */
+    void checkServes(SslContext context) throws IOException {
+        SSLEngine server = context.newEngine(UnpooledByteBufAllocator.DEFAULT);
+        SSLEngine client = context.newEngine(UnpooledByteBufAllocator.DEFAULT);
+        client.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(server.getSession().getPacketBufferSize());
+        try {
+            List<String> usages = shown.getExtendedKeyUsage();
+            if (usages != null && Collections.disjoint(usages, SERVER_USAGES)) {
+                throw new GeneralSecurityException("the certificate's extended key usage does not include serverAuth");
+            }
+            client.wrap(ByteBuffer.allocate(0), hello);
+            server.unwrap(hello.flip(), ByteBuffer.allocate(hello.capacity()));
+            server.getDelegatedTask().run();
+            server.wrap(ByteBuffer.allocate(0), hello.clear());
+        } catch (SSLException | GeneralSecurityException e) {
+            throw TlsFiles.unusable(files, e);
+        }
     }
 }

@@ -48,7 +48,7 @@ final class PrivateKeys {
                 continue; // of another algorithm
             }
         }
-        throw new GeneralSecurityException("its private key is damaged, or uses an unsupported algorithm");
+        throw new GeneralSecurityException("it is damaged, or its format or algorithm is not supported");
     }
 
     private static PKCS8EncodedKeySpec decrypt(EncryptedPrivateKeyInfo sealed, String password)
@@ -66,7 +66,7 @@ final class PrivateKeys {
         try {
             return sealed.getKeySpec(cipher);
         } catch (InvalidKeySpecException e) {
-            throw new GeneralSecurityException("the password of its private key is wrong", e);
+            throw new GeneralSecurityException("the password is wrong", e);
         }
     }
 
@@ -112,7 +112,7 @@ final class PrivateKeys {
                 at = end;
             }
         } catch (IndexOutOfBoundsException e) {
-            throw new GeneralSecurityException("its private key is damaged", e);
+            throw new GeneralSecurityException("it is damaged", e);
         }
         return pkcs8(join(HexFormat.of().parseHex(EC), curve), element(SEQUENCE, key.toByteArray()));
     }

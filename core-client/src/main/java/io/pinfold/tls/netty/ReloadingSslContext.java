@@ -70,7 +70,7 @@ public final class ReloadingSslContext implements AutoCloseable {
         this.config = config;
         this.server = server;
         this.arithmetic.allowCoreThreadTimeOut(true);
-        this.loaded = load();
+        this.loaded = load(Instant.MIN); // a member must be able to start while its files are being renewed
     }
 
     /**
@@ -80,7 +80,7 @@ public final class ReloadingSslContext implements AutoCloseable {
      */
     public static ReloadingSslContext forServer(TlsConfig config) throws IOException {
         if (config.certificates() == null || config.key() == null) {
-            throw new IOException("A TLS server needs a certificate and its private key");
+            throw new IOException("A TLS server requires a certificate and its private key");
         }
         return new ReloadingSslContext(config, true, Clock.systemUTC());
     }
@@ -97,10 +97,9 @@ public final class ReloadingSslContext implements AutoCloseable {
     public void refresh() {
         try {
             if (!stamps().equals(loaded.stamps)) {
-                Loaded changed = load();
-                String problem = changed.own == null ? "" : changed.own.problemAt(clock.instant());
-                if (!problem.isEmpty()) {
-                    throw new IOException(problem);
+                Loaded changed = load(clock.instant());
+                if (changed.own != null) {
+                    changed.own.checkValidity(clock.instant());
                 }
                 loaded = changed;
                 trouble = "";
@@ -111,7 +110,7 @@ public final class ReloadingSslContext implements AutoCloseable {
             String problem = String.valueOf(e.getMessage());
             if (!problem.equals(trouble)) {
                 trouble = problem;
-                LOG.warn("tls-not-reloaded reason={}; the previous certificate stays in use", problem);
+                LOG.warn("tls-not-reloaded reason={}; the previous files stay in use", problem);
             }
         }
         remind();
@@ -164,11 +163,11 @@ public final class ReloadingSslContext implements AutoCloseable {
             boolean other = config.clientAddressesCompared()
                     && certificate != null
                     && !CertificateNames.match(certificate, host);
-            return other ? "the client's certificate does not include its address " + host : "";
+            return other ? "the client's certificate does not contain its address " + host : "";
         }
         boolean named = NetUtil.createByteArrayFromIpAddressString(host) == null;
         return named && config.hostNamesCompared() && !CertificateNames.hasHosts(certificate)
-                ? "the certificate has no host name among its alternative names"
+                ? "the certificate has no host name among its subject alternative names"
                 : "";
     }
 
@@ -185,7 +184,10 @@ public final class ReloadingSslContext implements AutoCloseable {
 
     private List<String> stamps() throws IOException {
         List<String> stamps = new ArrayList<>();
-        for (Path file : files()) {
+        for (@Nullable Path file : new Path[] {config.certificates(), config.key(), config.trust(), config.revoked()}) {
+            if (file == null) {
+                continue;
+            }
             if (!Files.isReadable(file)) {
                 throw new IOException("TLS needs the file " + file + ", which "
                         + (Files.exists(file) ? "cannot be read" : "does not exist"));
@@ -196,30 +198,18 @@ public final class ReloadingSslContext implements AutoCloseable {
         return stamps;
     }
 
-    private List<Path> files() {
-        List<Path> files = new ArrayList<>();
-        for (@Nullable Path file : new Path[] {config.certificates(), config.key(), config.trust(), config.revoked()}) {
-            if (file != null) {
-                files.add(file);
-            }
-        }
-        return files;
-    }
-
-    private Loaded load() throws IOException {
+    /** @param now revocation lists that expired before this time do not count */
+    private Loaded load(Instant now) throws IOException {
         List<String> before = stamps(); // a file that changes during this method is read again later
         OwnCertificate own = config.certificates() == null ? null : OwnCertificate.read(config);
         SslContextBuilder builder = server
                 ? SslContextBuilder.forServer(Objects.requireNonNull(own).keys())
-                : SslContextBuilder.forClient();
-        if (own != null) {
-            builder.keyManager(own.keys());
-        }
+                : SslContextBuilder.forClient().keyManager(own == null ? null : own.keys());
         Path trust = config.trust();
-        if (config.revoked() != null) {
-            builder.trustManager(RevokedCertificates.refusing(config));
-        } else if (trust != null) {
-            builder.trustManager(TlsFiles.trusting(trust, config));
+        if (trust == null && config.revoked() != null) {
+            throw new IOException("A revocation list requires a trust store with the authorities that issued it");
+        } else if (trust != null && !(server && config.clients() == TlsConfig.PeerCertificate.NOT_ASKED)) {
+            builder.trustManager(TlsFiles.trusting(trust, config, now));
         }
         builder.sslProvider(SslProvider.JDK).protocols(config.protocols());
         if (!config.ciphers().isEmpty()) {
@@ -235,7 +225,11 @@ public final class ReloadingSslContext implements AutoCloseable {
         } else {
             builder.endpointIdentificationAlgorithm(config.hostNamesCompared() ? "HTTPS" : null);
         }
-        return new Loaded(before, builder.build(), own);
+        SslContext context = builder.build();
+        if (server && own != null) {
+            own.checkServes(context);
+        }
+        return new Loaded(before, context, own);
     }
 
     /** Stops the threads for handshakes; established connections do not need them. */

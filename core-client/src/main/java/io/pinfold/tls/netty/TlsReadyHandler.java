@@ -92,8 +92,7 @@ public final class TlsReadyHandler extends ChannelInboundHandlerAdapter {
     private void refuse(ChannelHandlerContext context, Throwable cause) {
         if (!refused && !open) {
             refused = true;
-            Throwable reason = cause.getCause() == null ? cause : cause.getCause();
-            onRefusal.accept("TLS failed: " + (reason.getMessage() == null ? reason : reason.getMessage()));
+            onRefusal.accept("TLS failed: " + TlsFiles.reason(cause));
         }
         context.close();
     }

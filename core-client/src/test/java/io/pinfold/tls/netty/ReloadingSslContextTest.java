@@ -127,16 +127,11 @@ class ReloadingSslContextTest {
     /** A disk without space leaves such a file. */
     @Test
     void emptyRevocationListDoesNotReplaceAGoodOne() throws IOException {
-        Path lists = Files.writeString(directory.resolve("lists.pem"), """
-                -----BEGIN X509 CRL-----
-                MIGpMFEwCgYIKoZIzj0EAwIwDTELMAkGA1UEAxMCY2EXDTI2MTIyMTA4MjIyOFoY
-                DzIxMjYxMTI3MDgyMjI4WjAUMBICAQEXDTI2MTIyMTA4MjIyOFowCgYIKoZIzj0E
-                AwIDSAAwRQIgFZztOOUj67Z0XqI7xqdarh0U+G8SeGchX+qu7SpkhjwCIQDKCJGv
-                +jqFZUCJeyfb66EncntWqdI4o9Kwh29OCK6lWA==
-                -----END X509 CRL-----
-                """);
-        TlsConfig config =
-                TlsConfig.defaults().withIdentity(LONG, LONG).withTrust(LONG).withRevoked(lists);
+        Path lists = Files.copy(LONG.resolveSibling("revoking-list.pem"), directory.resolve("lists.pem"));
+        TlsConfig config = TlsConfig.defaults()
+                .withIdentity(LONG, LONG)
+                .withTrust(LONG.resolveSibling("revoking-ca.pem"))
+                .withRevoked(lists);
         try (ReloadingSslContext careful = ReloadingSslContext.forServer(config)) {
             SSLContext good = careful.javaContext();
             Files.write(lists, new byte[0]);

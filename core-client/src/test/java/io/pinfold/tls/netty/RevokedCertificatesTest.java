@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -58,7 +59,8 @@ class RevokedCertificatesTest {
     private X509TrustManager trust(String list) throws Exception {
         Path authority = Files.write(directory.resolve("ca"), certificate("ca").getEncoded());
         TlsConfig careful = TlsConfig.defaults().withTrust(authority).withRevoked(directory.resolve(list));
-        return (X509TrustManager) RevokedCertificates.refusing(careful).getTrustManagers()[0];
+        return (X509TrustManager)
+                TlsFiles.trusting(authority, careful, Instant.MIN).getTrustManagers()[0];
     }
 
     private X509Certificate certificate(String name) throws Exception {

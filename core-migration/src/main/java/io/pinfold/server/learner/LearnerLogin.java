@@ -83,7 +83,9 @@ final class LearnerLogin {
         }
     }
 
-    private @Nullable SaslClient kerberosLogin(String host) throws SaslException {
+    private @Nullable SaslClient kerberosLogin(String configured) throws IOException {
+        boolean canonicalizes = Boolean.getBoolean("zookeeper.kerberos.canonicalizeHostNames");
+        String host = canonicalizes ? KerberosTickets.canonicalName(configured) : configured;
         String[] parts = principal.split("[/@]");
         String named = parts.length < 2 || parts[1].equals("_HOST") ? host.toLowerCase(Locale.ROOT) : parts[1];
         return Sasl.createSaslClient(new String[] {"GSSAPI"}, null, parts[0], named, Map.of(), null);

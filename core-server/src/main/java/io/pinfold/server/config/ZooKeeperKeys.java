@@ -172,7 +172,7 @@ public final class ZooKeeperKeys {
                 "the schemes digest, ip, x509, sasl and ensemble are built in, and others are refused",
                 "authProvider.");
         put(all, "a server needs only its keytab, and has no tickets to renew", "jaasLoginRenew requireKerberosConfig");
-        put(all, "only clients and members that request tickets use it", "kerberos.canonicalizeHostNames sasl.");
+        put(all, "it applies only to clients", "sasl.");
         put(all, "clients whose login fails are never served", "allowSaslFailedClients");
         put(all, "users are defined in pinfold.saslUsersFile, and the user super matches every sasl entry", """
             SASLAuthenticationProvider. letAnySaslUserDoX\

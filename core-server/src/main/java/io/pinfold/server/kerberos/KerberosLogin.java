@@ -29,7 +29,6 @@ import org.slf4j.LoggerFactory;
 public final class KerberosLogin implements CallbackHandler {
     private static final Logger LOG = LoggerFactory.getLogger(KerberosLogin.class);
     private static final String MECHANISM = "GSSAPI";
-    private static final String SERVICE = "zookeeper";
 
     private final Subject subject;
     private final PrincipalNames names;
@@ -68,11 +67,12 @@ public final class KerberosLogin implements CallbackHandler {
         SaslServer current = server;
         if (current == null) {
             // Without a host, the keys of the keytab's principal count, and no name service is asked for its host.
-            current = Sasl.createSaslServer(MECHANISM, SERVICE, null, Map.of(), this);
+            String principal = subject.getPrincipals().iterator().next().getName();
+            current = Sasl.createSaslServer(MECHANISM, principal.replaceFirst("[/@].*", ""), null, Map.of(), this);
             server = current;
         }
         if (current == null) {
-            throw new SaslException("this Java has no " + MECHANISM);
+            throw new SaslException("this JVM does not support " + MECHANISM);
         }
         byte[] answer = current.evaluateResponse(token);
         if (!current.isComplete()) {

@@ -1,6 +1,7 @@
 package io.pinfold.server.kerberos;
 
 import io.pinfold.AuthId;
+import io.pinfold.kerberos.KerberosTickets;
 import java.io.File;
 import java.util.List;
 import java.util.Map;
@@ -26,25 +27,7 @@ public final class KerberosService {
 
     private final Subject subject;
     private final PrincipalNames names;
-    private final Executor threads;
-
-    private KerberosService(Subject subject, PrincipalNames names) {
-        this.subject = subject;
-        this.names = names;
-        this.threads = threads();
-    }
-
-    /** Threads for steps that may read and write files; they end when there is nothing to do. */
-    static Executor threads() {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "pinfold-kerberos");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
-    }
+    private final Executor threads = threads();
 
     /**
      * Opens a service with what {@code Krb5LoginModule} would get. Blocks: it reads the keytab.
@@ -53,8 +36,22 @@ public final class KerberosService {
      * @param names what clients are called
      * @throws IllegalArgumentException if there is no key for the principal; the message is the end of a sentence
      */
-    public static KerberosService open(Map<String, String> options, PrincipalNames names) {
-        return new KerberosService(keytab(options), names);
+    public KerberosService(Map<String, String> options, PrincipalNames names) {
+        this.subject = keytab(options);
+        this.names = names;
+    }
+
+    /** Threads for steps that may read and write files; they end when there is nothing to do. */
+    static Executor threads() {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                THREADS,
+                THREADS,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                KerberosTickets::newThread);
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /** The principal of a keytab with its keys, which are read again when the file changes. */
@@ -96,7 +93,7 @@ public final class KerberosService {
         try {
             return keys.getKeys(principal).length > 0
                     ? ""
-                    : "has no key of " + principal + " that this Java can use; klist -kte shows what it has";
+                    : "has no key of " + principal + " that this JVM can use; list its keys with klist -kte";
         } catch (IllegalStateException e) {
             return "is malformed: " + e.getMessage();
         }

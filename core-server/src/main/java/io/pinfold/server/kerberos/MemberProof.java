@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.security.auth.Subject;
 import javax.security.auth.login.LoginException;
@@ -80,12 +81,13 @@ public abstract sealed class MemberProof {
     /** The end that makes the link. */
     static final class Caller extends MemberProof {
         private final KerberosTickets tickets;
-        private final String service;
+        private final Supplier<String> serviceName;
         private @Nullable GSSContext context;
 
-        Caller(KerberosTickets tickets, String service) {
+        /** @param serviceName gives the principal of the other end; may block */
+        Caller(KerberosTickets tickets, Supplier<String> serviceName) {
             this.tickets = tickets;
-            this.service = service;
+            this.serviceName = serviceName;
         }
 
         @Override
@@ -105,6 +107,7 @@ public abstract sealed class MemberProof {
         }
 
         private List<byte[]> begin() throws LoginException, PrivilegedActionException {
+            String service = serviceName.get();
             return tickets.use(service, () -> {
                 GSSContext begun = KerberosTickets.contextFor(service);
                 begun.requestMutualAuth(true);
@@ -177,7 +180,7 @@ public abstract sealed class MemberProof {
             }
             String caller = begun.getSrcName().toString();
             if (hosts.apply(caller).isEmpty()) {
-                throw new IllegalStateException(caller + " is no principal of a member");
+                throw new IllegalStateException(caller + " is not the principal of a member");
             }
             context = begun;
             return List.of(answer, seal(begun, own));

@@ -68,7 +68,7 @@ public final class PrincipalNames {
         while (!rest.isEmpty()) {
             Matcher rule = RULE.matcher(rest);
             if (!rule.lookingAt()) {
-                throw new IllegalArgumentException("there is no such rule as " + rest);
+                throw new IllegalArgumentException(rest + " is not a valid rule");
             }
             rules.add(Rule.of(rule));
             rest = rest.substring(rule.end()).strip();

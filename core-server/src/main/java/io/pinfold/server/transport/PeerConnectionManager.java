@@ -181,6 +181,7 @@ public final class PeerConnectionManager implements AutoCloseable {
     /** These are the members now. */
     public void changed(ClusterMembership current) {
         known.agree(current);
+        current.members().forEach(member -> security.nameOf(member.host())); // resolved before the member calls
         known.listed().forEach(this::dial);
         links.values().forEach(link -> link.sendMembers(known.told()));
     }

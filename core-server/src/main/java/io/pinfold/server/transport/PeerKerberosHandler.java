@@ -4,13 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.AttributeKey;
-import io.netty.util.concurrent.ScheduledFuture;
 import io.pinfold.kerberos.KerberosTickets;
 import io.pinfold.server.kerberos.MemberProof;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,26 +15,32 @@ import org.jspecify.annotations.Nullable;
  * Both ends of a link between members prove with Kerberos who they are, before anything else is read. Then they have a secret for this link alone,
  * and a {@link PeerAuthenticator} takes over. Confined to the node loop.
  */
-final class PeerKerberosHandler extends ByteToMessageDecoder {
+final class PeerKerberosHandler extends HandshakeStep {
     private static final AttributeKey<String> HOST = AttributeKey.valueOf("pinfold.kerberosHost");
     private static final int LENGTH_BYTES = 4;
     private static final int LONGEST_TOKEN = 64 * 1024;
+    /** The first token begins with an ASN.1 tag and the length of the rest, where a frame without Kerberos has its checksum. */
+    private static final int TICKET_HEADER = 0x6082_0000;
     /** The caller may have to ask a KDC. */
-    private static final int PATIENCE_SECONDS = 10;
+    private static final int TIMEOUT_SECONDS = 10;
 
     private final MemberProof proof;
     private final boolean dialled;
-    private final Consumer<String> onRefusal;
     private final Consumer<PeerLinkKeys> onProof;
-    private @Nullable ScheduledFuture<?> deadline;
     private boolean busy;
-    private boolean over;
+    /** Whether the caller may still turn out not to use Kerberos. */
+    private boolean optional;
 
     PeerKerberosHandler(
-            MemberProof proof, boolean dialled, Consumer<String> onRefusal, Consumer<PeerLinkKeys> onProof) {
+            MemberProof proof,
+            boolean dialled,
+            boolean required,
+            Consumer<String> onRefusal,
+            Consumer<PeerLinkKeys> onProof) {
+        super("Kerberos", TIMEOUT_SECONDS, onRefusal);
         this.proof = proof;
         this.dialled = dialled;
-        this.onRefusal = onRefusal;
+        this.optional = !dialled && !required;
         this.onProof = onProof;
     }
 
@@ -47,26 +50,24 @@ final class PeerKerberosHandler extends ByteToMessageDecoder {
     }
 
     @Override
-    public void channelActive(ChannelHandlerContext ctx) {
-        deadline = ctx.executor()
-                .schedule(
-                        () -> refuse(ctx, "it did not prove with Kerberos who it is, or no KDC answers"),
-                        PATIENCE_SECONDS,
-                        TimeUnit.SECONDS);
+    void begin(ChannelHandlerContext ctx) {
         if (dialled) {
             step(ctx, new byte[0]);
         }
     }
 
     @Override
-    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-        if (busy || over || in.readableBytes() < LENGTH_BYTES) {
+    void receive(ChannelHandlerContext ctx, ByteBuf in) {
+        if (busy || in.readableBytes() < 2 * LENGTH_BYTES) {
             return;
         }
         int length = in.getInt(in.readerIndex());
-        if (length < 0 || length > LONGEST_TOKEN) {
-            refuse(ctx, "it does not speak Kerberos, or is no Pinfold server");
+        if (optional && in.getInt(in.readerIndex() + LENGTH_BYTES) != TICKET_HEADER + length - Integer.BYTES) {
+            succeed(ctx);
+        } else if (length < 0 || length > LONGEST_TOKEN) {
+            refuse(ctx, "it does not use Kerberos, or is not a Pinfold server");
         } else if (in.readableBytes() >= LENGTH_BYTES + length) {
+            optional = false;
             byte[] token = new byte[length];
             in.skipBytes(LENGTH_BYTES).readBytes(token);
             step(ctx, token);
@@ -80,11 +81,11 @@ final class PeerKerberosHandler extends ByteToMessageDecoder {
 
     private void answered(ChannelHandlerContext ctx, @Nullable List<byte[]> answers, @Nullable Throwable failure) {
         busy = false;
-        if (over) {
+        if (isOver()) {
             return;
         }
         if (answers == null) {
-            refuse(ctx, "no proof with Kerberos: " + (failure == null ? "" : KerberosTickets.reason(failure)));
+            refuse(ctx, "Kerberos authentication failed: " + (failure == null ? "" : KerberosTickets.reason(failure)));
             return;
         }
         for (byte[] answer : answers) {
@@ -96,13 +97,11 @@ final class PeerKerberosHandler extends ByteToMessageDecoder {
             decodeRest(ctx);
             return;
         }
-        end();
         if (!dialled) {
             ctx.channel().attr(HOST).set(proof.host());
         }
         ctx.pipeline().addAfter(ctx.name(), null, new PeerAuthenticator(secret, dialled, onRefusal, onProof));
-        ctx.fireChannelActive();
-        ctx.pipeline().remove(this); // which passes on what was received already
+        succeed(ctx);
     }
 
     private void decodeRest(ChannelHandlerContext ctx) {
@@ -111,30 +110,5 @@ final class PeerKerberosHandler extends ByteToMessageDecoder {
         } catch (Exception e) {
             refuse(ctx, e.toString());
         }
-    }
-
-    private void end() {
-        over = true;
-        if (deadline != null) {
-            deadline.cancel(false);
-        }
-    }
-
-    private void refuse(ChannelHandlerContext ctx, String reason) {
-        if (!over) {
-            end();
-            onRefusal.accept(reason);
-            ctx.close();
-        }
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        refuse(ctx, String.valueOf(cause.getMessage()));
-    }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
-        refuse(ctx, "the connection ended before it proved with Kerberos who it is: perhaps it does not use it");
     }
 }

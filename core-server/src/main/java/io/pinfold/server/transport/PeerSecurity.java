@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.pinfold.server.kerberos.KerberosMembers;
+import io.pinfold.server.kerberos.MemberProof;
 import io.pinfold.tls.netty.CertificateNames;
 import io.pinfold.tls.netty.ReloadingSslContext;
 import io.pinfold.tls.netty.TlsReadyHandler;
@@ -57,11 +58,10 @@ public record PeerSecurity(
         }
         KerberosMembers members = kerberos;
         if (members != null) {
-            pipeline.addLast(new PeerKerberosHandler(
-                    to == null ? members.called() : members.calling(to.getHostString()),
-                    to != null,
-                    onRefusal,
-                    onProof));
+            MemberProof proof = to == null ? members.called() : members.calling(to);
+            if (proof != null) {
+                pipeline.addLast(new PeerKerberosHandler(proof, to != null, members.isRequired(), onRefusal, onProof));
+            }
         } else if (secret.length > 0) {
             pipeline.addLast(new PeerAuthenticator(secret, to != null, onRefusal, onProof));
         }
@@ -75,7 +75,12 @@ public record PeerSecurity(
             return new HostProof("certificate", host -> CertificateNames.match(certificate, host));
         }
         String host = PeerKerberosHandler.hostOf(link.channel());
-        return host == null ? null : new HostProof("Kerberos principal", host::equalsIgnoreCase);
+        return host == null ? null : new HostProof("Kerberos principal", name -> host.equalsIgnoreCase(nameOf(name)));
+    }
+
+    /** {@return the name of a host in Kerberos principals} The first call for a host only starts to resolve its canonical name. */
+    String nameOf(String host) {
+        return kerberos == null ? host : kerberos.nameOf(host);
     }
 
     /** Reads keys and certificates again if they changed. Blocks. */

@@ -41,7 +41,7 @@ class PeerAuthenticatorTest {
 
         converse(dialled, accepted);
 
-        assertEquals(List.of("it has another secret"), accepted.events.subList(0, 1));
+        assertEquals(List.of("it has a different secret"), accepted.events.subList(0, 1));
         assertFalse(accepted.channel.isOpen());
         assertFalse(dialled.events.contains("active"));
     }
@@ -53,7 +53,7 @@ class PeerAuthenticatorTest {
 
         accepted.channel.writeInbound(Unpooled.wrappedBuffer(new byte[200]));
 
-        assertEquals(List.of("it has no secret, or is no Pinfold server"), accepted.events);
+        assertEquals(List.of("it has no secret, or is not a Pinfold server"), accepted.events);
         assertFalse(accepted.channel.isOpen());
     }
 
@@ -65,7 +65,7 @@ class PeerAuthenticatorTest {
             accepted.channel.writeInbound(said);
         }
 
-        assertEquals(List.of("it has another secret"), accepted.events);
+        assertEquals(List.of("it has a different secret"), accepted.events);
     }
 
     @Test

@@ -31,7 +31,7 @@ class CertificateLoginTest {
 
             RawHttp alice = RawHttp.encrypted(port, TLS.resolve("alice.pem"));
             assertThrows(IOException.class, () -> alice.get("/livez"));
-            List<String> lines = audit.with("does not include its address 127.0.0.1");
+            List<String> lines = audit.with("does not contain its address 127.0.0.1");
             assertEquals(1, lines.size());
             assertTrue(lines.get(0).startsWith("ip=127.0.0.1\toperation=authenticate\tscheme=tls\t"), lines::toString);
         }
