@@ -62,7 +62,7 @@ final class OperatorServices {
         this.member = new AdminHttpServer.Member() {
             @Override
             public <T> CompletableFuture<T> ask(BiFunction<EngineView, Long, T> question) {
-                return node.ask(engine -> question.apply(engine.inspect(), node.nowNanos()));
+                return node.askLater(engine -> question.apply(engine.inspect(), node.nowNanos()));
             }
         };
         DataDirectoryScanner scanner = new DataDirectoryScanner(config.dataDir(), config.dataLogDir());

@@ -147,6 +147,19 @@ class LimitsTest {
         }
     }
 
+    @Test
+    void aClientThatHoldsTooMuchMemoryIsCountedAndLogged() throws Exception {
+        try (ServerWords words = new ServerWords();
+                PinfoldServer server = PinfoldServer.start(standalone().withConnectionMemory(MIB));
+                RawClient client = new RawClient(server.clientPort())) {
+            assertEquals(0, client.call(new Request.SetData("/", VALUE, -1)));
+
+            client.send(new Request.MultiRead(Collections.nCopies(300, new Request.GetData("/", false))));
+
+            assertRejected(server, words, "connection_memory");
+        }
+    }
+
     /** {@return how many znodes fit} */
     private static int fill(PinfoldClient client, String prefix) throws InterruptedException {
         for (int i = 0; i < 1000; i++) {

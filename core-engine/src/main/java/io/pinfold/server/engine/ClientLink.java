@@ -32,6 +32,11 @@ public interface ClientLink {
         return false;
     }
 
+    /** {@return whether the admin port opened it for an operator, who needs a session even at the session limit} */
+    default boolean isOperator() {
+        return false;
+    }
+
     /** Takes the next step of a SASL login. */
     default SaslStep sasl(byte[] token) {
         return SaslStep.NONE;

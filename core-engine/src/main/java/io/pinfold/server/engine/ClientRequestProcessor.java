@@ -188,7 +188,7 @@ final class ClientRequestProcessor {
             handshakes.reject(connection, request.sessionId());
         } else if (request.readOnly() && leaderChannel.isReadOnly() && isReadable(request)) {
             handshakes.welcomeToReadsOnly(connection, request.sessionId());
-        } else if (request.sessionId() == 0 && tree.sessions().size() >= options.maxSessions()) {
+        } else if (request.sessionId() == 0 && tree.sessions().size() >= options.maxSessions() && !connection.link.isOperator()) {
             limits.reject(Limit.SESSIONS);
             latencies.connectionRejected();
             replies.close(connection, "the session limit of " + options.maxSessions() + " is reached");

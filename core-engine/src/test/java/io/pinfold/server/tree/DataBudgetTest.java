@@ -3,6 +3,7 @@ package io.pinfold.server.tree;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
@@ -14,6 +15,7 @@ import io.pinfold.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -130,6 +132,21 @@ class DataBudgetTest {
 
         assertTrue(write(multi(held, new Request.SetData("/queue/item", new byte[1500], -1))));
         assertFalse(write(multi(held, create("/queue/more", 0, CreateMode.PERSISTENT))));
+    }
+
+    @Test
+    void otherRejectionsNameTheirLimit() {
+        TxnPreparer strict = new TxnPreparer(
+                tree, tree.lastZxid(), new TxnPreparerOptions(Authorizer.OPEN, true, 400, true, false, quota -> {}));
+        Function<Request, Limit> limitOf = request -> strict.prepare(request, session, 1, 0).limit();
+
+        assertEquals(Limit.TRANSACTION_SIZE, limitOf.apply(create("/a", 400, CreateMode.PERSISTENT)));
+        assertEquals(Limit.TRANSACTION_SIZE, limitOf.apply(multi(create("/a", 200, CreateMode.PERSISTENT), create("/b", 200, CreateMode.PERSISTENT))));
+        assertNull(limitOf.apply(create("/" + "a".repeat(200), 0, CreateMode.EPHEMERAL)));
+        assertEquals(Limit.EPHEMERALS, limitOf.apply(create("/" + "b".repeat(200), 0, CreateMode.EPHEMERAL)));
+        assertNull(limitOf.apply(delete("/missing")));
+        strict.diskSpaceLow(true);
+        assertEquals(Limit.DISK, limitOf.apply(create("/a", 0, CreateMode.PERSISTENT)));
     }
 
     @Test

@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Answer {
     private static final int PART_CHARS = 32 * 1024;
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** Requests the next slice. If the node loop did that itself, it would not read its sockets in between. */
-    private static final Executor BETWEEN_SLICES = AnswerThread.create();
+    private static final Executor SLOW_WORK = AnswerThread.create();
 
     private final AdminHttpServer.Member member;
     private final StringWriter text = new StringWriter();
@@ -95,7 +94,7 @@ public final class Answer {
     /** Computes something slow on another thread, and goes on with the result. */
     <T> void await(Supplier<T> slow, Consumer<T> step) {
         later(() -> {
-            CompletableFuture<T> result = CompletableFuture.supplyAsync(slow, BETWEEN_SLICES);
+            CompletableFuture<T> result = CompletableFuture.supplyAsync(slow, SLOW_WORK);
             awaited = result;
             later(() -> step.accept(result.join()));
         });
@@ -113,8 +112,7 @@ public final class Answer {
             text.getBuffer().setLength(0);
             return CompletableFuture.completedFuture(part);
         }
-        return awaited.thenComposeAsync(done -> member.ask((view, now) -> slice()), BETWEEN_SLICES)
-                .thenComposeAsync(Answer::next, BETWEEN_SLICES);
+        return awaited.thenCompose(done -> member.ask((view, now) -> slice())).thenCompose(Answer::next);
     }
 
     private Answer slice() {

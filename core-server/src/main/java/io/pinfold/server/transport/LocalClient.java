@@ -190,6 +190,11 @@ public final class LocalClient implements ServerConnection, FrameDecoder.FrameCo
         }
 
         @Override
+        public boolean isOperator() {
+            return true;
+        }
+
+        @Override
         public List<AuthId> proven() {
             return proven;
         }
