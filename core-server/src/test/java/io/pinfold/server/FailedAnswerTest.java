@@ -16,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class FailedAnswerTest {
@@ -37,7 +36,7 @@ class FailedAnswerTest {
             ClientAcceptor acceptor = new ClientAcceptor(
                     node,
                     ServerConfigMapper.clients(config),
-                    (word, view, now) -> CompletableFuture.failedFuture(new IllegalStateException("a test's")),
+                    (word, view, now) -> channel -> channel.pipeline().fireExceptionCaught(new IllegalStateException("a test's")),
                     config.security().logins());
             node.start(new Engine(
                     ServerConfigMapper.engine(config, storage.metadata().sessionKey()),
