@@ -247,7 +247,7 @@ class TakeoverTest {
     @Test
     void serverThatWasKilledRightAfterTheTakeoverDecidesAlone() throws Exception {
         ServerConfig config = copy();
-        new TakeoverFile(LAST, Set.of(SESSION)).write(dir.resolve("copy"));
+        new TakeoverFile(LAST, Set.of(SESSION), null).write(dir.resolve("copy"));
 
         for (int start = 0; start < 2; start++) {
             try (PinfoldServer server = PinfoldServer.start(config)) {
@@ -266,7 +266,7 @@ class TakeoverTest {
 
     @Test
     void fileOfTheTakeoverIsReadAsItWasWritten() throws Exception {
-        TakeoverFile written = new TakeoverFile(0x1f_0004_a2c1L, Set.of(SESSION, -1L));
+        TakeoverFile written = new TakeoverFile(0x1f_0004_a2c1L, Set.of(SESSION, -1L), null);
         written.write(dir);
 
         assertEquals(written, TakeoverFile.read(dir));

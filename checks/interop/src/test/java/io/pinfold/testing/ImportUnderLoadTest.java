@@ -5,7 +5,6 @@ import static org.apache.zookeeper.ZooDefs.Ids.READ_ACL_UNSAFE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.pinfold.server.migration.ProgressListener;
 import io.pinfold.server.migration.ZooKeeperDirectory;
 import io.pinfold.server.migration.ZooKeeperState;
 import java.nio.file.Path;
@@ -55,7 +54,7 @@ class ImportUnderLoadTest {
                 for (int i = 0; i < 3; i++) {
                     change(theirs);
                 }
-                ZooKeeperState state = ZooKeeperDirectory.at(dir, dir).read(ProgressListener.NONE);
+                ZooKeeperState state = ZooKeeperDirectory.at(dir, dir).read(moved -> {});
                 Map<String, String> imported = new TreeMap<>();
                 state.toDataTree(new byte[0])
                         .forEach(node -> imported.put(node.path(), SnapshottingZooKeeper.describe(node)));

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.pinfold.Acl;
-import io.pinfold.server.migration.ProgressListener;
 import io.pinfold.server.migration.ZooKeeperDirectory;
 import io.pinfold.server.migration.ZooKeeperState;
 import io.pinfold.server.tree.DataTree;
@@ -102,7 +101,7 @@ class ImportWhileWritingTest {
         theirs.takeSnapshot("", () -> client.setACL("/a", CREATOR_ALL_ACL, -1));
         Files.delete(dir.resolve("version-2/log.1"));
 
-        ZooKeeperState state = ZooKeeperDirectory.at(dir, dir).read(ProgressListener.NONE);
+        ZooKeeperState state = ZooKeeperDirectory.at(dir, dir).read(moved -> {});
 
         assertEquals(
                 List.of("Znodes whose access control list is missing in ZooKeeper's files: 1, for example /a."
@@ -162,7 +161,7 @@ class ImportWhileWritingTest {
         TreeBuilder builder = new TreeBuilder();
         new DataTree().forEach(builder::node);
         builder.node(new ZnodeState("/ttl", null, Acl.OPEN, NodeKind.TTL, 0, 60_000, 1, 1, 1, 1, 1, 0, 0, 0));
-        List<String> warnings = ZooKeeperDirectory.write(builder.build(1), dir, bytes -> ProgressListener.NONE);
+        List<String> warnings = ZooKeeperDirectory.write(builder.build(1), dir, bytes -> written -> {});
         start();
 
         assertNull(client.exists("/ttl", false));
@@ -177,7 +176,7 @@ class ImportWhileWritingTest {
     }
 
     private Map<String, String> imported() throws Exception {
-        ZooKeeperState state = ZooKeeperDirectory.at(dir, dir).read(ProgressListener.NONE);
+        ZooKeeperState state = ZooKeeperDirectory.at(dir, dir).read(moved -> {});
         Map<String, String> znodes = new TreeMap<>();
         state.toDataTree(new byte[0]).forEach(node -> znodes.put(node.path(), SnapshottingZooKeeper.describe(node)));
         return znodes;

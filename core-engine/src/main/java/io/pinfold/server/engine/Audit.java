@@ -17,12 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Writes the audit log of this member's clients, with Apache ZooKeeper's names. A change is logged when it is answered, or when
  * its connection closes before that. The log contains neither passwords nor their hashes. Confined to the node loop.
  */
-final class Audit {
-    private final Effects effects;
-
-    Audit(Effects effects) {
-        this.effects = effects;
-    }
+record Audit(Effects effects) {
 
     // ---- changes ----
 

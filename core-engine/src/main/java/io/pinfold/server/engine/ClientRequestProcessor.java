@@ -52,12 +52,12 @@ final class ClientRequestProcessor {
     /** When the leader was last told that the clients of paused connections are alive. */
     private long pausedToldNanos;
 
-    ClientRequestProcessor(EngineOptions options, DataTree tree, Latencies latencies, Limits limits, Effects effects) {
-        this.options = options;
-        this.effects = effects;
-        this.tree = tree;
-        this.latencies = latencies;
-        this.limits = limits;
+    ClientRequestProcessor(EngineContext context) {
+        this.options = context.options();
+        this.effects = context.effects();
+        this.tree = context.tree();
+        this.latencies = context.latencies();
+        this.limits = context.limits();
         this.audit = new Audit(effects);
         this.outstanding = new OutstandingRequests(options);
         this.replies = new ReplyBuffer(tree);
@@ -190,12 +190,12 @@ final class ClientRequestProcessor {
             handshakes.welcomeToReadsOnly(connection, request.sessionId());
         } else if (request.sessionId() == 0 && tree.sessions().size() >= options.maxSessions() && !connection.link.isOperator()) {
             limits.reject(Limit.SESSIONS);
-            latencies.connectionRejected();
+            latencies.increment(Latencies.Event.CONNECTION_REJECTED);
             replies.close(connection, "the session limit of " + options.maxSessions() + " is reached");
         } else if (request.sessionId() == 0) {
             return new PendingRequest(Kind.CREATE_SESSION, connection, 0, null, heapBytes());
         } else if (handshakes.isKnown(request)) {
-            latencies.sessionContinued();
+            latencies.increment(Latencies.Event.SESSION_CONTINUED);
             PendingRequest pending = new PendingRequest(Kind.ATTACH, connection, 0, null, heapBytes());
             pending.sessionId = request.sessionId();
             return pending;

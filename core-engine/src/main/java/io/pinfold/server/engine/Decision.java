@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param sessionId the session of the request
  * @param bytes what the entry takes
  */
-record Decision(
+public record Decision(
         long zxid,
         boolean logged,
         ErrorCode refusal,
@@ -35,7 +35,7 @@ record Decision(
         return new Decision(zxid, false, ErrorCode.OK, null, sessionId, 0);
     }
 
-    static Decision refused(long zxid, ErrorCode refusal, long sessionId) {
+    public static Decision refused(long zxid, ErrorCode refusal, long sessionId) {
         return new Decision(zxid, false, refusal, null, sessionId, 0);
     }
 }

@@ -47,10 +47,7 @@ final class DecisionSender {
         } else if (link != null) {
             flush(); // the decision that opened the session may be among those of this turn
             scratch.reset();
-            scratch.writeByte(ForwardingCodec.SESSION_MOVED);
-            scratch.writeLong(sessionId);
-            scratch.writeLong(connection);
-            scratch.writeString(reason);
+            ForwardingCodec.writeSessionMoved(scratch, sessionId, connection, reason);
             link.send(scratch.array(), scratch.size());
         }
     }
@@ -60,9 +57,7 @@ final class DecisionSender {
         PeerLink link = links.get(member);
         if (link != null) {
             scratch.reset();
-            scratch.writeByte(ForwardingCodec.CATCH_UP);
-            scratch.writeLong(replica.epoch());
-            scratch.writeLong(replica.lastZxid());
+            ForwardingCodec.writeCatchUp(scratch, replica.epoch(), replica.lastZxid());
             link.send(scratch.array(), scratch.size());
         }
     }

@@ -29,11 +29,11 @@ public final class EngineView {
     private final DataTree tree;
     private final ClientRequestProcessor processor;
 
-    EngineView(Engine engine, EngineOptions options, Replica replica, DataTree tree, ClientRequestProcessor processor) {
+    EngineView(Engine engine, EngineContext context, ClientRequestProcessor processor) {
         this.engine = engine;
-        this.options = options;
-        this.replica = replica;
-        this.tree = tree;
+        this.options = context.options();
+        this.replica = context.replica();
+        this.tree = context.tree();
         this.processor = processor;
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param request the requested change; null for other kinds
  * @param identities the identities of the client
  */
-record ForwardedRequest(
+public record ForwardedRequest(
         PendingRequest.Kind kind,
         int member,
         long seq,

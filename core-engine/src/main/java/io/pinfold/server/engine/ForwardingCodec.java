@@ -1,7 +1,9 @@
 package io.pinfold.server.engine;
 
+import io.pinfold.AuthId;
 import io.pinfold.ErrorCode;
 import io.pinfold.OpResult;
+import io.pinfold.server.engine.PendingRequest.Kind;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
@@ -27,42 +29,27 @@ import org.jspecify.annotations.Nullable;
  *
  * Requests of kind 6 (the client is alive) and 7 (end the session) get no decision.
  */
-final class ForwardingCodec {
-    static final int REQUESTS = 32;
-    static final int DECISIONS = 33;
-    static final int SESSIONS = 34;
+public final class ForwardingCodec {
+    public static final int REQUESTS = 32;
+    public static final int DECISIONS = 33;
+    public static final int SESSIONS = 34;
     static final int CATCH_UP = 35;
     static final int SESSION_MOVED = 36;
-
-    static final int TOUCH = 6;
-    static final int EXPIRE = 7;
 
     private ForwardingCodec() {}
 
     static void writeRequest(JuteWriter out, ForwardedRequest request) {
-        writeRequest(
-                out,
-                request.kind().number,
-                request.seq(),
-                request.connection(),
-                request.sessionId(),
-                request.xid(),
-                request.timeoutMillis());
-        if (request.kind() == PendingRequest.Kind.WRITE && request.request() != null) {
+        out.writeByte(request.kind().number);
+        out.writeLong(request.seq());
+        out.writeLong(request.connection());
+        out.writeLong(request.sessionId());
+        out.writeInt(request.xid());
+        out.writeInt(request.timeoutMillis());
+        if (request.kind() == Kind.WRITE && request.request() != null) {
             out.writeInt(request.request().opCode().number());
             request.request().write(out);
             ReplyFieldCodec.writeAuthIds(out, request.identities());
         }
-    }
-
-    static void writeRequest(
-            JuteWriter out, int kind, long seq, long connection, long sessionId, int xid, int timeoutMillis) {
-        out.writeByte(kind);
-        out.writeLong(seq);
-        out.writeLong(connection);
-        out.writeLong(sessionId);
-        out.writeInt(xid);
-        out.writeInt(timeoutMillis);
     }
 
     static void writeSessions(JuteWriter out, long epoch, List<SessionClaim> claims) {
@@ -86,7 +73,30 @@ final class ForwardingCodec {
         return claims;
     }
 
-    static Request readRequest(JuteReader in) throws MalformedFrameException {
+    /** Reads the next request in a frame from a member. */
+    public static ForwardedRequest readRequest(JuteReader in, int member) throws MalformedFrameException {
+        int number = in.readByte();
+        long seq = in.readLong();
+        long connection = in.readLong();
+        long sessionId = in.readLong();
+        int xid = in.readInt();
+        int timeoutMillis = in.readInt();
+        Kind kind = kind(number);
+        Request change = kind == Kind.WRITE ? readChange(in) : null;
+        List<AuthId> ids = kind == Kind.WRITE ? ReplyFieldCodec.readAuthIds(in) : List.of();
+        return new ForwardedRequest(kind, member, seq, connection, sessionId, xid, timeoutMillis, change, ids);
+    }
+
+    private static Kind kind(int number) throws MalformedFrameException {
+        for (Kind kind : Kind.values()) {
+            if (kind.number == number && kind.needsLeader()) {
+                return kind;
+            }
+        }
+        throw new MalformedFrameException("a peer forwarded a request of the unknown kind " + number);
+    }
+
+    private static Request readChange(JuteReader in) throws MalformedFrameException {
         int number = in.readInt();
         OpCode op = OpCode.of(number);
         if (op == null || !op.isWrite()) {
@@ -95,7 +105,20 @@ final class ForwardingCodec {
         return RequestCodec.read(op, in);
     }
 
-    static void writeDecision(JuteWriter out, long seq, Decision decision) {
+    public static void writeCatchUp(JuteWriter out, long epoch, long zxid) {
+        out.writeByte(CATCH_UP);
+        out.writeLong(epoch);
+        out.writeLong(zxid);
+    }
+
+    public static void writeSessionMoved(JuteWriter out, long sessionId, long connection, String reason) {
+        out.writeByte(SESSION_MOVED);
+        out.writeLong(sessionId);
+        out.writeLong(connection);
+        out.writeString(reason);
+    }
+
+    public static void writeDecision(JuteWriter out, long seq, Decision decision) {
         out.writeLong(seq);
         out.writeLong(decision.zxid());
         out.writeLong(decision.sessionId());

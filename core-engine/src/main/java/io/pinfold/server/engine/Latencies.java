@@ -1,6 +1,8 @@
 package io.pinfold.server.engine;
 
-import java.util.ArrayDeque;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.HdrHistogram.Histogram;
 
@@ -12,56 +14,89 @@ public final class Latencies {
     private static final long LONGEST_MICROS = 600_000_000;
     private static final int NANOS_PER_MICRO = 1000;
 
-    /** The transactions that one turn proposed. */
-    private record Proposed(long lastZxid, long atNanos) {}
+    /** What is timed. */
+    public enum Timer {
+        /** From the arrival of a read to its answer. */
+        READ,
+        /** From the arrival of a change to its answer. */
+        UPDATE,
+        /** Entries wait for the disk thread. */
+        QUEUE,
+        /** Writing entries and calling fsync. */
+        FORCE,
+        /** From a leader's proposal to its commit. */
+        QUORUM,
+        /** Applying a transaction to the tree and queueing the watch events. */
+        APPLY,
+        /** A turn of the node loop. */
+        TURN,
+        /** From the loss of a leader until the next one is known. */
+        ELECTION,
+        /** Writing a snapshot. */
+        SNAPSHOT
+    }
 
-    private final Histogram reads = histogram();
-    private final Histogram updates = histogram();
-    private final Histogram forces = histogram();
-    private final Histogram quorums = histogram();
-    private final Histogram turns = histogram();
-    private final Histogram queues = histogram();
-    private final Histogram applies = histogram();
-    private final Histogram elections = histogram();
-    private final Histogram snapshots = histogram();
+    /** What is counted. */
+    public enum Event {
+        /** This member expired a session as the leader. */
+        SESSION_EXPIRED,
+        /** A client wanted to continue its session here. */
+        SESSION_CONTINUED,
+        /** Another member asked this leader whether a client may continue its session. */
+        SESSION_CONTINUED_ELSEWHERE,
+        /** A connection was refused because of a limit. */
+        CONNECTION_REJECTED,
+        /** This member began to look for a leader. */
+        LEADER_SEARCH
+    }
+
+    private final Map<Timer, Histogram> times = new EnumMap<>(Timer.class);
+    private final Map<Event, Long> counts = new EnumMap<>(Event.class);
     private LongSupplier clock = () -> 0;
-    private final ArrayDeque<Proposed> underWay = new ArrayDeque<>();
+    private final EntryWaits underWay = new EntryWaits();
+    private final LongConsumer quorumWaited = nanos -> record(Timer.QUORUM, nanos);
     private long lastProposed;
     private long proposed;
     private long committed;
-    private long expired;
-    private long rejected;
-    private long continued;
-    private long continuedElsewhere;
-    private long searches;
     /** Since when this member knows no leader; -1 while it knows one. */
     private long searchingSinceNanos = -1;
 
     private final SizeStats proposals = new SizeStats();
     private long leadingSinceNanos = -1;
 
-    Latencies() {}
-
-    private static Histogram histogram() {
-        return new Histogram(LONGEST_MICROS, 2);
+    Latencies() {
+        for (Timer timer : Timer.values()) {
+            times.put(timer, new Histogram(LONGEST_MICROS, 2));
+        }
     }
 
-    private static void add(Histogram histogram, long nanos) {
-        histogram.recordValue(Math.min(Math.max(nanos, 0) / NANOS_PER_MICRO, LONGEST_MICROS));
+    /** {@return the durations that were recorded} */
+    public Histogram times(Timer timer) {
+        return times.get(timer);
     }
 
-    void answered(boolean update, long nanos) {
-        add(update ? updates : reads, nanos);
+    /** Records one duration. */
+    public void record(Timer timer, long nanos) {
+        times(timer).recordValue(Math.min(Math.max(nanos, 0) / NANOS_PER_MICRO, LONGEST_MICROS));
+    }
+
+    /** {@return how often something happened} */
+    public long count(Event event) {
+        return counts.getOrDefault(event, 0L);
+    }
+
+    /** Counts one event. */
+    public void increment(Event event) {
+        counts.merge(event, 1L, Long::sum);
     }
 
     /** The proposals of one turn count as one. */
     void proposed(long lastZxid, long nowNanos) {
         leadingSinceNanos = leadingSinceNanos < 0 ? nowNanos : leadingSinceNanos;
-        Proposed latest = underWay.peekLast();
-        if (latest == null ? lastZxid > lastProposed : latest.lastZxid < lastZxid) {
+        if (lastZxid > lastProposed) {
             proposed += lastProposed >>> 32 == lastZxid >>> 32 ? lastZxid - lastProposed : 1;
             lastProposed = lastZxid;
-            underWay.add(new Proposed(lastZxid, nowNanos));
+            underWay.begin(lastZxid, nowNanos);
         }
     }
 
@@ -70,55 +105,18 @@ public final class Latencies {
         if (leadingSinceNanos >= 0 && bytes > 0) { // the first entry of an epoch is empty, and does not count
             proposals.add(bytes);
         }
-        for (Proposed oldest = underWay.peek(); oldest != null && oldest.lastZxid <= zxid; oldest = underWay.peek()) {
-            add(quorums, nowNanos - oldest.atNanos);
-            underWay.remove();
-        }
+        underWay.end(zxid, nowNanos, quorumWaited);
     }
 
     /** This member may have found a leader, or lost it. */
     void leader(boolean known, long nowNanos) {
         if (known && searchingSinceNanos >= 0) {
-            add(elections, nowNanos - searchingSinceNanos);
+            record(Timer.ELECTION, nowNanos - searchingSinceNanos);
             searchingSinceNanos = -1;
         } else if (!known && searchingSinceNanos < 0) {
-            searches++;
+            increment(Event.LEADER_SEARCH);
             searchingSinceNanos = nowNanos;
         }
-    }
-
-    void sessionExpired() {
-        expired++;
-    }
-
-    /** A client wants to continue its session here. */
-    void sessionContinued() {
-        continued++;
-    }
-
-    /** A client wants to continue its session at another member, which asks this leader. */
-    void sessionContinuedElsewhere() {
-        continuedElsewhere++;
-    }
-
-    /** {@return how often a client wanted to continue its session here} */
-    public long continued() {
-        return continued;
-    }
-
-    /** {@return how often another member asked this one whether a client may continue its session} */
-    public long continuedElsewhere() {
-        return continuedElsewhere;
-    }
-
-    /** A connection was refused because of a limit. */
-    public void connectionRejected() {
-        rejected++;
-    }
-
-    /** A snapshot was written. */
-    public void snapshotTaken(long nanos) {
-        add(snapshots, nanos);
     }
 
     void noLeader() {
@@ -137,22 +135,7 @@ public final class Latencies {
     }
 
     void applied(long begunNanos) {
-        add(applies, clock.getAsLong() - begunNanos);
-    }
-
-    /** Entries waited so long for the disk thread. */
-    public void queued(long nanos) {
-        add(queues, nanos);
-    }
-
-    /** The disk thread took so long to write entries and to call fsync. */
-    public void forced(long nanos) {
-        add(forces, nanos);
-    }
-
-    /** A turn of the node loop took so long. */
-    public void turned(long nanos) {
-        add(turns, nanos);
+        record(Timer.APPLY, clock.getAsLong() - begunNanos);
     }
 
     /** {@return the number of entries that this member proposed as the leader} */
@@ -179,70 +162,11 @@ public final class Latencies {
         return committed;
     }
 
-    /** {@return the time from the arrival of a read to its answer} */
-    public Histogram reads() {
-        return reads;
-    }
-
-    /** {@return the time from the arrival of a change to its answer} */
-    public Histogram updates() {
-        return updates;
-    }
-
     /** {@return a percentile of the time of an fsync of the log, in milliseconds; 0 before the first} */
     public double forceMillis(double percentile) {
+        Histogram forces = times(Timer.FORCE);
         return forces.getTotalCount() == 0
                 ? 0
                 : forces.getValueAtPercentile(percentile) * (double) NANOS_PER_MICRO / 1_000_000;
-    }
-
-    /** {@return the time to write entries and to call fsync} */
-    public Histogram forces() {
-        return forces;
-    }
-
-    /** {@return the time from a leader's proposal to its commit} */
-    public Histogram quorums() {
-        return quorums;
-    }
-
-    /** {@return the time that entries wait for the disk thread} */
-    public Histogram queues() {
-        return queues;
-    }
-
-    /** {@return the time to apply a transaction to the tree and to queue the watch events} */
-    public Histogram applies() {
-        return applies;
-    }
-
-    /** {@return the time from the loss of a leader until the next one is known} */
-    public Histogram elections() {
-        return elections;
-    }
-
-    /** {@return how often this member knew no leader} */
-    public long searches() {
-        return searches;
-    }
-
-    /** {@return the time to write a snapshot} */
-    public Histogram snapshots() {
-        return snapshots;
-    }
-
-    /** {@return the number of sessions that this member expired as the leader} */
-    public long expired() {
-        return expired;
-    }
-
-    /** {@return the number of connections that were refused because of a limit} */
-    public long rejected() {
-        return rejected;
-    }
-
-    /** {@return the time of a turn of the node loop} */
-    public Histogram turns() {
-        return turns;
     }
 }

@@ -1,18 +1,14 @@
 package io.pinfold.server.engine;
 
-import io.pinfold.AuthId;
 import io.pinfold.server.consensus.Message;
 import io.pinfold.server.consensus.MessageCodec;
 import io.pinfold.server.consensus.Replica;
 import io.pinfold.server.consensus.Role;
-import io.pinfold.server.engine.PendingRequest.Kind;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.Txn;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
-import io.pinfold.wire.ReplyFieldCodec;
-import io.pinfold.wire.Request;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +19,7 @@ import org.jspecify.annotations.Nullable;
  * node loop.
  */
 final class LeaderConnector {
-    private final EngineOptions options;
-    private final Effects effects;
-    private final Latencies latencies;
-    private final Limits limits;
+    private final EngineContext context;
     private final Replica replica;
     private final DataTree tree;
     private final TreeMap<Integer, PeerLink> links;
@@ -49,21 +42,10 @@ final class LeaderConnector {
     private long now;
     private long wallMillis;
 
-    LeaderConnector(
-            EngineOptions options,
-            Effects effects,
-            Latencies latencies,
-            Limits limits,
-            Replica replica,
-            DataTree tree,
-            TreeMap<Integer, PeerLink> links,
-            LeaderChannel channel) {
-        this.options = options;
-        this.effects = effects;
-        this.latencies = latencies;
-        this.limits = limits;
-        this.replica = replica;
-        this.tree = tree;
+    LeaderConnector(EngineContext context, TreeMap<Integer, PeerLink> links, LeaderChannel channel) {
+        this.context = context;
+        this.replica = context.replica();
+        this.tree = context.tree();
         this.links = links;
         this.channel = channel;
         this.recoveredZxid = replica.lastZxid();
@@ -164,9 +146,8 @@ final class LeaderConnector {
 
     private void lead() {
         Ages datedByLeaders = observeClock(replica.lastZxid(), wallMillis, !replica.servesAlone());
-        DecisionSender decisions = new DecisionSender(options.memberId(), replica, links, channel);
-        LocalLeader serving = new LocalLeader(
-                options, effects, latencies, limits, replica, tree, decisions, datedByLeaders, now, wallMillis);
+        DecisionSender decisions = new DecisionSender(context.options().memberId(), replica, links, channel);
+        LocalLeader serving = new LocalLeader(context, decisions, datedByLeaders, now, wallMillis);
         serving.diskSpaceLow(diskSpaceLow);
         leader = serving;
         remoteLeader = null;
@@ -215,8 +196,7 @@ final class LeaderConnector {
             case ForwardingCodec.SESSION_MOVED -> {
                 long sessionId = in.readLong();
                 long connection = in.readLong();
-                String reason = in.readString();
-                channel.sessionMoved(connection, sessionId, reason == null ? "" : reason);
+                channel.sessionMoved(connection, sessionId, in.readText());
             }
             default -> throw new MalformedFrameException("no frame between members has this type");
         }
@@ -224,33 +204,13 @@ final class LeaderConnector {
 
     private static void onRequests(LocalLeader leader, int peer, JuteReader in) throws MalformedFrameException {
         while (in.remaining() > 0) {
-            int number = in.readByte();
-            long seq = in.readLong();
-            long connection = in.readLong();
-            long sessionId = in.readLong();
-            int xid = in.readInt();
-            int timeoutMillis = in.readInt();
-            if (number == ForwardingCodec.TOUCH) {
-                leader.touch(peer, connection, sessionId);
-            } else if (number == ForwardingCodec.EXPIRE) {
-                leader.expireSession(sessionId);
-            } else {
-                Kind kind = kind(number);
-                Request request = kind == Kind.WRITE ? ForwardingCodec.readRequest(in) : null;
-                List<AuthId> ids = kind == Kind.WRITE ? ReplyFieldCodec.readAuthIds(in) : List.of();
-                leader.submit(
-                        new ForwardedRequest(kind, peer, seq, connection, sessionId, xid, timeoutMillis, request, ids));
+            ForwardedRequest request = ForwardingCodec.readRequest(in, peer);
+            switch (request.kind()) {
+                case TOUCH -> leader.touch(peer, request.connection(), request.sessionId());
+                case EXPIRE -> leader.expireSession(request.sessionId());
+                default -> leader.submit(request);
             }
         }
-    }
-
-    private static Kind kind(int number) throws MalformedFrameException {
-        for (Kind kind : Kind.values()) {
-            if (kind.number == number && kind.needsLeader()) {
-                return kind;
-            }
-        }
-        throw new MalformedFrameException("a peer forwarded a request of the unknown kind " + number);
     }
 
     private boolean isOfLeader(long epoch) {

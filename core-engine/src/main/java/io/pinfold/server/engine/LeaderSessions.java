@@ -32,19 +32,18 @@ final class LeaderSessions {
 
     /** @param proposer proposes a transaction */
     LeaderSessions(
-            EngineOptions options,
-            Replica replica,
-            DataTree tree,
+            EngineContext context,
             TxnPreparer preparer,
             DecisionSender decisions,
-            Latencies latencies,
             Function<Txn, Decision> proposer,
             long now) {
+        EngineOptions options = context.options();
+        DataTree tree = context.tree();
         this.self = options.memberId();
-        this.replica = replica;
+        this.replica = context.replica();
         this.preparer = preparer;
         this.decisions = decisions;
-        this.latencies = latencies;
+        this.latencies = context.latencies();
         this.proposer = proposer;
         this.begunNanos = now;
         this.returnedNanos = now;
@@ -80,7 +79,7 @@ final class LeaderSessions {
     /** Moves a session to a new connection. {@return OK, or why that is not possible} */
     ErrorCode attach(ForwardedRequest forwarded, long now) {
         if (forwarded.member() != self) {
-            latencies.sessionContinuedElsewhere();
+            latencies.increment(Latencies.Event.SESSION_CONTINUED_ELSEWHERE);
         }
         SessionLease lease = tracker.find(forwarded.sessionId());
         if (lease == null || lease.closing) {
@@ -167,7 +166,7 @@ final class LeaderSessions {
                 if (isAwaited(lease, now)) {
                     tracker.renew(lease, lease.timeoutNanos, returnedNanos);
                 } else {
-                    latencies.sessionExpired();
+                    latencies.increment(Latencies.Event.SESSION_EXPIRED);
                     end(lease, wallMillis);
                 }
             });

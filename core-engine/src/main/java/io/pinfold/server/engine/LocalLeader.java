@@ -55,22 +55,12 @@ final class LocalLeader implements LeaderEndpoint {
 
     private record Decided(ForwardedRequest request, Decision decision) {}
 
-    LocalLeader(
-            EngineOptions options,
-            Effects effects,
-            Latencies latencies,
-            Limits limits,
-            Replica replica,
-            DataTree tree,
-            DecisionSender decisions,
-            Ages ages,
-            long now,
-            long wallMillis) {
-        this.options = options;
-        this.effects = effects;
-        this.limits = limits;
-        this.replica = replica;
-        this.tree = tree;
+    LocalLeader(EngineContext context, DecisionSender decisions, Ages ages, long now, long wallMillis) {
+        this.options = context.options();
+        this.effects = context.effects();
+        this.limits = context.limits();
+        this.replica = context.replica();
+        this.tree = context.tree();
         this.decisions = decisions;
         this.ages = ages;
         this.now = now;
@@ -86,7 +76,7 @@ final class LocalLeader implements LeaderEndpoint {
         this.reconfiguration = new Reconfiguration(options.policy(), replica, tree);
         reconfiguration.showMembers();
         this.containers = new ContainerManager(tree, options.policy().removal(), now);
-        this.sessions = new LeaderSessions(options, replica, tree, preparer, decisions, latencies, this::propose, now);
+        this.sessions = new LeaderSessions(context, preparer, decisions, this::propose, now);
     }
 
     /** Sets the time, before anything is decided at that time. */

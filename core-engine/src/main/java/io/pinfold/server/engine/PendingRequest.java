@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * A request whose reply must wait: for the leader's decision and for the log, or for an earlier request of the same
  * connection. Confined to the node loop.
  */
-final class PendingRequest {
+public final class PendingRequest {
     /** The kind of request. The numbers are part of the protocol between members. */
-    enum Kind {
+    public enum Kind {
         /** A change. */
         WRITE(1),
         /** A read that must see everything committed until now. */
@@ -24,6 +24,10 @@ final class PendingRequest {
         CREATE_SESSION(4),
         /** Continues a session on this connection. */
         ATTACH(5),
+        /** A report that the client is alive. It gets no decision, so it is only forwarded and never waits. */
+        TOUCH(6),
+        /** Ends a session as if its client had been silent. It gets no decision either. */
+        EXPIRE(7),
         /** A read, which only waits for earlier requests. */
         READ(0),
         /** Credentials, whose answer only waits for earlier requests. */

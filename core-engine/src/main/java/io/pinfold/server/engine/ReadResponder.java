@@ -7,6 +7,7 @@ import io.pinfold.server.tree.Authorizer;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.Limit;
 import io.pinfold.server.tree.Znode;
+import io.pinfold.server.watch.Watch;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MultiReplyCodec;
 import io.pinfold.wire.ReplyBodyCodec;
@@ -81,9 +82,10 @@ final class ReadResponder {
             case GET_ALL_CHILDREN_NUMBER -> countDescendants(connection, xid, (Request.GetAllChildrenNumber) request);
             case GET_EPHEMERALS -> getEphemerals(connection, xid, (Request.GetEphemerals) request);
             case MULTI_READ -> multiRead(connection, xid, (Request.MultiRead) request);
-            case WHO_AM_I -> whoAmI(connection, xid);
+            case WHO_AM_I ->
+                replies.reply(connection, xid, out -> ReplyFieldCodec.writeAuthIds(out, Authentication.shown(asWhom)));
             case PING -> replies.reply(connection, Xid.PING, ErrorCode.OK);
-            case SYNC -> sync(connection, xid, (Request.Sync) request);
+            case SYNC -> replies.reply(connection, xid, out -> ReplyBodyCodec.writePath(out, request.path()));
             case ADD_WATCH -> watches.add(connection, xid, (Request.AddWatch) request);
             case CHECK_WATCHES -> watches.check(connection, xid, (Request.CheckWatches) request);
             case REMOVE_WATCHES -> watches.remove(connection, xid, (Request.RemoveWatches) request);
@@ -94,14 +96,8 @@ final class ReadResponder {
 
     private void getData(Connection connection, int xid, Request.GetData request) {
         Znode node = readable(connection, xid, request.path());
-        if (node == null) {
+        if (node == null || request.watch() && !watches.watch(connection, xid, request.path(), Watch.DATA)) {
             return;
-        }
-        if (request.watch()) {
-            if (refuseWatch(connection, xid, request.path())) {
-                return;
-            }
-            watches.watchData(connection, request.path());
         }
         int mark = replies.beginReply(connection, xid);
         writeData(connection.out, node);
@@ -124,11 +120,8 @@ final class ReadResponder {
             replies.reply(connection, xid, ErrorCode.NO_AUTH);
             return;
         }
-        if (request.watch()) {
-            if (refuseWatch(connection, xid, request.path())) {
-                return;
-            }
-            watches.watchData(connection, request.path());
+        if (request.watch() && !watches.watch(connection, xid, request.path(), Watch.DATA)) {
+            return;
         }
         if (node == null) {
             replies.reply(connection, xid, ErrorCode.NO_NODE);
@@ -141,14 +134,8 @@ final class ReadResponder {
 
     private void getChildren(Connection connection, int xid, String path, boolean watch, boolean withStat) {
         Znode node = readable(connection, xid, path);
-        if (node == null) {
+        if (node == null || watch && !watches.watch(connection, xid, path, Watch.CHILD)) {
             return;
-        }
-        if (watch) {
-            if (refuseWatch(connection, xid, path)) {
-                return;
-            }
-            watches.watchChildren(connection, path);
         }
         int mark = replies.beginReply(connection, xid);
         JuteWriter out = connection.out;
@@ -184,14 +171,6 @@ final class ReadResponder {
         return authorizer.permits(node.acl(), Acl.READ, identities);
     }
 
-    private boolean refuseWatch(Connection connection, int xid, String path) {
-        if (watches.isFull(connection, path)) {
-            replies.reply(connection, xid, ErrorCode.NO_ROOM);
-            return true;
-        }
-        return false;
-    }
-
     private void getAcl(Connection connection, int xid, Request.GetAcl request) {
         Znode node = tree.get(request.path());
         if (node == null) {
@@ -202,10 +181,8 @@ final class ReadResponder {
             replies.reply(connection, xid, ErrorCode.NO_AUTH);
             return;
         }
-        boolean whole = authorizer.permits(node.acl(), Acl.ADMIN, identities);
-        int mark = replies.beginReply(connection, xid);
-        ReplyBodyCodec.writeAcl(connection.out, whole ? node.acl() : masked(node.acl()), node);
-        connection.out.endFrame(mark);
+        List<Acl> shown = authorizer.permits(node.acl(), Acl.ADMIN, identities) ? node.acl() : masked(node.acl());
+        replies.reply(connection, xid, out -> ReplyBodyCodec.writeAcl(out, shown, node));
     }
 
     /** A client that may read an access list, but not change it, does not see hashes of passwords. */
@@ -222,19 +199,16 @@ final class ReadResponder {
     }
 
     private void countDescendants(Connection connection, int xid, Request.GetAllChildrenNumber request) {
-        if (readable(connection, xid, request.path()) == null) {
-            return;
+        if (readable(connection, xid, request.path()) != null) {
+            replies.reply(
+                    connection, xid, out -> ReplyBodyCodec.writeCount(out, tree.countDescendants(request.path())));
         }
-        int mark = replies.beginReply(connection, xid);
-        ReplyBodyCodec.writeCount(connection.out, tree.countDescendants(request.path()));
-        connection.out.endFrame(mark);
     }
 
     private void getEphemerals(Connection connection, int xid, Request.GetEphemerals request) {
         connection.addWork((long) LOOK_BYTES * tree.sessions().ephemeralCount(connection.sessionId));
-        int mark = replies.beginReply(connection, xid);
-        ReplyFieldCodec.writeStrings(connection.out, tree.ephemerals(connection.sessionId, request.prefix()));
-        connection.out.endFrame(mark);
+        List<String> paths = tree.ephemerals(connection.sessionId, request.prefix());
+        replies.reply(connection, xid, out -> ReplyFieldCodec.writeStrings(out, paths));
     }
 
     /** Limits the reply, because a small request can name a large znode many times. */
@@ -267,17 +241,5 @@ final class ReadResponder {
         } else {
             ReplyBodyCodec.writeNames(out, node);
         }
-    }
-
-    private void whoAmI(Connection connection, int xid) {
-        int mark = replies.beginReply(connection, xid);
-        ReplyFieldCodec.writeAuthIds(connection.out, Authentication.shown(identities));
-        connection.out.endFrame(mark);
-    }
-
-    private void sync(Connection connection, int xid, Request.Sync request) {
-        int mark = replies.beginReply(connection, xid);
-        ReplyBodyCodec.writePath(connection.out, request.path());
-        connection.out.endFrame(mark);
     }
 }

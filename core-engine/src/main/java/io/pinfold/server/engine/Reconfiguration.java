@@ -22,18 +22,7 @@ import org.jspecify.annotations.Nullable;
  * stricter: all new voters, and not only a quorum, must have every committed transaction. The client waits for this. Confined to
  * the node loop.
  */
-final class Reconfiguration {
-    private static final String CONFIG = "/zookeeper/config";
-
-    private final Policy policy;
-    private final Replica replica;
-    private final DataTree tree;
-
-    Reconfiguration(Policy policy, Replica replica, DataTree tree) {
-        this.policy = policy;
-        this.replica = replica;
-        this.tree = tree;
-    }
+record Reconfiguration(Policy policy, Replica replica, DataTree tree) {
 
     /**
      * Makes the members visible to clients if they are not, because they came with imported data. The members stay the same.
@@ -63,7 +52,7 @@ final class Reconfiguration {
         if (target == null) {
             return ErrorCode.BAD_ARGUMENTS;
         }
-        Znode config = tree.get(CONFIG);
+        Znode config = tree.get(DataTree.SYSTEM_CONFIG);
         if (config != null && !policy.authorizer().permits(config.acl(), Acl.WRITE, identities)) {
             return ErrorCode.NO_AUTH;
         }

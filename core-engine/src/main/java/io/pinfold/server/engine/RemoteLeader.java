@@ -1,5 +1,6 @@
 package io.pinfold.server.engine;
 
+import io.pinfold.server.engine.PendingRequest.Kind;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.wire.JuteWriter;
 import java.util.List;
@@ -40,9 +41,14 @@ final class RemoteLeader implements LeaderEndpoint {
 
     @Override
     public @Nullable Decision ask(ForwardedRequest request) {
-        beginRequests();
+        if (frame.size() == 0) {
+            frame.writeByte(ForwardingCodec.REQUESTS);
+            frame.writeLong(epoch);
+        }
         ForwardingCodec.writeRequest(frame, request);
-        flushIfLarge();
+        if (frame.size() > FLUSH_BYTES) {
+            flush();
+        }
         return null;
     }
 
@@ -51,33 +57,18 @@ final class RemoteLeader implements LeaderEndpoint {
     public void touch(Connection connection, long now) {
         if (now - connection.toldNanos >= connection.timeoutMillis * NANOS_PER_MILLI / 8) {
             connection.toldNanos = now;
-            report(ForwardingCodec.TOUCH, connection.number, connection.sessionId);
+            report(Kind.TOUCH, connection.number, connection.sessionId);
         }
     }
 
     @Override
     public boolean expireSession(long sessionId) {
-        report(ForwardingCodec.EXPIRE, 0, sessionId);
+        report(Kind.EXPIRE, 0, sessionId);
         return tree.sessions().contains(sessionId);
     }
 
-    private void report(int kind, long connection, long sessionId) {
-        beginRequests();
-        ForwardingCodec.writeRequest(frame, kind, 0, connection, sessionId, 0, 0);
-        flushIfLarge();
-    }
-
-    private void beginRequests() {
-        if (frame.size() == 0) {
-            frame.writeByte(ForwardingCodec.REQUESTS);
-            frame.writeLong(epoch);
-        }
-    }
-
-    private void flushIfLarge() {
-        if (frame.size() > FLUSH_BYTES) {
-            flush();
-        }
+    private void report(Kind kind, long connection, long sessionId) {
+        ask(new ForwardedRequest(kind, 0, 0, connection, sessionId, 0, 0, null, List.of()));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.pinfold.server.tree.DataTree;
 import io.pinfold.wire.JuteWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.function.Consumer;
 
 /**
  * Collects the replies and events of each connection until the end of the turn. Confined to the node loop.
@@ -35,6 +36,13 @@ final class ReplyBuffer {
     /** Begins a successful reply; the body follows, then {@link JuteWriter#endFrame}. {@return the frame's mark} */
     int beginReply(Connection connection, int xid) {
         return beginFrame(connection, xid, tree.lastZxid(), 0);
+    }
+
+    /** Sends a successful reply. The frequent reads use {@link #beginReply}, which allocates nothing. */
+    void reply(Connection connection, int xid, Consumer<JuteWriter> body) {
+        int mark = beginReply(connection, xid);
+        body.accept(connection.out);
+        connection.out.endFrame(mark);
     }
 
     /** Sends a reply without a body. */

@@ -21,31 +21,14 @@ import org.jspecify.annotations.Nullable;
  * Writes the replies to clients: writes are answered with their results, and reads by the {@link ReadResponder}. Confined to the node
  * loop.
  */
-final class RequestResponder {
-    private final DataTree tree;
-    private final ReplyBuffer replies;
-    private final ReadResponder reads;
-    private final Authentication authentication;
-    private final Handshakes handshakes;
-    private final Audit audit;
-    private final Latencies latencies;
-
-    RequestResponder(
-            DataTree tree,
-            ReplyBuffer replies,
-            ReadResponder reads,
-            Authentication authentication,
-            Handshakes handshakes,
-            Audit audit,
-            Latencies latencies) {
-        this.tree = tree;
-        this.replies = replies;
-        this.reads = reads;
-        this.authentication = authentication;
-        this.handshakes = handshakes;
-        this.audit = audit;
-        this.latencies = latencies;
-    }
+record RequestResponder(
+        DataTree tree,
+        ReplyBuffer replies,
+        ReadResponder reads,
+        Authentication authentication,
+        Handshakes handshakes,
+        Audit audit,
+        Latencies latencies) {
 
     /** {@return about how many bytes a read returns} */
     long replyBytes(@Nullable Request request) {
@@ -96,7 +79,7 @@ final class RequestResponder {
 
     private void note(
             Connection connection, @Nullable OpCode op, int xid, long arrivedNanos, boolean update, long now) {
-        latencies.answered(update, now - arrivedNanos);
+        latencies.record(update ? Latencies.Timer.UPDATE : Latencies.Timer.READ, now - arrivedNanos);
         connection.traffic.onAnswered(op, xid, tree.lastZxid(), arrivedNanos, now);
     }
 
@@ -120,7 +103,7 @@ final class RequestResponder {
         if (request instanceof Request.Multi multi) {
             MultiReplyCodec.write(out, multi.ops(), results);
         } else if (request instanceof Request.Reconfig) {
-            Znode config = tree.get("/zookeeper/config");
+            Znode config = tree.get(DataTree.SYSTEM_CONFIG);
             if (config != null) {
                 ReplyBodyCodec.writeData(out, config.data(), config);
             }

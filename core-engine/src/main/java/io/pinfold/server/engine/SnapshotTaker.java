@@ -96,14 +96,12 @@ final class SnapshotTaker {
         }
     }
 
-    void begin() {
-        if (capture == null && !committing) {
-            applied = 0;
-            appliedBytes = 0;
-            wanted = false;
-            effects.beginSnapshot(tree.lastZxid());
-            capture = tree.beginCapture();
-        }
+    private void begin() {
+        applied = 0;
+        appliedBytes = 0;
+        wanted = false;
+        effects.beginSnapshot(tree.lastZxid());
+        capture = tree.beginCapture();
     }
 
     /** Abandons the current snapshot, because another state replaced the tree. */
@@ -132,11 +130,10 @@ final class SnapshotTaker {
     }
 
     private void step() {
-        SnapshotCapture running = capture;
-        if (running == null || underWay >= BLOCKS_UNDER_WAY) {
+        if (capture == null || underWay >= BLOCKS_UNDER_WAY) {
             return;
         }
-        boolean more = running.step(ZNODES_PER_TURN, block);
+        boolean more = capture.step(ZNODES_PER_TURN, block);
         if (block.size() >= BLOCK_BYTES || !more) {
             handOver();
         }

@@ -39,20 +39,17 @@ final class StateMachine {
     private record Received(@Nullable DataTree tree, ClusterMembership membership) {}
 
     StateMachine(
-            DataTree tree,
-            Effects effects,
-            Replica replica,
+            EngineContext context,
             ClientRequestProcessor processor,
             LeaderConnector connector,
-            SnapshotTaker snapshots,
-            Latencies latencies) {
-        this.tree = tree;
-        this.effects = effects;
-        this.replica = replica;
+            SnapshotTaker snapshots) {
+        this.tree = context.tree();
+        this.effects = context.effects();
+        this.replica = context.replica();
         this.processor = processor;
         this.connector = connector;
         this.snapshots = snapshots;
-        this.latencies = latencies;
+        this.latencies = context.latencies();
     }
 
     void limitData(long bytes, LongFunction<DataTree> storedSnapshots) {

@@ -2,6 +2,7 @@ package io.pinfold.server.engine;
 
 import io.pinfold.wire.OpCode;
 import java.nio.ByteBuffer;
+import java.util.LongSummaryStatistics;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the requests and replies of a connection, and how long the replies take. Confined to the node loop. */
@@ -16,10 +17,7 @@ public final class TrafficStats {
     /** The statistics of all connections together. */
     private final SizeStats sizes;
 
-    private long answers;
-    private long sumMillis;
-    private long minMillis = Long.MAX_VALUE;
-    private long maxMillis;
+    private LongSummaryStatistics answerMillis = new LongSummaryStatistics();
 
     private @Nullable OpCode lastOp;
     private int lastXid = -1;
@@ -64,16 +62,12 @@ public final class TrafficStats {
         if (all != null) {
             all.onAnswered(op, xid, zxid, arrivedNanos, nowNanos);
         }
-        long millis = (nowNanos - arrivedNanos) / NANOS_PER_MILLI;
-        answers++;
-        sumMillis += millis;
-        minMillis = Math.min(minMillis, millis);
-        maxMillis = Math.max(maxMillis, millis);
+        lastMillis = (nowNanos - arrivedNanos) / NANOS_PER_MILLI;
+        answerMillis.accept(lastMillis);
         lastOp = op;
         lastXid = xid < 0 ? lastXid : xid;
         lastZxid = zxid;
         lastAnswerNanos = nowNanos;
-        lastMillis = millis;
     }
 
     /** Resets the statistics. */
@@ -85,10 +79,7 @@ public final class TrafficStats {
         if (all == null) {
             sizes.reset();
         }
-        answers = 0;
-        sumMillis = 0;
-        minMillis = Long.MAX_VALUE;
-        maxMillis = 0;
+        answerMillis = new LongSummaryStatistics();
         lastMillis = 0;
         lastOp = null;
         lastXid = -1;
@@ -121,17 +112,17 @@ public final class TrafficStats {
 
     /** {@return the shortest time to an answer, in milliseconds; 0 without answers} */
     public long minMillis() {
-        return answers == 0 ? 0 : minMillis;
+        return answerMillis.getCount() == 0 ? 0 : answerMillis.getMin();
     }
 
     /** {@return the mean time to an answer, in milliseconds; 0 without answers} */
     public double averageMillis() {
-        return answers == 0 ? 0 : (double) sumMillis / answers;
+        return answerMillis.getAverage();
     }
 
     /** {@return the longest time to an answer, in milliseconds} */
     public long maxMillis() {
-        return maxMillis;
+        return Math.max(0, answerMillis.getMax());
     }
 
     /** {@return the operation that was answered last; null before the first, or if the request was malformed} */

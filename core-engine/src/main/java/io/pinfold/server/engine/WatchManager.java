@@ -14,13 +14,13 @@ import io.pinfold.server.tree.Limit;
 import io.pinfold.server.tree.TreeListener;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.server.watch.EventSink;
+import io.pinfold.server.watch.Watch;
 import io.pinfold.server.watch.WatchIndex;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -74,11 +74,6 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
         return index;
     }
 
-    /** {@return whether the limit does not allow a watch on this path} */
-    boolean isFull(Connection connection, String path) {
-        return isBeyondLimit(connection, List.of(path));
-    }
-
     /** {@return whether the limit does not allow these watches} A client that reconnects may need the share of its old connection. */
     private boolean isBeyondLimit(Connection connection, List<String> paths) {
         if (!index.isBeyond(limit, paths)) {
@@ -96,12 +91,14 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
         return beyond;
     }
 
-    void watchData(Connection connection, String path) {
-        index.addData(path, connection);
-    }
-
-    void watchChildren(Connection connection, String path) {
-        index.addChild(path, connection);
+    /** Sets a one-shot watch for a read, or refuses the read at the limit. {@return whether the read may be answered} */
+    boolean watch(Connection connection, int xid, String path, int kind) {
+        if (isBeyondLimit(connection, List.of(path))) {
+            replies.reply(connection, xid, ErrorCode.NO_ROOM);
+            return false;
+        }
+        index.add(path, connection, kind);
+        return true;
     }
 
     void forget(Connection connection) {
@@ -202,17 +199,11 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     // ---- requests ----
 
     void add(Connection connection, int xid, Request.AddWatch request) {
-        if (isFull(connection, request.path())) {
+        if (isBeyondLimit(connection, List.of(request.path()))) {
             replies.reply(connection, xid, ErrorCode.NO_ROOM);
         } else if (request.mode() == PERSISTENT || request.mode() == PERSISTENT_RECURSIVE) {
-            if (request.mode() == PERSISTENT) {
-                index.addPersistent(request.path(), connection);
-            } else {
-                index.addRecursive(request.path(), connection);
-            }
-            int mark = replies.beginReply(connection, xid);
-            ReplyBodyCodec.writeWatchAdded(connection.out);
-            connection.out.endFrame(mark);
+            index.add(request.path(), connection, request.mode() == PERSISTENT ? Watch.PERSISTENT : Watch.RECURSIVE);
+            replies.reply(connection, xid, ReplyBodyCodec::writeWatchAdded);
         } else {
             replies.reply(connection, xid, ErrorCode.MARSHALLING_ERROR);
         }
@@ -253,16 +244,16 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
         restore(
                 connection,
                 request.data(),
-                index::addData,
+                Watch.DATA,
                 node -> node == null ? NODE_DELETED : node.mzxid() > seen ? NODE_DATA_CHANGED : null);
-        restore(connection, request.exist(), index::addData, node -> node == null ? null : NODE_CREATED);
+        restore(connection, request.exist(), Watch.DATA, node -> node == null ? null : NODE_CREATED);
         restore(
                 connection,
                 request.child(),
-                index::addChild,
+                Watch.CHILD,
                 node -> node == null ? NODE_DELETED : node.pzxid() > seen ? NODE_CHILDREN_CHANGED : null);
-        request.persistent().forEach(path -> index.addPersistent(path, connection));
-        request.persistentRecursive().forEach(path -> index.addRecursive(path, connection));
+        request.persistent().forEach(path -> index.add(path, connection, Watch.PERSISTENT));
+        request.persistentRecursive().forEach(path -> index.add(path, connection, Watch.RECURSIVE));
         replies.reply(connection, xid, ErrorCode.OK);
     }
 
@@ -270,7 +261,7 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     private void restore(
             Connection connection,
             List<String> paths,
-            BiConsumer<String, Connection> watch,
+            int kind,
             Function<@Nullable Znode, WatchEvent.@Nullable Type> missedEvent) {
         for (String path : paths) {
             Znode node = tree.get(path);
@@ -278,7 +269,7 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
             if (missed != null && mayRead(connection, node)) {
                 deliver(connection, missed, path);
             } else {
-                watch.accept(path, connection);
+                index.add(path, connection, kind);
             }
         }
     }

@@ -74,10 +74,7 @@ public final class FileNames {
     /** {@return whether storage gives files such names} */
     static boolean isOurs(String name) {
         String finished = finished(name);
-        return finished.equals(IDENTITY_A)
-                || finished.equals(IDENTITY_B)
-                || finished.equals(METADATA_A)
-                || finished.equals(METADATA_B)
+        return List.of(IDENTITY_A, IDENTITY_B, METADATA_A, METADATA_B).contains(finished)
                 || name.startsWith(ACCEPT_LOSS)
                 || isSetAside(name)
                 || number(finished, LOG).isPresent()

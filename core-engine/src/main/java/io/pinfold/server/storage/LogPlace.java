@@ -16,21 +16,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Where the log files of a data directory are, and how they get to another place while no server uses them. Each file moves on its own: it is
  * copied and forced before its entry in the data directory changes, so a crash loses nothing.
+ * Both directories exist, and their names are the real ones.
  */
-final class LogPlace {
+record LogPlace(Path data, Path wanted) {
     /** Names the data directory, in the directory of its log. */
     static final String OWNER = "data-directory";
 
     private static final Logger LOG = LoggerFactory.getLogger(LogPlace.class);
-
-    private final Path data;
-    private final Path wanted;
-
-    /** Both directories exist, and their names are the real ones. */
-    LogPlace(Path data, Path wanted) {
-        this.data = data;
-        this.wanted = wanted;
-    }
 
     /** {@return whether the log is to be in the data directory itself} */
     boolean isDataDirectory() {

@@ -55,7 +55,7 @@ final class LogRecovery {
         List<Long> sequences = sequences();
         List<@Nullable SegmentHeader> headers = new ArrayList<>();
         for (long sequence : sequences) {
-            headers.add(lostRanges.hasPeers ? files.readHeader(sequence) : files.header(sequence));
+            headers.add(lostRanges.hasPeers() ? files.readHeader(sequence) : files.header(sequence));
         }
         int firstBad = headers.indexOf(null);
         int behindBad = headers.lastIndexOf(null) + 1;
@@ -106,7 +106,7 @@ final class LogRecovery {
     /** @param newerSetAside whether newer files were set aside just now */
     private SegmentWriter recoverNewest(boolean newerSetAside) throws IOException {
         SegmentScan scan = files.scan(closed.get(closed.size() - 1));
-        boolean newerLost = newerSetAside || lostRanges.hasPeers && lostRanges.lostRange() != null;
+        boolean newerLost = newerSetAside || lostRanges.hasPeers() && lostRanges.lostRange() != null;
         if (scan.rolled() && !newerLost) {
             throw refusal(files.describeMissing(scan.header.sequence() + 1) + " although it was in use");
         }
@@ -138,7 +138,7 @@ final class LogRecovery {
     }
 
     private String orBeginAnew() {
-        return lostRanges.hasPeers ? ", or empty it, and the member copies all data from its peers" : "";
+        return lostRanges.hasPeers() ? ", or empty it, and the member copies all data from its peers" : "";
     }
 
     private List<Long> sequences() throws IOException {

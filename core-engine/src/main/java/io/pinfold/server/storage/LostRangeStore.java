@@ -9,21 +9,11 @@ import org.slf4j.LoggerFactory;
  * Decides what follows when durable entries are lost: an operator has accepted it, or peers replace them, or the start is refused.
  * The record of a loss is durable before the log continues without the entries, so the loss is known after any crash and restart.
  * Confined to the thread that opens the storage, and then to the disk thread; other threads may read the range.
+ *
+ * @param hasPeers whether peers may have the lost entries
  */
-final class LostRangeStore {
+record LostRangeStore(Directory directory, MetadataFiles files, boolean hasPeers) {
     private static final Logger LOG = LoggerFactory.getLogger(LostRangeStore.class);
-
-    /** Whether peers may have the lost entries. */
-    final boolean hasPeers;
-
-    private final Directory directory;
-    private final MetadataFiles files;
-
-    LostRangeStore(Directory directory, MetadataFiles files, boolean hasPeers) {
-        this.directory = directory;
-        this.files = files;
-        this.hasPeers = hasPeers;
-    }
 
     /** {@return what is missing, null when nothing is} */
     @Nullable

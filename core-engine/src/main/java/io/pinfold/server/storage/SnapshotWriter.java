@@ -83,7 +83,8 @@ public final class SnapshotWriter implements AutoCloseable {
     }
 
     /** Throws away what was written; does nothing after a commit. */
-    public void abort() throws IOException {
+    @Override
+    public void close() throws IOException {
         if (!done) {
             done = true;
             file.close();
@@ -95,11 +96,5 @@ public final class SnapshotWriter implements AutoCloseable {
         if (done) {
             throw new IllegalStateException("the snapshot is committed or aborted");
         }
-    }
-
-    /** Same as {@link #abort()}. */
-    @Override
-    public void close() throws IOException {
-        abort();
     }
 }

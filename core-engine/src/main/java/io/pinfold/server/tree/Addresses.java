@@ -10,8 +10,7 @@ final class Addresses {
     private Addresses() {}
 
     static boolean isPattern(String text) {
-        byte[] address = bytes(addressOf(text));
-        return address != null && bits(text, address.length * 8) >= 0;
+        return bits(text) >= 0;
     }
 
     /** Whether an address is one of those that a pattern stands for. */

@@ -13,9 +13,4 @@ public record Caller(long sessionId, List<AuthId> ids) {
     public Caller {
         ids = List.copyOf(ids);
     }
-
-    /** {@return a caller who has not authenticated} */
-    public static Caller anonymous(long sessionId) {
-        return new Caller(sessionId, List.of());
-    }
 }

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the node loop.
  */
 public final class DataTree {
-    static final String SYSTEM = "/zookeeper";
-    static final String SYSTEM_QUOTA = "/zookeeper/quota";
-    static final String SYSTEM_CONFIG = "/zookeeper/config";
+    public static final String SYSTEM = "/zookeeper";
+    public static final String SYSTEM_QUOTA = "/zookeeper/quota";
+    public static final String SYSTEM_CONFIG = "/zookeeper/config";
 
     private ZnodesByPath nodes = new ZnodesByPath(0);
     private SessionTable sessions = new SessionTable();
@@ -112,9 +112,9 @@ public final class DataTree {
 
     /** {@return the paths of a session's ephemeral znodes that start with a prefix, the oldest first} */
     public List<String> ephemerals(long sessionId, String prefix) {
-        List<String> paths = new ArrayList<>(sessions.ephemerals(sessionId));
-        paths.removeIf(path -> !path.startsWith(prefix));
-        return paths;
+        return sessions.ephemerals(sessionId).stream()
+                .filter(path -> path.startsWith(prefix))
+                .toList();
     }
 
     /**
@@ -174,9 +174,7 @@ public final class DataTree {
         membership = entry;
         Znode node = get(SYSTEM_CONFIG);
         if (text != null && node != null) {
-            beforeChange(node);
-            dataSize += text.length - node.dataLength();
-            node.data(text);
+            keep(node, text);
             node.version = -1; // as in Apache ZooKeeper
             node.mzxid = zxid;
             listener.dataChanged(SYSTEM_CONFIG, node);
@@ -437,13 +435,6 @@ public final class DataTree {
         for (Znode node = root; node != null; node = node.nextInPreOrder()) {
             visitor.accept(ZnodeState.of(node));
         }
-    }
-
-    /**
-     * {@return a number that is equal for equal states and else almost surely differs; walks the whole tree}
-     */
-    public long digest() {
-        return SnapshotRecordFormat.digest(this, root);
     }
 
     private Znode require(String path, Txn txn) {

@@ -2,7 +2,6 @@ package io.pinfold.server.tree;
 
 import io.pinfold.Acl;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The state of a znode after all pending changes. Belongs to {@link PendingTree}. */
 final class PendingNode implements NodeView {
@@ -20,12 +19,6 @@ final class PendingNode implements NodeView {
     /** The last transaction that changes it; {@link PendingTree#UNDECIDED} while that is still being prepared. */
     long zxid;
 
-    @Nullable
-    PendingNode older;
-
-    @Nullable
-    PendingNode newer;
-
     PendingNode(String path) {
         this.path = path;
     }
@@ -40,6 +33,13 @@ final class PendingNode implements NodeView {
         dataLength = view.dataLength();
         childCount = view.childCount();
         childrenCreated = view.childrenCreated();
+    }
+
+    /** Takes the whole state of another record, also that of a deleted znode. */
+    void restore(PendingNode other) {
+        copyFrom(other);
+        exists = other.exists;
+        zxid = other.zxid;
     }
 
     @Override

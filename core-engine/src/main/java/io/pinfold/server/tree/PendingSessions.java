@@ -44,14 +44,10 @@ final class PendingSessions {
         return exists(sessionId) || committed.isRecorded(sessionId);
     }
 
-    void begins(long sessionId, long zxid) {
+    /** A pending transaction begins or ends a session. */
+    void change(long sessionId, long zxid, boolean exists) {
         changes.remove(sessionId);
-        changes.put(sessionId, new Change(zxid, true));
-    }
-
-    void ends(long sessionId, long zxid) {
-        changes.remove(sessionId);
-        changes.put(sessionId, new Change(zxid, false));
+        changes.put(sessionId, new Change(zxid, exists));
     }
 
     void applied(long zxid) {

@@ -3,7 +3,8 @@ package io.pinfold.server.tree;
 import io.pinfold.Acl;
 import io.pinfold.ZnodePath;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The state after all pending transactions: the committed tree, and a small record for each znode that a pending transaction
  * changes. Only {@link TxnPreparer} uses it.
  *
- * <p>The records form a list from the one whose last change is oldest to the newest. Applying a transaction lets go of the front
- * of that list, so the overlay is as small as what is in flight, however often one znode is changed.
+ * <p>The records are ordered from the one whose last change is oldest to the newest. Applying a transaction removes the first
+ * of them, so the overlay is as small as what is in flight, however often one znode is changed.
  *
  * <p>The changes of one transaction are made step by step between {@link #begin} and {@link #commit}; {@link #rollback} takes
  * them back exactly. Confined to one {@link TxnPreparer}.
@@ -25,9 +26,7 @@ final class PendingTree {
     private final DataTree tree;
     private final PendingSessions sessions;
     private final PendingQuotas quotas;
-    private final HashMap<String, PendingNode> nodes = new HashMap<>();
-    private @Nullable PendingNode oldest;
-    private @Nullable PendingNode newest;
+    private final LinkedHashMap<String, PendingNode> nodes = new LinkedHashMap<>();
 
     /** The records that the current transaction touched, and beside each what it was before; null for "not there". */
     private final ArrayList<PendingNode> touched = new ArrayList<>();
@@ -65,7 +64,7 @@ final class PendingTree {
 
     @Nullable
     NodeView view(String path) {
-        if (oldest != null || !touched.isEmpty()) {
+        if (!nodes.isEmpty()) {
             PendingNode pending = nodes.get(path.isEmpty() ? ZnodePath.ROOT : path);
             if (pending != null) {
                 return pending.exists ? pending : null;
@@ -112,15 +111,16 @@ final class PendingTree {
                 return true;
             }
         }
-        boolean[] found = {false};
         Znode committed = tree.get(parent);
-        if (committed != null) {
-            committed.forEachChild(name -> {
-                String path = ZnodePath.child(parent, name);
-                found[0] |= isPlace(path, view(path));
-            });
+        for (Znode child = committed == null ? null : committed.firstChild();
+                child != null;
+                child = child.nextSibling) {
+            String path = ZnodePath.child(parent, child.name());
+            if (isPlace(path, view(path))) {
+                return true;
+            }
         }
-        return found[0];
+        return false;
     }
 
     private static boolean isPlace(String path, @Nullable NodeView node) {
@@ -196,7 +196,7 @@ final class PendingTree {
             throw new IllegalStateException("The last transaction was neither committed nor rolled back");
         }
         growth = 0;
-        if (oldest == null) {
+        if (nodes.isEmpty()) {
             dataSize = tree.dataSize(); // includes what the server writes itself, such as the usage of quotas
         }
     }
@@ -205,11 +205,11 @@ final class PendingTree {
     void commit(long zxid) {
         for (int i = 0; i < touched.size(); i++) {
             PendingNode node = touched.get(i);
-            if (before.get(i) != null) {
-                unlink(node);
+            if (before.get(i) != null) { // moves it to the end, where new records are already
+                nodes.remove(node.path);
+                nodes.put(node.path, node);
             }
             node.zxid = zxid;
-            linkAsNewest(node);
         }
         touched.clear();
         before.clear();
@@ -227,9 +227,7 @@ final class PendingTree {
             if (old == null) {
                 nodes.remove(node.path);
             } else {
-                node.copyFrom(old);
-                node.exists = old.exists;
-                node.zxid = old.zxid;
+                node.restore(old);
                 sessions.ephemeralPending(node);
             }
         }
@@ -239,13 +237,13 @@ final class PendingTree {
 
     /** Removes the changes of all transactions up to this one: the tree has them now. */
     void applied(long zxid) {
-        PendingNode node = oldest;
-        while (node != null && node.zxid <= zxid) {
-            PendingNode next = node.newer;
-            unlink(node);
-            nodes.remove(node.path);
+        for (Iterator<PendingNode> records = nodes.values().iterator(); records.hasNext(); ) {
+            PendingNode node = records.next();
+            if (node.zxid > zxid) {
+                break;
+            }
+            records.remove();
             sessions.ephemeralNotPending(node);
-            node = next;
         }
         sessions.applied(zxid);
         quotas.applied(zxid);
@@ -275,39 +273,11 @@ final class PendingTree {
             before.add(null);
         } else {
             PendingNode old = new PendingNode(path);
-            old.copyFrom(node);
-            old.exists = node.exists;
-            old.zxid = node.zxid;
+            old.restore(node);
             before.add(old);
         }
         node.zxid = UNDECIDED;
         touched.add(node);
         return node;
-    }
-
-    private void linkAsNewest(PendingNode node) {
-        node.older = newest;
-        node.newer = null;
-        if (newest == null) {
-            oldest = node;
-        } else {
-            newest.newer = node;
-        }
-        newest = node;
-    }
-
-    private void unlink(PendingNode node) {
-        if (node.older == null) {
-            oldest = node.newer;
-        } else {
-            node.older.newer = node.newer;
-        }
-        if (node.newer == null) {
-            newest = node.older;
-        } else {
-            node.newer.older = node.older;
-        }
-        node.older = null;
-        node.newer = null;
     }
 }

@@ -5,10 +5,10 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,32 +76,10 @@ public final class SessionTable {
 
     /** {@return the sessions by id; others may come and go before the last one was taken} */
     public Iterator<Long> ids() {
-        return new Iterator<>() {
-            private long last = Long.MIN_VALUE;
-
-            private @Nullable Long following() {
-                Long id = sessions.higherKey(last);
-                while (id != null && ending.contains(id)) {
-                    id = sessions.higherKey(id);
-                }
-                return id;
-            }
-
-            @Override
-            public boolean hasNext() {
-                return following() != null;
-            }
-
-            @Override
-            public Long next() {
-                Long id = following();
-                if (id == null) {
-                    throw new NoSuchElementException();
-                }
-                last = id;
-                return id;
-            }
-        };
+        return Stream.iterate(Long.MIN_VALUE, Objects::nonNull, sessions::higherKey)
+                .skip(1) // the seed
+                .filter(this::contains)
+                .iterator();
     }
 
     /** Visits every session, ordered by id. */

@@ -122,37 +122,4 @@ final class SnapshotRecordFormat {
                 aversion);
         consumer.accept(state, ordinal);
     }
-
-    /** Sums up a hash of each record, so that the order of the records does not matter. */
-    static long digest(DataTree tree, Znode root) {
-        JuteWriter out = new JuteWriter();
-        long[] sum = {0};
-        writeHeader(out, tree.lastZxid());
-        sum[0] += hash(out);
-        if (tree.membership().length > 0) {
-            writeMembership(out, tree.membership());
-            sum[0] += hash(out);
-        }
-        tree.sessions().forEachRecord((id, timeout) -> {
-            writeSession(out, id, timeout);
-            sum[0] += hash(out);
-        });
-        for (Znode node = root; node != null; node = node.nextInPreOrder()) {
-            writeNode(out, node);
-            sum[0] += hash(out);
-        }
-        return sum[0];
-    }
-
-    private static long hash(JuteWriter record) {
-        byte[] bytes = record.array();
-        int size = record.size();
-        long hash = 0xcbf29ce484222325L;
-        for (int i = 0; i < size; i++) {
-            hash = (hash ^ bytes[i] & 0xff) * 0x100000001b3L;
-        }
-        record.reset();
-        hash = (hash ^ hash >>> 32) * 0x9e3779b97f4a7c15L;
-        return hash ^ hash >>> 29;
-    }
 }

@@ -43,17 +43,12 @@ public final class TxnCodec {
     /** {@return the bytes of a transaction without its zxid} */
     public static byte[] encode(Txn record) {
         JuteWriter out = new JuteWriter(encodedSize(record.body()));
-        write(out, record);
-        return out.size() == out.array().length ? out.array() : out.toByteArray();
-    }
-
-    /** Appends the bytes of a transaction without its zxid. */
-    public static void write(JuteWriter out, Txn record) {
         out.writeByte(FORMAT);
         out.writeLong(record.timeMillis());
         out.writeLong(record.sessionId());
         out.writeInt(record.cxid());
         writeBody(out, record.body());
+        return out.size() == out.array().length ? out.array() : out.toByteArray();
     }
 
     private static void writeBody(JuteWriter out, Txn.Body body) {

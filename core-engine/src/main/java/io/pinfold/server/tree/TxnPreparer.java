@@ -69,11 +69,6 @@ public final class TxnPreparer {
         return pending.size();
     }
 
-    /** As {@link #prepare(Request, Caller, int, long)} for a client that has not authenticated. */
-    public PrepareResult prepare(Request request, long sessionId, int cxid, long timeMillis) {
-        return prepare(request, Caller.anonymous(sessionId), cxid, timeMillis);
-    }
-
     /**
      * Checks a request and creates its transaction. If this throws an exception, the request has changed nothing.
      *
@@ -162,7 +157,7 @@ public final class TxnPreparer {
         }
         pending.begin();
         long sessionId = freeSessionId((long) memberId << 56, random);
-        pending.sessions().begins(sessionId, lastZxid + 1);
+        pending.sessions().change(sessionId, lastZxid + 1, true);
         return PrepareResult.of(accept(new Txn.CreateSession(timeoutMillis), sessionId, 0, timeMillis));
     }
 
@@ -200,7 +195,7 @@ public final class TxnPreparer {
         pending.begin();
         List<String> ephemerals = pending.ephemerals(sessionId, Integer.MAX_VALUE);
         ephemerals.forEach(pending::delete);
-        pending.sessions().ends(sessionId, lastZxid + 1);
+        pending.sessions().change(sessionId, lastZxid + 1, false);
         return accept(new Txn.CloseSession(ephemerals), sessionId, cxid, timeMillis);
     }
 
@@ -222,7 +217,7 @@ public final class TxnPreparer {
             pending.delete(path);
             deletions.add(new Txn.Delete(path));
         }
-        pending.sessions().ends(sessionId, lastZxid + 1);
+        pending.sessions().change(sessionId, lastZxid + 1, false);
         return accept(new Txn.Multi(deletions), sessionId, Txn.BEFORE_END, timeMillis);
     }
 

@@ -19,8 +19,6 @@ final class WriteRules {
             List.of(ZnodePath.ROOT, DataTree.SYSTEM, DataTree.SYSTEM_QUOTA, DataTree.SYSTEM_CONFIG);
 
     private final PendingTree pending;
-    private final Authorizer authorizer;
-    private final int maxTxnBytes;
     private final TxnPreparerOptions options;
     private ErrorCode refusal = ErrorCode.OK;
     private @Nullable Limit limit;
@@ -28,8 +26,6 @@ final class WriteRules {
 
     WriteRules(PendingTree pending, TxnPreparerOptions options) {
         this.pending = pending;
-        this.authorizer = options.authorizer();
-        this.maxTxnBytes = options.maxTxnBytes();
         this.options = options;
     }
 
@@ -96,7 +92,7 @@ final class WriteRules {
         if (parent == null) {
             return refuse(ErrorCode.NO_NODE);
         }
-        if (!authorizer.permits(parent.acl(), Acl.CREATE, caller.ids())) {
+        if (!options.authorizer().permits(parent.acl(), Acl.CREATE, caller.ids())) {
             return refuse(ErrorCode.NO_AUTH);
         }
         long created = parent.childrenCreated();
@@ -153,7 +149,7 @@ final class WriteRules {
      */
     private boolean mayOwnAnother(String path, long sessionId) {
         long bytes = pending.sessions().ephemeralBytes(sessionId) + TxnCodec.size(path);
-        return sessionId != 0 && bytes + CLOSE_SESSION_BYTES <= maxTxnBytes;
+        return sessionId != 0 && bytes + CLOSE_SESSION_BYTES <= options.maxTxnBytes();
     }
 
     private Txn.@Nullable Body delete(Request.Delete request, Caller caller) {
@@ -169,7 +165,7 @@ final class WriteRules {
         if (parent == null) {
             return refuse(ErrorCode.NO_NODE);
         }
-        if (!authorizer.permits(parent.acl(), Acl.DELETE, caller.ids())) {
+        if (!options.authorizer().permits(parent.acl(), Acl.DELETE, caller.ids())) {
             return refuse(ErrorCode.NO_AUTH);
         }
         NodeView node = pending.view(path);
@@ -259,7 +255,7 @@ final class WriteRules {
             refusal = ZnodePath.problem(path) == null ? ErrorCode.NO_NODE : ErrorCode.BAD_ARGUMENTS;
             return null;
         }
-        if (!authorizer.permits(node.acl(), permission, caller.ids())) {
+        if (!options.authorizer().permits(node.acl(), permission, caller.ids())) {
             refusal = ErrorCode.NO_AUTH;
             return null;
         }
@@ -279,7 +275,7 @@ final class WriteRules {
     }
 
     private boolean isTooLong(Txn.Body body) {
-        return TxnCodec.HEADER_BYTES + TxnCodec.size(body) > maxTxnBytes;
+        return TxnCodec.HEADER_BYTES + TxnCodec.size(body) > options.maxTxnBytes();
     }
 
     private static boolean differs(int expected, int actual) {

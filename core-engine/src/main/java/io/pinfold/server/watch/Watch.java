@@ -6,11 +6,16 @@ import org.jspecify.annotations.Nullable;
  * All that one watcher has registered on one path. Member of three structures at once, each linked through the watch
  * itself: the path's list, the watcher's list and the table by both. Belongs to {@link WatchIndex}.
  */
-final class Watch<W> {
-    static final int DATA = 1;
-    static final int CHILD = 2;
-    static final int PERSISTENT = 4;
-    static final int RECURSIVE = 8;
+public final class Watch<W> {
+    /** Tells of the next event of the znode itself: its creation, deletion or new data. */
+    public static final int DATA = 1;
+    /** Tells of the next change of the set of children, or of the znode's deletion. */
+    public static final int CHILD = 2;
+    /** Tells of all that data and child watches tell of, until it is removed. */
+    public static final int PERSISTENT = 4;
+    /** Tells of creation, deletion and new data of the znode and of everything below it, until it is removed. */
+    public static final int RECURSIVE = 8;
+
     static final int ALL = 15;
 
     final WatchedPath<W> path;

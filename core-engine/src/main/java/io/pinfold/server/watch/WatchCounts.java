@@ -39,6 +39,10 @@ public final class WatchCounts {
         return (after ? 1 : 0) - (before ? 1 : 0);
     }
 
+    boolean hasChildWatches() {
+        return childWatches != 0;
+    }
+
     /** {@return the listed watches} */
     public int watches() {
         return watches;

@@ -39,34 +39,15 @@ public final class WatchIndex<W> {
     private final ArrayDeque<WatcherEntry<W>> gone = new ArrayDeque<>();
 
     private final WatchTable<W> table = new WatchTable<>();
-    private final int[] countByKind = new int[Watch.ALL + 1];
     private final WatchCounts counts = new WatchCounts();
     private @Nullable WatchedPath<W> newestPath;
+    private int count;
     private int nextNumber;
     private long longPaths;
     private long change;
 
-    /** Tells of the next event of the znode itself: its creation, deletion or new data. */
-    public void addData(String path, W watcher) {
-        add(path, watcher, Watch.DATA);
-    }
-
-    /** Tells of the next change of the set of children, or of the znode's deletion. */
-    public void addChild(String path, W watcher) {
-        add(path, watcher, Watch.CHILD);
-    }
-
-    /** Tells of all that data and child watches tell of, until it is removed. */
-    public void addPersistent(String path, W watcher) {
-        add(path, watcher, Watch.PERSISTENT);
-    }
-
-    /** Tells of creation, deletion and new data of the znode and of everything below it, until it is removed. */
-    public void addRecursive(String path, W watcher) {
-        add(path, watcher, Watch.RECURSIVE);
-    }
-
-    private void add(String path, W watcher, int kind) {
+    /** Sets a watch of one of the kinds in {@link Watch}. */
+    public void add(String path, W watcher, int kind) {
         WatchedPath<W> watched = paths.get(path);
         if (watched == null) {
             watched = new WatchedPath<>(path, nextNumber++, newestPath);
@@ -89,7 +70,7 @@ public final class WatchIndex<W> {
         if ((watch.kinds & kind) == 0) {
             watch.kinds |= kind;
             counts.changed(watch, watch.kinds ^ kind);
-            countByKind[kind]++;
+            count++;
             if (kind == Watch.RECURSIVE) {
                 recursive.merge(path, 1, Integer::sum);
             }
@@ -98,37 +79,32 @@ public final class WatchIndex<W> {
 
     /** A znode was created. */
     public void created(String path, EventSink<W> sink) {
-        if (table.size() != 0) {
-            tellOfNode(path, WatchEvent.Type.NODE_CREATED, Watch.DATA, sink);
-            tellOfChildren(path, sink);
-        }
+        tellOfNode(path, WatchEvent.Type.NODE_CREATED, Watch.DATA, sink);
+        tellOfChildren(path, sink);
     }
 
     /** A znode was deleted. */
     public void deleted(String path, EventSink<W> sink) {
-        if (table.size() != 0) {
-            tellOfNode(path, WatchEvent.Type.NODE_DELETED, Watch.DATA | Watch.CHILD, sink);
-            tellOfChildren(path, sink);
-        }
+        tellOfNode(path, WatchEvent.Type.NODE_DELETED, Watch.DATA | Watch.CHILD, sink);
+        tellOfChildren(path, sink);
     }
 
     /** A znode's data was set. */
     public void dataChanged(String path, EventSink<W> sink) {
-        if (table.size() != 0) {
-            tellOfNode(path, WatchEvent.Type.NODE_DATA_CHANGED, Watch.DATA, sink);
-        }
+        tellOfNode(path, WatchEvent.Type.NODE_DATA_CHANGED, Watch.DATA, sink);
     }
 
     /** Some watchers may no longer read a znode, and hear nothing of it from now on. */
     public void hidden(String path, EventSink<W> sink) {
-        if (table.size() != 0) {
-            tellOfNode(path, WatchEvent.Type.NODE_DATA_CHANGED, Watch.DATA, sink);
-            change++;
-            tell(path, path, WatchEvent.Type.NODE_CHILDREN_CHANGED, Watch.CHILD, 0, sink);
-        }
+        tellOfNode(path, WatchEvent.Type.NODE_DATA_CHANGED, Watch.DATA, sink);
+        change++;
+        tell(path, path, WatchEvent.Type.NODE_CHILDREN_CHANGED, Watch.CHILD, 0, sink);
     }
 
     private void tellOfNode(String path, WatchEvent.Type type, int consumed, EventSink<W> sink) {
+        if (table.size() == 0) {
+            return;
+        }
         change++;
         tell(path, path, type, consumed, Watch.PERSISTENT | Watch.RECURSIVE, sink);
         if (!recursive.isEmpty()) {
@@ -139,7 +115,7 @@ public final class WatchIndex<W> {
     }
 
     private void tellOfChildren(String path, EventSink<W> sink) {
-        if (countByKind[Watch.CHILD] + countByKind[Watch.PERSISTENT] != 0) {
+        if (counts.hasChildWatches()) {
             change++;
             String parent = ZnodePath.parent(path);
             tell(parent, parent, WatchEvent.Type.NODE_CHILDREN_CHANGED, Watch.CHILD, Watch.PERSISTENT, sink);
@@ -238,10 +214,7 @@ public final class WatchIndex<W> {
 
     /** {@return the number of watches, each kind on each path by each watcher counted apart} */
     public int count() {
-        return countByKind[Watch.DATA]
-                + countByKind[Watch.CHILD]
-                + countByKind[Watch.PERSISTENT]
-                + countByKind[Watch.RECURSIVE];
+        return count;
     }
 
     /**
@@ -342,13 +315,9 @@ public final class WatchIndex<W> {
     /** Ends some kinds of a watch, and forgets the watch, its path and its watcher once they have nothing left. */
     private void drop(Watch<W> watch, int kinds) {
         if ((watch.kinds & kinds & Watch.RECURSIVE) != 0) {
-            recursive.computeIfPresent(watch.path.path, (path, count) -> count == 1 ? null : count - 1);
+            recursive.computeIfPresent(watch.path.path, (path, left) -> left == 1 ? null : left - 1);
         }
-        for (int kind = Watch.DATA; kind <= Watch.RECURSIVE; kind <<= 1) {
-            if ((watch.kinds & kinds & kind) != 0) {
-                countByKind[kind]--;
-            }
-        }
+        count -= Integer.bitCount(watch.kinds & kinds);
         int before = watch.kinds;
         watch.kinds &= ~kinds;
         counts.changed(watch, before);

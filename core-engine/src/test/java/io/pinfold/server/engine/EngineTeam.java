@@ -296,7 +296,7 @@ class EngineTeam extends FaultyEnsemble<EngineTeam.Mate> {
 
         @Override
         public void abandonSnapshot() {
-            onDisk(snapshot::abort);
+            onDisk(snapshot::close);
         }
 
         @Override

@@ -9,6 +9,7 @@ import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
 import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
+import io.pinfold.wire.RequestCodec;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +19,8 @@ class ForwardingCodecTest {
         List<AuthId> identities = List.of(new AuthId("ip", "10.0.0.7"), new AuthId("digest", "bob:hash"));
         Request request = new Request.Delete("/a", 3);
         JuteWriter out = new JuteWriter();
-        ForwardingCodec.writeRequest(out, new ForwardedRequest(Kind.WRITE, 1, 5, 2, 3, 4, 0, request, identities));
+        ForwardedRequest forwarded = new ForwardedRequest(Kind.WRITE, 1, 5, 2, 3, 4, 0, request, identities);
+        ForwardingCodec.writeRequest(out, forwarded);
 
         JuteReader in = new JuteReader(out.toByteArray());
         in.readByte();
@@ -27,8 +29,10 @@ class ForwardingCodecTest {
         }
         in.readInt();
         in.readInt();
-        assertEquals(request, ForwardingCodec.readRequest(in));
+        assertEquals(request.opCode().number(), in.readInt());
+        assertEquals(request, RequestCodec.read(request.opCode(), in));
         assertEquals(identities, ReplyFieldCodec.readAuthIds(in));
         assertEquals(0, in.remaining());
+        assertEquals(forwarded, ForwardingCodec.readRequest(new JuteReader(out.toByteArray()), 1));
     }
 }

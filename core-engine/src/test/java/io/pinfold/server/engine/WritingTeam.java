@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.pinfold.Acl;
+import io.pinfold.server.tree.TreeDump;
 import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ final class WritingTeam extends EngineTeam {
     }
 
     private long countStates() {
-        return members().stream().map(mate -> mate.tree.digest()).distinct().count();
+        return members().stream().map(mate -> TreeDump.of(mate.tree)).distinct().count();
     }
 
     /** Whatever was acknowledged must be there on every member that runs. */

@@ -98,7 +98,7 @@ class SnapshotStoreTest {
             List<String> before = disk.list();
             SnapshotWriter writer = storage.beginSnapshot(10);
             writer.write(bytes(10), 0, 10);
-            writer.abort();
+            writer.close();
             assertEquals(before, disk.list());
             assertNull(storage.newestSnapshot());
             snapshot(storage, 10, bytes(5));

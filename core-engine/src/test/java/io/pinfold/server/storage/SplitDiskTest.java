@@ -76,7 +76,7 @@ class SplitDiskTest {
         append(logs, 1, MANY);
         int before = files(logs, Files::exists);
         try (Storage storage = Storage.open(SplitDisk.open(data, logs), SMALL.snapshotsKept(1))) {
-            storage.receiveSnapshot(MANY, 0).abort();
+            storage.receiveSnapshot(MANY, 0).close();
             try (SnapshotWriter snapshot = storage.beginSnapshot(MANY)) {
                 snapshot.commit();
             }

@@ -79,7 +79,7 @@ class StorageTest {
             appendForced(storage, 1, 400);
             assertTrue(full.refusedToWrite(), "a file was full");
             full.fill("create snapshot-");
-            storage.receiveSnapshot(1000, 0).abort();
+            storage.receiveSnapshot(1000, 0).close();
             assertEquals(shown(range(1, 400)), replayed(storage, 0));
         }
     }

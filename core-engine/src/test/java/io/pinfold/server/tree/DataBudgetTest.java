@@ -138,7 +138,8 @@ class DataBudgetTest {
     void otherRejectionsNameTheirLimit() {
         TxnPreparer strict = new TxnPreparer(
                 tree, tree.lastZxid(), new TxnPreparerOptions(Authorizer.OPEN, true, 400, true, false, quota -> {}));
-        Function<Request, Limit> limitOf = request -> strict.prepare(request, session, 1, 0).limit();
+        Function<Request, Limit> limitOf =
+                request -> strict.prepare(request, TreeRun.anonymous(session), 1, 0).limit();
 
         assertEquals(Limit.TRANSACTION_SIZE, limitOf.apply(create("/a", 400, CreateMode.PERSISTENT)));
         assertEquals(Limit.TRANSACTION_SIZE, limitOf.apply(multi(create("/a", 200, CreateMode.PERSISTENT), create("/b", 200, CreateMode.PERSISTENT))));
@@ -158,7 +159,8 @@ class DataBudgetTest {
         for (int i = 0; i < 5000; i++) {
             Request request = requests.next();
             pending.begin();
-            Txn.Body body = request instanceof Request.Multi ? null : rules.prepare(request, Caller.anonymous(session));
+            Txn.Body body =
+                    request instanceof Request.Multi ? null : rules.prepare(request, TreeRun.anonymous(session));
             if (body != null) {
                 long predicted = pending.dataSize();
                 long zxid = tree.lastZxid() + 1;
@@ -210,7 +212,7 @@ class DataBudgetTest {
     }
 
     private PrepareResult prepare(Request request) {
-        PrepareResult result = preparer.prepare(request, session, 1, 0);
+        PrepareResult result = preparer.prepare(request, TreeRun.anonymous(session), 1, 0);
         if (result.txn() != null) {
             inFlight.add(result.txn());
         }

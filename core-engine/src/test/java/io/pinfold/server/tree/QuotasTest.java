@@ -80,7 +80,7 @@ class QuotasTest {
         inFlight.add(begun);
         apply();
         Request.Create ephemeral = new Request.Create(OpCode.CREATE, "/a/e", new byte[4], Acl.OPEN, 1, -1);
-        take(preparer.prepare(ephemeral, begun.sessionId(), 0, 0));
+        take(preparer.prepare(ephemeral, TreeRun.anonymous(begun.sessionId()), 0, 0));
         assertUsed(2, 4);
         take(preparer.prepareCloseSession(begun.sessionId(), 0, 0));
         assertUsed(1, 0);
@@ -135,7 +135,7 @@ class QuotasTest {
         assertEquals(ErrorCode.OK, prepare("/a/1", 10).refusal());
         assertEquals(ErrorCode.OK, prepare("/a/2", 10).refusal());
         assertEquals(ErrorCode.QUOTA_EXCEEDED, prepare("/a/3", 0).refusal());
-        keep(preparer.prepare(new Request.Delete("/a/1", -1), 0, 0, 0));
+        keep(preparer.prepare(new Request.Delete("/a/1", -1), TreeRun.anonymous(0), 0, 0));
         assertEquals(ErrorCode.OK, prepare("/a/3", 15).refusal());
         assertEquals(ErrorCode.QUOTA_EXCEEDED, prepareData("/a/2", 11, -1).refusal());
         apply();
@@ -149,7 +149,9 @@ class QuotasTest {
         quota("countHardLimit=2");
         Request.Create one = new Request.Create(OpCode.CREATE, "/a/1", null, Acl.OPEN, 0, -1);
         Request.Multi failing = new Request.Multi(List.of(one, new Request.Delete("/missing", -1)));
-        assertEquals(ErrorCode.NO_NODE, preparer.prepare(failing, 0, 0, 0).refusal());
+        assertEquals(
+                ErrorCode.NO_NODE,
+                preparer.prepare(failing, TreeRun.anonymous(0), 0, 0).refusal());
         assertEquals(ErrorCode.OK, prepare("/a/1", 0).refusal());
         assertEquals(ErrorCode.QUOTA_EXCEEDED, prepare("/a/2", 0).refusal());
     }
@@ -173,7 +175,7 @@ class QuotasTest {
         create("/a", 0);
         quota("countHardLimit=1");
         byte[] more = "countHardLimit=2".getBytes(StandardCharsets.UTF_8);
-        take(preparer.prepare(new Request.SetData(LIMITS, more, -1), 0, 0, 0));
+        take(preparer.prepare(new Request.SetData(LIMITS, more, -1), TreeRun.anonymous(0), 0, 0));
         assertEquals(ErrorCode.OK, prepare("/a/1", 0).refusal());
     }
 
@@ -220,7 +222,7 @@ class QuotasTest {
             switch (random.nextInt(3)) {
                 case 0 -> prepare(path, random.nextInt(20));
                 case 1 -> prepareData(path, random.nextInt(20), -1);
-                default -> keep(preparer.prepare(new Request.Delete(path, -1), 0, 0, 0));
+                default -> keep(preparer.prepare(new Request.Delete(path, -1), TreeRun.anonymous(0), 0, 0));
             }
             if (random.nextInt(4) == 0) {
                 apply();
@@ -273,24 +275,25 @@ class QuotasTest {
 
     private void request(String path, String data) {
         byte[] bytes = data.getBytes(StandardCharsets.UTF_8);
-        take(preparer.prepare(new Request.Create(OpCode.CREATE, path, bytes, Acl.OPEN, 0, -1), 0, 0, 0));
+        take(preparer.prepare(
+                new Request.Create(OpCode.CREATE, path, bytes, Acl.OPEN, 0, -1), TreeRun.anonymous(0), 0, 0));
     }
 
     private void setData(String path, int length) {
-        take(preparer.prepare(new Request.SetData(path, new byte[length], -1), 0, 0, 0));
+        take(preparer.prepare(new Request.SetData(path, new byte[length], -1), TreeRun.anonymous(0), 0, 0));
     }
 
     private void delete(String path) {
-        take(preparer.prepare(new Request.Delete(path, -1), 0, 0, 0));
+        take(preparer.prepare(new Request.Delete(path, -1), TreeRun.anonymous(0), 0, 0));
     }
 
     private PrepareResult prepare(String path, int length) {
         Request request = new Request.Create(OpCode.CREATE, path, new byte[length], Acl.OPEN, 0, -1);
-        return keep(preparer.prepare(request, 0, 0, 0));
+        return keep(preparer.prepare(request, TreeRun.anonymous(0), 0, 0));
     }
 
     private PrepareResult prepareData(String path, int length, int version) {
-        return keep(preparer.prepare(new Request.SetData(path, new byte[length], version), 0, 0, 0));
+        return keep(preparer.prepare(new Request.SetData(path, new byte[length], version), TreeRun.anonymous(0), 0, 0));
     }
 
     private void take(PrepareResult result) {

@@ -68,7 +68,7 @@ class SnapshotCaptureTest {
             records.add(end);
             DataTree restored = restore(records);
             assertEquals(expected, TreeDump.of(restored));
-            assertEquals(run.tree.digest(), restored.digest());
+            assertEquals(TreeDump.of(run.tree), TreeDump.of(restored));
         }
     }
 
@@ -137,7 +137,7 @@ class SnapshotCaptureTest {
             try {
                 SnapshotRestore restore = new SnapshotRestore();
                 restore.add(bytes, 0, bytes.length);
-                assertNotEquals(run.tree.digest(), restore.finish().digest());
+                assertNotEquals(TreeDump.of(run.tree), TreeDump.of(restore.finish()));
             } catch (MalformedFrameException e) {
                 refused++;
             }

@@ -1,18 +1,21 @@
 package io.pinfold.server.tree;
 
+import io.pinfold.Acl;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
 /** All that a tree holds, as text: equal trees have equal dumps, the order of children included. */
-final class TreeDump {
+public final class TreeDump {
     private TreeDump() {}
 
-    static String of(DataTree tree) {
+    public static String of(DataTree tree) {
         StringBuilder out = new StringBuilder("zxid " + tree.lastZxid() + "\n");
         tree.sessions()
                 .forEach((id, timeout) -> out.append("session " + id + " " + timeout + " "
                         + tree.sessions().ephemerals(id) + " " + tree.sessions().ephemeralBytes(id) + "\n"));
+        out.append("ending " + tree.sessions().ending() + "\n");
+        out.append("membership " + HexFormat.of().formatHex(tree.membership()) + "\n");
         append(tree, "/", out);
         return out.append(tree.nodeCount() + " znodes, " + tree.approximateDataSize() + " bytes, logically "
                         + tree.dataSize() + "\n")
@@ -26,7 +29,8 @@ final class TreeDump {
         }
         byte[] data = node.data();
         out.append(path + " " + (data == null ? "null" : HexFormat.of().formatHex(data)) + " " + node.stat() + " "
-                + node.acl() + " " + node.kind() + " " + node.ephemeralOwner() + " " + node.childrenCreated() + " "
+                + node.acl() + node.acl().stream().map(Acl::permissions).toList() + " " + node.kind() + " "
+                + node.ephemeralOwner() + " " + node.childrenCreated() + " "
                 + node.ttlMillis() + " "
                 + node.ordinal + "\n");
         List<String> children = new ArrayList<>();

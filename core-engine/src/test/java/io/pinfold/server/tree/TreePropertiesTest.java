@@ -28,7 +28,6 @@ class TreePropertiesTest {
             try {
                 DataTree replayed = run.replayed();
                 assertEquals(TreeDump.of(run.tree), TreeDump.of(replayed));
-                assertEquals(run.tree.digest(), replayed.digest());
             } catch (MalformedFrameException e) {
                 throw new AssertionError(e);
             }

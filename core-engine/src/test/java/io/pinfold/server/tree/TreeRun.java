@@ -85,7 +85,7 @@ final class TreeRun {
         Request request = requests.next();
         long session = session();
         NaiveTree.Outcome expected = model.execute(request, session, time);
-        PrepareResult result = preparer.prepare(request, session, history.size(), time);
+        PrepareResult result = preparer.prepare(request, anonymous(session), history.size(), time);
         if (expected.error() == ErrorCode.OK) {
             accepted(result, expected.results());
         } else {
@@ -207,5 +207,10 @@ final class TreeRun {
             copy.apply(TxnCodec.decode(txn.zxid(), TxnCodec.encode(txn)), TreeListener.NONE);
         }
         return copy;
+    }
+
+    /** {@return a caller who has not authenticated} */
+    static Caller anonymous(long sessionId) {
+        return new Caller(sessionId, List.of());
     }
 }

@@ -78,7 +78,9 @@ class TxnPreparerTest {
     void deletionIsCheckedInTheOrderOfApacheZooKeeper() {
         accept(create("/a", 0));
         accept(create("/a/b", 0));
-        assertRefused(ErrorCode.SESSION_EXPIRED, preparer.prepare(new Request.Delete("x", -1), 1234, 0, 0));
+        assertRefused(
+                ErrorCode.SESSION_EXPIRED,
+                preparer.prepare(new Request.Delete("x", -1), TreeRun.anonymous(1234), 0, 0));
         for (String path : List.of("x", "/x\0", "/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config", "")) {
             assertRefused(ErrorCode.BAD_ARGUMENTS, prepare(new Request.Delete(path, -1)));
         }
@@ -95,7 +97,9 @@ class TxnPreparerTest {
 
     @Test
     void changeOfAZnodeIsCheckedInTheOrderOfApacheZooKeeper() {
-        assertRefused(ErrorCode.SESSION_EXPIRED, preparer.prepare(new Request.SetData("", null, 0), 1234, 0, 0));
+        assertRefused(
+                ErrorCode.SESSION_EXPIRED,
+                preparer.prepare(new Request.SetData("", null, 0), TreeRun.anonymous(1234), 0, 0));
         for (String path : List.of("", "a", "/a/", "//", "/./a")) {
             assertRefused(ErrorCode.BAD_ARGUMENTS, prepare(new Request.SetData(path, null, -1)));
             assertRefused(ErrorCode.BAD_ARGUMENTS, prepare(new Request.SetAcl(path, List.of(), -1)));
@@ -165,9 +169,9 @@ class TxnPreparerTest {
         node("/lock").children().created = Integer.MAX_VALUE;
         String last = created(create("/lock/x", 3));
         assertEquals("/lock/x2147483647", last);
-        accept(preparer.prepare(new Request.Delete(first, -1), session, 0, 0));
+        accept(preparer.prepare(new Request.Delete(first, -1), TreeRun.anonymous(session), 0, 0));
         assertRefused(ErrorCode.NO_ROOM, create("/lock/x", 3));
-        accept(preparer.prepare(new Request.Delete(last, -1), session, 0, 0));
+        accept(preparer.prepare(new Request.Delete(last, -1), TreeRun.anonymous(session), 0, 0));
 
         assertEquals("/lock/x0000000000", created(create("/lock/x", 3)));
         assertEquals("/lock/x0000000001", created(create("/lock/x", 3)));
@@ -182,7 +186,7 @@ class TxnPreparerTest {
         node("/lock").children().created = 1 << 30;
 
         assertEquals("/lock/id1073741824", created(create("/lock/id", 2))); // may be a name that is never to come back
-        accept(preparer.prepare(new Request.Delete("/lock/id1073741824", -1), session, 0, 0));
+        accept(preparer.prepare(new Request.Delete("/lock/id1073741824", -1), TreeRun.anonymous(session), 0, 0));
         assertEquals("/lock/x0000000000", created(create("/lock/x", 3)));
     }
 
@@ -363,14 +367,14 @@ class TxnPreparerTest {
 
     @Test
     void serverCanChangeTheTreeButOwnsNoEphemerals() {
-        assertRefused(ErrorCode.NO_ROOM, preparer.prepare(request("/e", 1), 0, 0, 0));
-        accept(preparer.prepare(request("/a", 0), 0, 0, 0));
-        accept(preparer.prepare(new Request.Delete("/a", -1), 0, 0, 0));
+        assertRefused(ErrorCode.NO_ROOM, preparer.prepare(request("/e", 1), TreeRun.anonymous(0), 0, 0));
+        accept(preparer.prepare(request("/a", 0), TreeRun.anonymous(0), 0, 0));
+        accept(preparer.prepare(new Request.Delete("/a", -1), TreeRun.anonymous(0), 0, 0));
         drain();
     }
 
     private PrepareResult prepare(Request request) {
-        return preparer.prepare(request, session, 1, 2000);
+        return preparer.prepare(request, TreeRun.anonymous(session), 1, 2000);
     }
 
     private static Request.Create request(String path, int flags) {
@@ -382,7 +386,8 @@ class TxnPreparerTest {
     }
 
     private PrepareResult create(OpCode op, String path, int flags, long ttl, List<Acl> acl, long sessionId) {
-        return preparer.prepare(new Request.Create(op, path, null, acl, flags, ttl), sessionId, 1, 2000);
+        return preparer.prepare(
+                new Request.Create(op, path, null, acl, flags, ttl), TreeRun.anonymous(sessionId), 1, 2000);
     }
 
     private String created(PrepareResult result) {

@@ -20,7 +20,7 @@ class WatchIndexTest {
     void pathsOfAWatcherCanBeReadWhileWatchesComeAndGo() {
         WatchIndex<String> changing = new WatchIndex<>();
         for (String path : List.of("/a", "/b", "/c", "/d", "/e")) {
-            changing.addData(path, "x");
+            changing.add(path, "x", Watch.DATA);
         }
         List<String> ofWatcher = new ArrayList<>();
         List<String> ofAll = new ArrayList<>();
@@ -30,7 +30,7 @@ class WatchIndexTest {
         for (String path : List.of("/d", "/c", "/e", "/a")) {
             assertTrue(changing.remove(path, "x", 3));
         }
-        changing.addData("/f", "x");
+        changing.add("/f", "x", Watch.DATA);
 
         for (BooleanSupplier scan : scans) {
             while (scan.getAsBoolean()) {
@@ -238,9 +238,9 @@ class WatchIndexTest {
     @Test
     @Timeout(10)
     void changeOfAVeryLongPathIsToldAtOnce() {
-        index.addRecursive("/", "root");
-        index.addRecursive("/a/a", "near");
-        index.addRecursive("/a/ab", "beside");
+        index.add("/", "root", Watch.RECURSIVE);
+        index.add("/a/a", "near", Watch.RECURSIVE);
+        index.add("/a/ab", "beside", Watch.RECURSIVE);
         String path = "/a".repeat(500_000);
 
         change("changed", path);
@@ -263,7 +263,7 @@ class WatchIndexTest {
                     .toList();
         }
 
-        paths.forEach(path -> index.addData(path, "w"));
+        paths.forEach(path -> index.add(path, "w", Watch.DATA));
         paths.forEach(path -> assertTrue(index.contains(path, "w", 2)));
 
         assertEquals(1 << 16, index.count());
@@ -271,10 +271,10 @@ class WatchIndexTest {
 
     private void add(char kind, String path, String watcher) {
         switch (kind) {
-            case 'D' -> index.addData(path, watcher);
-            case 'C' -> index.addChild(path, watcher);
-            case 'P' -> index.addPersistent(path, watcher);
-            case 'R' -> index.addRecursive(path, watcher);
+            case 'D' -> index.add(path, watcher, Watch.DATA);
+            case 'C' -> index.add(path, watcher, Watch.CHILD);
+            case 'P' -> index.add(path, watcher, Watch.PERSISTENT);
+            case 'R' -> index.add(path, watcher, Watch.RECURSIVE);
             default -> throw new AssertionError(kind);
         }
     }

@@ -89,10 +89,10 @@ class WatchPropertiesTest {
     private void add(int watcher, String path, int kind) {
         naive.add(new Entry(watcher, path, kind));
         switch (kind) {
-            case 0 -> index.addData(path, watcher);
-            case 1 -> index.addChild(path, watcher);
-            case 2 -> index.addPersistent(path, watcher);
-            default -> index.addRecursive(path, watcher);
+            case 0 -> index.add(path, watcher, Watch.DATA);
+            case 1 -> index.add(path, watcher, Watch.CHILD);
+            case 2 -> index.add(path, watcher, Watch.PERSISTENT);
+            default -> index.add(path, watcher, Watch.RECURSIVE);
         }
     }
 

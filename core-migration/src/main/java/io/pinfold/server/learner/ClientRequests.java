@@ -1,7 +1,10 @@
 package io.pinfold.server.learner;
 
-import io.pinfold.AuthId;
 import io.pinfold.ErrorCode;
+import io.pinfold.OpResult;
+import io.pinfold.server.engine.Decision;
+import io.pinfold.server.engine.ForwardedRequest;
+import io.pinfold.server.engine.ForwardingCodec;
 import io.pinfold.server.migration.ZooKeeperTxn;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.Txn;
@@ -9,8 +12,7 @@ import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
 import io.pinfold.wire.OpCode;
-import io.pinfold.wire.ReplyFieldCodec;
-import io.pinfold.wire.RequestCodec;
+import io.pinfold.wire.Request;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,19 +32,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the node loop.
  */
 final class ClientRequests {
-    // The frames that ForwardingCodec describes.
-    private static final int REQUESTS = 32;
-    private static final int DECISIONS = 33;
-    private static final int SESSIONS = 34;
-    private static final int CATCH_UP = 35;
-    private static final int SESSION_MOVED = 36;
-
-    private static final int WRITE = 1;
-    private static final int SYNC = 2;
-    private static final int PING = 3;
-    private static final int CREATE_SESSION = 4;
-    private static final int ATTACH = 5;
-    private static final int EXPIRE = 7;
 
     /** A change that the leader has. */
     private record Waiting(long seq, long connection, int xid, boolean isMulti) {}
@@ -128,7 +118,7 @@ final class ClientRequests {
     /** {@return whether a frame waits until {@link #release}, which is so for requests that are held} */
     boolean keeps(byte[] frame, int length) {
         List<byte[]> waiting = held;
-        if (waiting == null || frame[0] != REQUESTS) {
+        if (waiting == null || frame[0] != ForwardingCodec.REQUESTS) {
             return false;
         }
         waiting.add(Arrays.copyOf(frame, length));
@@ -178,46 +168,40 @@ final class ClientRequests {
     boolean onFrame(JuteReader in) throws MalformedFrameException {
         int type = in.readByte();
         long frameEpoch = in.readLong();
-        if (type == SESSIONS) {
+        if (type == ForwardingCodec.SESSIONS) {
             attachingEpoch = frameEpoch;
             return true;
         }
         LeaderRequests to = leader;
-        if (type == REQUESTS && to != null) {
+        if (type == ForwardingCodec.REQUESTS && to != null) {
             while (in.remaining() > 0) {
-                onRequest(in, to);
+                onRequest(ForwardingCodec.readRequest(in, 0), to);
             }
         }
         return decisions.size() > 0 || !moves.isEmpty();
     }
 
-    private void onRequest(JuteReader in, LeaderRequests to) throws MalformedFrameException {
-        int kind = in.readByte();
-        long seq = in.readLong();
-        long connection = in.readLong();
-        long session = in.readLong();
-        int xid = in.readInt();
-        int timeoutMillis = in.readInt();
+    private void onRequest(ForwardedRequest request, LeaderRequests to) {
+        long seq = request.seq();
+        long connection = request.connection();
+        long session = request.sessionId();
+        int xid = request.xid();
         Integer known = tree.sessions().timeoutMillis(session);
         if (known != null) {
             to.heard(session, known);
         }
-        switch (kind) {
+        switch (request.kind()) {
             case WRITE -> {
-                OpCode op = OpCode.of(in.readInt());
-                if (op == null) {
-                    throw new MalformedFrameException("a change without a known operation");
-                }
-                JuteWriter body = new JuteWriter(256);
-                RequestCodec.read(op, in).write(body);
-                List<AuthId> identities = ReplyFieldCodec.readAuthIds(in);
                 if (attaching.getOrDefault(session, connection) != connection) {
                     moved(session, connection);
                     return;
                 }
+                Request change = Objects.requireNonNull(request.request());
+                JuteWriter body = new JuteWriter(256);
+                change.write(body);
                 changes.computeIfAbsent(session, id -> new ArrayDeque<>())
-                        .add(new Waiting(seq, connection, xid, op == OpCode.MULTI));
-                to.request(session, xid, op.number(), body.toByteArray(), identities);
+                        .add(new Waiting(seq, connection, xid, change instanceof Request.Multi));
+                to.request(session, xid, change.opCode().number(), body.toByteArray(), request.identities());
             }
             case SYNC -> sync(to, new Sync(seq, 0, connection), session, xid);
             case PING -> {
@@ -228,13 +212,13 @@ final class ClientRequests {
                 long created = to.nextSession();
                 changes.computeIfAbsent(created, id -> new ArrayDeque<>()).add(new Waiting(seq, connection, 0, false));
                 JuteWriter timeout = new JuteWriter(4);
-                timeout.writeInt(timeoutMillis);
+                timeout.writeInt(request.timeoutMillis());
                 to.request(created, 0, OpCode.CREATE_SESSION.number(), timeout.toByteArray(), List.of());
             }
             case ATTACH -> {
                 attaches.computeIfAbsent(session, id -> new ArrayDeque<>()).add(seq);
                 attaching.put(session, connection);
-                to.revalidate(session, timeoutMillis);
+                to.revalidate(session, request.timeoutMillis());
                 sync(to, new Sync(seq, session, connection), session, xid);
             }
             case EXPIRE -> close(session, to);
@@ -276,18 +260,22 @@ final class ClientRequests {
         if (waiting.isEmpty()) {
             changes.remove(txn.sessionId());
         }
-        List<Integer> errors = change.errors();
-        int refusal = errors.stream().filter(error -> error != 0).findFirst().orElse(0);
-        if (refusal == ErrorCode.SESSION_MOVED.number()) {
+        List<ErrorCode> errors =
+                change.errors().stream().map(ErrorCode::ofNumber).toList();
+        ErrorCode refusal = errors.stream()
+                .filter(error -> error != ErrorCode.OK)
+                .findFirst()
+                .orElse(ErrorCode.OK);
+        if (refusal == ErrorCode.SESSION_MOVED) {
             moved(txn.sessionId(), first.connection);
             return;
         }
-        begin(first.seq, txn.zxid(), txn.sessionId(), refusal == 0, refusal);
-        boolean isMulti = first.isMulti && refusal != 0;
-        decisions.writeInt(isMulti ? errors.size() : -1);
-        if (isMulti) {
-            errors.forEach(decisions::writeInt);
-        }
+        boolean isLogged = refusal == ErrorCode.OK;
+        List<OpResult> failed = first.isMulti && !isLogged
+                ? errors.stream().<OpResult>map(OpResult.Failed::new).toList()
+                : null;
+        ForwardingCodec.writeDecision(
+                decisions, first.seq, new Decision(txn.zxid(), isLogged, refusal, failed, txn.sessionId(), 0));
     }
 
     /** Everything is applied that was committed before the oldest sync. */
@@ -301,14 +289,14 @@ final class ClientRequests {
         }
         attaching.remove(sync.session, sync.connection);
         if (sync.session == 0 || attached.remove(sync.seq)) {
-            decide(sync.seq, tree.lastZxid(), sync.session, ErrorCode.OK);
+            decide(sync.seq, sync.session, ErrorCode.OK);
         }
     }
 
     private void renewed() {
         for (Ping ping : renewing) {
             boolean isAlive = tree.sessions().timeoutMillis(ping.session) != null;
-            decide(ping.seq, tree.lastZxid(), ping.session, isAlive ? ErrorCode.OK : ErrorCode.SESSION_EXPIRED);
+            decide(ping.seq, ping.session, isAlive ? ErrorCode.OK : ErrorCode.SESSION_EXPIRED);
         }
         renewing = List.of();
         if (leader != null) {
@@ -329,31 +317,20 @@ final class ClientRequests {
         if (seq != null && isAlive) {
             attached.add(seq);
         } else if (seq != null) {
-            decide(seq, tree.lastZxid(), session, ErrorCode.SESSION_EXPIRED);
+            decide(seq, session, ErrorCode.SESSION_EXPIRED);
         }
     }
 
     /** The client uses another connection, so this one closes, as in ZooKeeper. */
     private void moved(long session, long connection) {
         JuteWriter frame = new JuteWriter(64);
-        frame.writeByte(SESSION_MOVED);
-        frame.writeLong(session);
-        frame.writeLong(connection);
-        frame.writeString("its session moved to another connection");
+        ForwardingCodec.writeSessionMoved(frame, session, connection, "its session moved to another connection");
         moves.add(frame);
     }
 
-    private void decide(long seq, long zxid, long session, ErrorCode refusal) {
-        begin(seq, zxid, session, false, refusal.number());
-        decisions.writeInt(-1);
-    }
-
-    private void begin(long seq, long zxid, long session, boolean isLogged, int refusal) {
-        decisions.writeLong(seq);
-        decisions.writeLong(zxid);
-        decisions.writeLong(session);
-        decisions.writeBool(isLogged);
-        decisions.writeInt(refusal);
+    /** Answers a request that has no transaction, as of the present state. */
+    private void decide(long seq, long session, ErrorCode refusal) {
+        ForwardingCodec.writeDecision(decisions, seq, Decision.refused(tree.lastZxid(), refusal, session));
     }
 
     // ---- to the engine ----
@@ -364,16 +341,14 @@ final class ClientRequests {
             epoch = attachingEpoch;
             attachingEpoch = -1;
             JuteWriter frame = new JuteWriter(32);
-            frame.writeByte(CATCH_UP);
-            frame.writeLong(epoch);
-            frame.writeLong(tree.lastZxid());
+            ForwardingCodec.writeCatchUp(frame, epoch, tree.lastZxid());
             engine.accept(frame);
         }
         moves.forEach(engine);
         moves.clear();
         if (decisions.size() > 0) {
             JuteWriter frame = new JuteWriter(decisions.size() + 16);
-            frame.writeByte(DECISIONS);
+            frame.writeByte(ForwardingCodec.DECISIONS);
             frame.writeLong(epoch);
             frame.writeRaw(decisions.array(), 0, decisions.size());
             decisions.reset();

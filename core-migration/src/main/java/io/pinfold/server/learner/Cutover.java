@@ -87,9 +87,7 @@ public final class Cutover implements AutoCloseable {
                 socket.close();
             }
         }
-        this.thread = new Thread(this::run, "pinfold-cutover");
-        thread.setDaemon(true);
-        thread.start();
+        this.thread = self.node().start("pinfold-cutover", this::run);
     }
 
     /**

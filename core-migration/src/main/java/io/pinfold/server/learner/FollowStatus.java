@@ -2,6 +2,7 @@ package io.pinfold.server.learner;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.pinfold.server.tree.Txn;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -14,12 +15,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** How a ZooKeeper ensemble is followed, for operators. Thread-safe; each field has one writer. */
 final class FollowStatus {
     /** A copy is not ready if its oldest change has been waiting for longer. */
     static final long MOST_BEHIND_MILLIS = 1_000;
 
+    private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperFollower.class);
     private static final JsonFactory JSON = new JsonFactory();
 
     /**
@@ -34,7 +38,7 @@ final class FollowStatus {
 
     private final Instant since = Instant.now();
     private final int memberId;
-    private final ReceivedChanges received;
+    final ReceivedChanges received;
     private final Set<Integer> serversWithLocalSessions = new ConcurrentSkipListSet<>();
     volatile String leader = "";
     volatile long epoch;
@@ -65,9 +69,21 @@ final class FollowStatus {
         this.received = received;
     }
 
-    /** A change came from a session that the ensemble does not know: the number of its server is the first byte. */
-    void localSession(long sessionId) {
-        serversWithLocalSessions.add((int) (sessionId >>> 56));
+    /** A change was applied, after which the digest was the same, or the leader sent none. */
+    void onApplied(Txn txn, boolean isCompared, boolean isSessionKnown) {
+        zxid = txn.zxid();
+        (isCompared ? identical : uncompared).increment();
+        if (!isSessionKnown) { // the first byte of a session ID is the number of its server
+            serversWithLocalSessions.add((int) (txn.sessionId() >>> 56));
+        }
+    }
+
+    /** The leader sent a wrong digest with a change, but the right one with the next. */
+    void onWrongDigest(Difference change) {
+        if (wrongDigests.sum() == 0) { // the others are only counted
+            LOG.warn("digest-wrong zxid=0x{} reason={}", Long.toHexString(change.zxid()), change.reason());
+        }
+        wrongDigests.increment();
     }
 
     /** {@return what has to be changed in the ensemble before clients can move} */
@@ -126,24 +142,21 @@ final class FollowStatus {
             json.writeStringField("since", since.truncatedTo(ChronoUnit.SECONDS).toString());
             json.writeNumberField("identical", identical.sum());
             json.writeNumberField("wrongDigests", wrongDigests.sum());
-            json.writeArrayFieldStart("differences");
-            for (String report : remainingReports()) {
-                json.writeString(report);
-            }
-            json.writeEndArray();
+            writeTexts(json, "differences", remainingReports());
             json.writeStringField("comparedZxid", last.zxid == 0 ? "" : hex(last.zxid));
             json.writeNumberField("comparedZnodes", last.znodes);
             json.writeStringField("comparedDifference", last.difference);
-            json.writeArrayFieldStart("blocking");
-            for (String reason : blocking()) {
-                json.writeString(reason);
-            }
-            json.writeEndArray();
+            writeTexts(json, "blocking", blocking());
             json.writeEndObject();
         } catch (IOException e) {
             throw new UncheckedIOException("a text in memory cannot fail", e);
         }
         return text.toString();
+    }
+
+    private static void writeTexts(JsonGenerator json, String name, List<String> texts) throws IOException {
+        json.writeFieldName(name);
+        json.writeArray(texts.toArray(String[]::new), 0, texts.size());
     }
 
     private static String hex(long number) {

@@ -6,6 +6,7 @@ import io.pinfold.server.consensus.PeerHello;
 import io.pinfold.server.consensus.ReplicatedLog;
 import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.Engine;
+import io.pinfold.server.engine.EngineStart;
 import io.pinfold.server.engine.PeerLink;
 import io.pinfold.server.migration.TreeDigest;
 import io.pinfold.server.migration.ZooKeeperTxn;
@@ -38,31 +39,13 @@ final class LeaderAdapter {
     /** Changes that may wait for this member's disk. */
     private static final long MOST_UNFORCED_BYTES = 8 << 20;
 
-    private static final String CONFIG = "/zookeeper/config";
-
-    /** Is told what happens. */
-    interface Listener {
-        /** A snapshot replaced the data, or an epoch began without a change. */
-        void onMoved(long zxid);
-
-        /** A change was applied, after which the digest was the same, or the leader sent none. */
-        void onApplied(Txn txn, boolean isCompared, boolean isSessionKnown);
-
-        /** The leader sent a wrong digest with a change, but the right one with the next. */
-        void onWrongDigest(Difference change);
-
-        /** The tree is another one than the leader's. Nothing more is applied before the next snapshot. */
-        void onDifference(Difference difference);
-
-        /** There is more to do: {@link #advance} must follow in another turn. */
-        void wake();
-    }
-
     private final int leaderId;
     private final DataTree tree;
     private final ReplicatedLog log;
     private final ReceivedChanges received;
-    private final Listener listener;
+    private final FollowStatus status;
+    private final Consumer<Difference> onDifference;
+    private final Runnable wake;
 
     private final ClientRequests clients;
     private @Nullable Link link;
@@ -91,12 +74,22 @@ final class LeaderAdapter {
     /** Whether this member took over, so that there is nobody to play any more. */
     private boolean isOver;
 
-    LeaderAdapter(int leaderId, DataTree tree, ReplicatedLog log, ReceivedChanges received, Listener listener) {
+    /**
+     * Prepares to continue the recovered log.
+     *
+     * @param leaderId the server ID under which the engine knows the ensemble
+     * @param onDifference is told when the tree differs from the leader's; nothing more is applied before the next snapshot
+     * @param wake has {@link #advance} follow in another turn, because there is more to do
+     */
+    LeaderAdapter(
+            int leaderId, EngineStart start, FollowStatus status, Consumer<Difference> onDifference, Runnable wake) {
         this.leaderId = leaderId;
-        this.tree = tree;
-        this.log = log;
-        this.received = received;
-        this.listener = listener;
+        this.tree = start.tree();
+        this.log = start.replica().log();
+        this.received = status.received;
+        this.status = status;
+        this.onDifference = onDifference;
+        this.wake = wake;
         this.clients = new ClientRequests(tree);
         this.durableZxid = log.lastZxid();
     }
@@ -116,7 +109,7 @@ final class LeaderAdapter {
             isDifferent = false;
             doubt = null;
             installing = null;
-            listener.onMoved(tree.lastZxid());
+            status.zxid = tree.lastZxid();
         }
         if (installing != null) {
             if (isBlockWanted) {
@@ -152,9 +145,8 @@ final class LeaderAdapter {
     }
 
     private void send(Engine engine, JuteWriter frame) {
-        Link to = link;
-        if (to != null) {
-            engine.onPeerFrame(leaderId, to, frame.array(), 0, frame.size());
+        if (link != null) {
+            engine.onPeerFrame(leaderId, link, frame.array(), 0, frame.size());
         }
     }
 
@@ -171,7 +163,7 @@ final class LeaderAdapter {
         long first = leaderEpoch << 32;
         if (tree.lastZxid() < first && !isDifferent) {
             send(engine, append(List.of(new LogEntry(first, new byte[0])), first));
-            listener.onMoved(tree.lastZxid());
+            status.zxid = tree.lastZxid();
         }
         if (requests != null && !isDifferent) {
             clients.open(requests);
@@ -238,7 +230,7 @@ final class LeaderAdapter {
                 && tree.lastZxid() == log.lastZxid()
                 && durableZxid >= tree.lastZxid();
         if (!isComplete) {
-            listener.wake();
+            wake.run();
             return null;
         }
         return new TakeoverParticipant.Position(tree.lastZxid(), digest == null ? TreeDigest.of(tree) : digest);
@@ -314,7 +306,7 @@ final class LeaderAdapter {
                 }
             }
         }
-        listener.wake();
+        wake.run();
     }
 
     private void apply(Engine engine, byte[] change) {
@@ -355,12 +347,12 @@ final class LeaderAdapter {
         if (expected == null || expected == now) {
             if (former != null && expected != null) {
                 doubt = null;
-                listener.onWrongDigest(former);
+                status.onWrongDigest(former);
             }
-            listener.onApplied(txn, expected != null, isSessionKnown);
+            status.onApplied(txn, expected != null, isSessionKnown);
             return;
         }
-        listener.onMoved(txn.zxid());
+        status.zxid = txn.zxid();
         if (former != null) {
             differs(former);
             return;
@@ -374,7 +366,7 @@ final class LeaderAdapter {
 
     private void differs(Difference difference) {
         isDifferent = true;
-        listener.onDifference(difference);
+        onDifference.accept(difference);
     }
 
     private boolean isKnown(Txn.Body body, long session) {
@@ -399,7 +391,7 @@ final class LeaderAdapter {
             // watches fire in the same order as on ZooKeeper's servers
             body = isKnown ? new Txn.CloseSession(isComplete ? close.ephemerals() : owned) : new Txn.Multi(List.of());
         } else if (body instanceof Txn.CreateSession && isKnown
-                || body instanceof Txn.SetData set && set.path().equals(CONFIG)) {
+                || body instanceof Txn.SetData set && set.path().equals(DataTree.SYSTEM_CONFIG)) {
             body = new Txn.Multi(List.of());
         }
         return new Txn(txn.zxid(), txn.timeMillis(), txn.sessionId(), txn.cxid(), body);
@@ -414,7 +406,7 @@ final class LeaderAdapter {
         received.removeFirst();
         if (converting.isCompletedExceptionally()) {
             isDifferent = true; // the changes behind it do not fit; whoever converted it joins again
-            listener.wake();
+            wake.run();
             return;
         }
         ReceivedSnapshot snapshot = converting.join();
@@ -447,7 +439,7 @@ final class LeaderAdapter {
 
     void release() {
         holdZxid = Long.MAX_VALUE;
-        listener.wake();
+        wake.run();
     }
 
     private boolean isHeld() {
@@ -463,10 +455,10 @@ final class LeaderAdapter {
     private void answered(Message message) {
         if (message instanceof Message.AppendReply reply && reply.durableZxid() > durableZxid) {
             durableZxid = reply.durableZxid();
-            listener.wake();
+            wake.run();
         } else if (message instanceof Message.SnapshotReply || installing != null) {
             isBlockWanted |= message instanceof Message.SnapshotReply;
-            listener.wake();
+            wake.run();
         }
     }
 
@@ -485,7 +477,7 @@ final class LeaderAdapter {
                 if (bytes[0] <= MessageCodec.LAST_TYPE) {
                     answered(MessageCodec.read(in));
                 } else if (clients.onFrame(in)) {
-                    listener.wake();
+                    wake.run();
                 }
             } catch (MalformedFrameException e) {
                 throw new IllegalStateException("the engine sent a frame that cannot be read", e);

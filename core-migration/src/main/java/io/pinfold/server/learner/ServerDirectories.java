@@ -2,7 +2,6 @@ package io.pinfold.server.learner;
 
 import io.pinfold.evidence.Checklist;
 import io.pinfold.evidence.Verdict;
-import io.pinfold.server.migration.ProgressListener;
 import io.pinfold.server.migration.ZooKeeperDirectory;
 import io.pinfold.server.migration.ZooKeeperState;
 import java.io.IOException;
@@ -33,7 +32,7 @@ public final class ServerDirectories {
             checks.good(LATEST);
             return checks.verdict();
         }
-        ZooKeeperState state = own.read(ProgressListener.NONE);
+        ZooKeeperState state = own.read(moved -> {});
         Set<String> servers = new HashSet<>(Set.of(own.server()));
         for (Path path : others) {
             ZooKeeperDirectory other = ZooKeeperDirectory.at(path, path);

@@ -4,7 +4,6 @@ import io.pinfold.server.engine.EngineStart;
 import io.pinfold.server.migration.ZooKeeperCopy;
 import io.pinfold.server.move.TakeoverNetwork;
 import io.pinfold.server.tree.DataTree;
-import io.pinfold.server.tree.Txn;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -94,9 +93,8 @@ public final class ZooKeeperFollower implements AutoCloseable {
         this.status = new FollowStatus(memberId, received);
         this.delay = new RejoinDelay(dataDir);
         this.receivedZxid = start.replica().log().lastZxid();
-        Events events = new Events();
-        this.adapter = new LeaderAdapter(leaderId, start.tree(), start.replica().log(), received, events);
-        this.comparison = new SecondSnapshot(environment, adapter, start.tree(), status, events::onDifference);
+        this.adapter = new LeaderAdapter(leaderId, start, status, this::onDifference, this::wake);
+        this.comparison = new SecondSnapshot(environment, adapter, start.tree(), status, this::onDifference);
         status.zxid = receivedZxid;
         if (dataDir != null) {
             status.reports = Difference.reports(dataDir);
@@ -410,52 +408,20 @@ public final class ZooKeeperFollower implements AutoCloseable {
         }
     }
 
-    /** What the adapter tells. */
-    private final class Events implements LeaderAdapter.Listener {
-        @Override
-        public void onMoved(long zxid) {
-            status.zxid = zxid;
-        }
-
-        @Override
-        public void onApplied(Txn txn, boolean isCompared, boolean isSessionKnown) {
-            status.zxid = txn.zxid();
-            (isCompared ? status.identical : status.uncompared).increment();
-            if (!isSessionKnown) {
-                status.localSession(txn.sessionId());
-            }
-        }
-
-        @Override
-        public void onWrongDigest(Difference change) {
-            if (status.wrongDigests.sum() == 0) { // the status counts the others
-                LOG.warn("digest-wrong zxid=0x{} reason={}", Long.toHexString(change.zxid()), change.reason());
-            }
-            status.wrongDigests.increment();
-        }
-
-        @Override
-        public void onDifference(Difference difference) {
-            status.zxid = Math.max(status.zxid, difference.zxid());
-            isSnapshotNeeded = true;
-            status.different.increment();
-            LOG.error("copy-different zxid=0x{} reason={}", Long.toHexString(difference.zxid()), difference.reason());
-            Path directory = dataDir;
-            if (directory != null) {
-                environment.beside(() -> {
-                    try {
-                        difference.write(directory);
-                        status.reports = Difference.reports(directory);
-                    } catch (IOException e) {
-                        LOG.warn("copy-different reason=there is no report in {}: {}", directory, e.getMessage());
-                    }
-                });
-            }
-        }
-
-        @Override
-        public void wake() {
-            ZooKeeperFollower.this.wake();
+    private void onDifference(Difference difference) {
+        status.zxid = Math.max(status.zxid, difference.zxid());
+        isSnapshotNeeded = true;
+        status.different.increment();
+        LOG.error("copy-different zxid=0x{} reason={}", Long.toHexString(difference.zxid()), difference.reason());
+        if (dataDir != null) {
+            environment.beside(() -> {
+                try {
+                    difference.write(dataDir);
+                    status.reports = Difference.reports(dataDir);
+                } catch (IOException e) {
+                    LOG.warn("copy-different reason=there is no report in {}: {}", dataDir, e.getMessage());
+                }
+            });
         }
     }
 }

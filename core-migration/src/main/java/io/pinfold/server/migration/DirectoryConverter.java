@@ -47,7 +47,7 @@ public final class DirectoryConverter {
             boolean isLossAccepted,
             LongConsumer progress)
             throws IOException {
-        ZooKeeperState state = ZooKeeperDirectory.at(dataDir, logDir).read(progress::accept);
+        ZooKeeperState state = ZooKeeperDirectory.at(dataDir, logDir).read(progress);
         Verdict completeness = state.completeness();
         if (!completeness.isGood() && !isLossAccepted) {
             throw new IOException("nothing was imported, because changes may be missing: " + completeness.reason());
@@ -142,7 +142,7 @@ public final class DirectoryConverter {
                         "the server of " + dataDir + " does not have all data yet; export another member");
             }
             DataTree tree = Recovery.wholeTree(storage);
-            List<String> warnings = ZooKeeperDirectory.write(tree, target, bytes -> begin.apply(bytes)::accept);
+            List<String> warnings = ZooKeeperDirectory.write(tree, target, begin);
             return new Result(tree.lastZxid(), tree.nodeCount(), tree.sessions().size(), 0, warnings);
         }
     }

@@ -46,6 +46,6 @@ public final class OutgoingCopy {
 
     /** Writes all sessions and znodes. */
     public void write(DataOutputStream out) throws IOException {
-        ZooKeeperSnapshot.writeTree(tree, out, ProgressListener.NONE);
+        ZooKeeperSnapshot.writeTree(tree.sessions, tree::forEach, out, moved -> {});
     }
 }

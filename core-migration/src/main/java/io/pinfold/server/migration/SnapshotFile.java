@@ -38,10 +38,6 @@ public final class SnapshotFile {
     /** Writes a new file without sessions, which only its owner may read. */
     public static void write(long zxid, Source nodes, Path file) throws IOException {
         ZooKeeperSnapshot.write(
-                zxid,
-                Map.of(),
-                sink -> nodes.forEach(node -> sink.accept(ZooKeeperNode.of(node))),
-                file,
-                ProgressListener.NONE);
+                zxid, Map.of(), sink -> nodes.forEach(node -> sink.accept(ZooKeeperNode.of(node))), file, moved -> {});
     }
 }

@@ -79,11 +79,6 @@ public record TakeoverFile(
         sessions = Set.copyOf(sessions);
     }
 
-    /** Describes the takeover of a server of its own. */
-    public TakeoverFile(long zxid, Set<Long> sessions) {
-        this(zxid, sessions, null);
-    }
-
     /** {@return the first change that the old ensemble did not decide} It says who votes from now on. */
     public long firstOwnZxid() {
         return (zxid >>> 32) + EPOCHS_BETWEEN << 32;

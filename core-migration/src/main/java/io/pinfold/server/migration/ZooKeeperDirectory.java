@@ -13,13 +13,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The data directory of an Apache ZooKeeper server that does not run. Immutable; the files are not changed. */
-public final class ZooKeeperDirectory {
+public record ZooKeeperDirectory(Path snapshots, Path logs) {
     private static final String VERSIONED = "version-2";
     private static final String EPOCH = "currentEpoch";
     /** ZooKeeper does not start with a log and no snapshot. Without this file, it would begin with no data after an export that broke off. */
@@ -30,14 +31,6 @@ public final class ZooKeeperDirectory {
 
     /** A file and the zxid in its name. */
     private record Numbered(Path file, long zxid) {}
-
-    private final Path snapshots;
-    private final Path logs;
-
-    private ZooKeeperDirectory(Path snapshots, Path logs) {
-        this.snapshots = snapshots;
-        this.logs = logs;
-    }
 
     /**
      * {@return the directory}
@@ -77,7 +70,7 @@ public final class ZooKeeperDirectory {
         for (int i = all.size() - 1; i >= 0 && last[0] == 0; i--) {
             Path log = all.get(i).file;
             if (!ZooKeeperLog.read(
-                    log, ProgressListener.NONE, logged -> last[0] = logged.txn().zxid())) {
+                    log, moved -> {}, logged -> last[0] = logged.txn().zxid())) {
                 return Finding.unknown(log + " breaks off");
             }
         }
@@ -89,8 +82,8 @@ public final class ZooKeeperDirectory {
     /** {@return about how many bytes have to be read} */
     public long bytes() throws IOException {
         List<Numbered> found = list(snapshots, SNAPSHOT);
-        long from = found.isEmpty() ? 0 : found.get(found.size() - 1).zxid;
-        long bytes = found.isEmpty() ? 0 : Files.size(found.get(found.size() - 1).file);
+        long from = found.isEmpty() ? 0 : last(found).zxid;
+        long bytes = found.isEmpty() ? 0 : Files.size(last(found).file);
         for (Numbered log : needed(list(logs, LOG), from)) {
             bytes += Files.size(log.file);
         }
@@ -103,7 +96,7 @@ public final class ZooKeeperDirectory {
      * @param progress is told of what was read
      * @throws IOException if there is no data, or if something is damaged; the message is one sentence for an operator
      */
-    public ZooKeeperState read(ProgressListener progress) throws IOException {
+    public ZooKeeperState read(LongConsumer progress) throws IOException {
         return readUntil(Long.MAX_VALUE, progress);
     }
 
@@ -114,7 +107,7 @@ public final class ZooKeeperDirectory {
      * @param progress is told of what was read
      * @throws IOException as {@link #read} does
      */
-    public ZooKeeperState readUntil(long zxid, ProgressListener progress) throws IOException {
+    public ZooKeeperState readUntil(long zxid, LongConsumer progress) throws IOException {
         List<Numbered> found = new ArrayList<>(list(snapshots, SNAPSHOT));
         found.removeIf(snapshot -> snapshot.zxid > zxid);
         List<Numbered> allLogs = list(logs, LOG);
@@ -151,7 +144,7 @@ public final class ZooKeeperDirectory {
             List<Numbered> allSnapshots,
             List<Numbered> allLogs,
             long until,
-            ProgressListener progress)
+            LongConsumer progress)
             throws IOException {
         ZooKeeperTree tree = start.tree();
         Digests digests = new Digests(start);
@@ -242,7 +235,7 @@ public final class ZooKeeperDirectory {
      * @return sentences for an operator about what ZooKeeper deletes unless it is configured for it
      * @throws IOException if there is something in it, or it cannot be written
      */
-    public static List<String> write(DataTree tree, Path dir, LongFunction<ProgressListener> begin) throws IOException {
+    public static List<String> write(DataTree tree, Path dir, LongFunction<LongConsumer> begin) throws IOException {
         new FileDisk(dir); // creates it
         try (Stream<Path> files = Files.list(dir)) {
             if (files.findAny().isPresent()) {

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.zip.Adler32;
 import org.jspecify.annotations.Nullable;
 
@@ -28,23 +30,13 @@ final class ZooKeeperLog {
         return ByteBuffer.allocate(16).putInt(MAGIC).putInt(VERSION).putLong(0).flip();
     }
 
-    /** Takes the records. */
-    interface Consumer {
-        /**
-         * Takes one record.
-         *
-         * @throws IOException if it cannot be taken
-         */
-        void accept(ZooKeeperTxn txn) throws IOException;
-    }
-
     /**
      * Reads to the end of what was written. A record that a crash left half written is the end, and has only zeros behind it; a damaged one
      * is an error.
      *
      * @return whether the file ends as ZooKeeper leaves it, and not within a record
      */
-    static boolean read(Path file, ProgressListener progress, Consumer consumer) throws IOException {
+    static boolean read(Path file, LongConsumer progress, Consumer<ZooKeeperTxn> consumer) throws IOException {
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), 1 << 16))) {
             if (in.available() == 0) {
                 return false;
@@ -61,7 +53,7 @@ final class ZooKeeperLog {
                     throw new IOException(file + " at byte " + at + ": " + e.getMessage(), e);
                 }
                 at += 13 + entry.length;
-                progress.moved(13 + entry.length);
+                progress.accept(13 + entry.length);
             }
             return endsWell(file, at);
         }

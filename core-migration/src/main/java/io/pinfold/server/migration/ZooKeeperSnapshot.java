@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.zip.Adler32;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -74,14 +75,14 @@ final class ZooKeeperSnapshot {
      *
      * @throws IOException if it is damaged, or compressed in a way that is not known here
      */
-    static Read read(Path file, long zxid, ProgressListener progress) throws IOException {
-        ZooKeeperTree tree = emptyTree(zxid);
+    static Read read(Path file, long zxid, LongConsumer progress) throws IOException {
+        ZooKeeperTree tree = new ZooKeeperTree(zxid);
         return read(file, tree, into(tree, progress));
     }
 
-    /** As {@link #read(Path, long, ProgressListener)}, but keeps no znode: the tree of the result has only sessions. */
+    /** As {@link #read(Path, long, LongConsumer)}, but keeps no znode: the tree of the result has only sessions. */
     static Read scan(Path file, NodeSink sink) throws IOException {
-        return read(file, emptyTree(0), sink);
+        return read(file, new ZooKeeperTree(0), sink);
     }
 
     private static Read read(Path file, ZooKeeperTree tree, NodeSink sink) throws IOException {
@@ -102,8 +103,8 @@ final class ZooKeeperSnapshot {
     }
 
     /** {@return the sessions and znodes that follow; a leader sends them in the same form as the files have them} */
-    static ZooKeeperTree readTree(DataInputStream in, long zxid, ProgressListener progress) throws IOException {
-        ZooKeeperTree tree = emptyTree(zxid);
+    static ZooKeeperTree readTree(DataInputStream in, long zxid, LongConsumer progress) throws IOException {
+        ZooKeeperTree tree = new ZooKeeperTree(zxid);
         readTree(in, tree.sessions, into(tree, progress));
         return tree;
     }
@@ -116,16 +117,10 @@ final class ZooKeeperSnapshot {
         readNodes(in, readAcls(in), sink);
     }
 
-    private static ZooKeeperTree emptyTree(long zxid) {
-        ZooKeeperTree tree = new ZooKeeperTree();
-        tree.at(zxid);
-        return tree;
-    }
-
-    private static NodeSink into(ZooKeeperTree tree, ProgressListener progress) {
+    private static NodeSink into(ZooKeeperTree tree, LongConsumer progress) {
         return node -> {
             tree.add(node);
-            progress.moved(bytes(node));
+            progress.accept(bytes(node));
         };
     }
 
@@ -238,12 +233,12 @@ final class ZooKeeperSnapshot {
     // ---- writing ----
 
     /** Writes a file that the releases 3.5 to 3.9 load, with their digest; it is durable when this returns. */
-    static void write(ZooKeeperTree tree, Path file, ProgressListener progress) throws IOException {
+    static void write(ZooKeeperTree tree, Path file, LongConsumer progress) throws IOException {
         write(tree.lastZxid(), tree.sessions, tree::forEach, file, progress);
     }
 
-    /** As {@link #write(ZooKeeperTree, Path, ProgressListener)}, for znodes that are not in memory; reads them twice. */
-    static void write(long zxid, Map<Long, Integer> sessions, NodeSource nodes, Path file, ProgressListener progress)
+    /** As {@link #write(ZooKeeperTree, Path, LongConsumer)}, for znodes that are not in memory; reads them twice. */
+    static void write(long zxid, Map<Long, Integer> sessions, NodeSource nodes, Path file, LongConsumer progress)
             throws IOException {
         try (FileChannel channel = FileChannel.open(
                 file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), PrivateFiles.rights(file))) {
@@ -266,14 +261,8 @@ final class ZooKeeperSnapshot {
         }
     }
 
-    /** Writes sessions and znodes; a leader sends them in the same form as the files have them. */
-    static void writeTree(ZooKeeperTree tree, DataOutputStream out, ProgressListener progress) throws IOException {
-        writeTree(tree.sessions, tree::forEach, out, progress);
-    }
-
-    /** {@return the digest of the znodes} */
-    private static long writeTree(
-            Map<Long, Integer> sessions, NodeSource nodes, DataOutputStream out, ProgressListener progress)
+    /** Writes sessions and znodes; a leader sends them in the same form as the files have them. {@return the digest of the znodes} */
+    static long writeTree(Map<Long, Integer> sessions, NodeSource nodes, DataOutputStream out, LongConsumer progress)
             throws IOException {
         out.writeInt(sessions.size());
         for (Map.Entry<Long, Integer> session : sessions.entrySet()) {
@@ -285,7 +274,7 @@ final class ZooKeeperSnapshot {
         nodes.forEach(node -> {
             writeNode(node, acls, out);
             digest[0] += node.digest();
-            progress.moved(bytes(node));
+            progress.accept(bytes(node));
         });
         writeText(SEAL, out);
         return digest[0];

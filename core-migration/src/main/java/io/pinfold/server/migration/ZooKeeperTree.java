@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * owner.
  */
 public final class ZooKeeperTree {
-    private static final String SYSTEM = "/zookeeper";
-    private static final String QUOTA = "/zookeeper/quota";
-    private static final String CONFIG = "/zookeeper/config";
     private static final String ROOT = "";
 
     final TreeMap<String, ZooKeeperNode> nodes = new TreeMap<>();
@@ -31,6 +28,11 @@ public final class ZooKeeperTree {
     private final HashMap<Long, TreeSet<String>> owned = new HashMap<>();
     private long lastZxid;
     private long digest;
+
+    /** Makes a tree without any znode, as of a change. */
+    ZooKeeperTree(long lastZxid) {
+        this.lastZxid = lastZxid;
+    }
 
     /** Makes what a server has that was never written to. */
     static ZooKeeperTree fresh() {
@@ -197,7 +199,7 @@ public final class ZooKeeperTree {
         }
         List<String> limited = nodes.values().stream()
                 .filter(ZooKeeperNode::isHardQuota)
-                .map(node -> node.path.substring(QUOTA.length(), node.path.lastIndexOf('/')))
+                .map(node -> node.path.substring(DataTree.SYSTEM_QUOTA.length(), node.path.lastIndexOf('/')))
                 .toList();
         if (!limited.isEmpty()) {
             warnings.add("Znodes with a hard quota: " + limited.size() + ", for example " + limited.get(0)
@@ -238,14 +240,14 @@ public final class ZooKeeperTree {
             builder.session(session.getKey(), session.getValue());
         }
         List<ZooKeeperNode> byBirth = new ArrayList<>(nodes.values());
-        ZooKeeperNode theirConfig = nodes.get(CONFIG);
+        ZooKeeperNode theirConfig = nodes.get(DataTree.SYSTEM_CONFIG);
         byBirth.remove(theirConfig);
-        for (String own : List.of(SYSTEM, QUOTA)) {
+        for (String own : List.of(DataTree.SYSTEM, DataTree.SYSTEM_QUOTA)) {
             if (!nodes.containsKey(own)) {
                 byBirth.add(new ZooKeeperNode(own, new byte[0], Acl.OPEN));
             }
         }
-        ZooKeeperNode config = new ZooKeeperNode(CONFIG, new byte[0], Acl.READ_ONLY);
+        ZooKeeperNode config = new ZooKeeperNode(DataTree.SYSTEM_CONFIG, new byte[0], Acl.READ_ONLY);
         config.aversion = -1;
         if (theirConfig != null) {
             config.acl = theirConfig.acl; // who may change the members
@@ -262,10 +264,9 @@ public final class ZooKeeperTree {
     }
 
     static ZooKeeperTree of(DataTree tree) {
-        ZooKeeperTree foreign = new ZooKeeperTree();
+        ZooKeeperTree foreign = new ZooKeeperTree(tree.lastZxid());
         tree.forEach(state -> foreign.add(ZooKeeperNode.of(state)));
         tree.sessions().forEach(foreign.sessions::put);
-        foreign.at(tree.lastZxid());
         return foreign;
     }
 }

@@ -6,9 +6,11 @@ import io.pinfold.server.tree.Txn;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
+import io.pinfold.wire.OpCode;
 import io.pinfold.wire.ReplyFieldCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,20 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param errors why the request was refused: one number, or one for each operation of a multi; empty if it was not
  */
 public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors) {
-    private static final int CREATE = 1;
-    private static final int DELETE = 2;
-    private static final int SET_DATA = 5;
-    private static final int SET_ACL = 7;
-    private static final int CHECK = 13;
-    private static final int MULTI = 14;
-    private static final int CREATE2 = 15;
-    private static final int RECONFIG = 16;
-    private static final int CREATE_CONTAINER = 19;
-    private static final int DELETE_CONTAINER = 20;
-    private static final int CREATE_TTL = 21;
-    private static final int CREATE_SESSION = -10;
-    private static final int CLOSE_SESSION = -11;
-    private static final int ERROR = -1;
     private static final int DIGEST_VERSION = 2;
     private static final int DIGEST_BYTES = 12;
     private static final int UNKNOWN_COUNT = -1;
@@ -72,12 +60,9 @@ public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors)
     }
 
     private static Txn.Body body(int type, JuteReader in, List<Integer> errors) throws MalformedFrameException {
-        return switch (type) {
-            case CREATE, CREATE2 -> create(type, in);
-            case CREATE_CONTAINER ->
-                new Txn.Create(
-                        in.readText(), in.readBuffer(), ReplyFieldCodec.readAcls(in), NodeKind.CONTAINER, created(in));
-            case CREATE_TTL -> createTtl(in);
+        OpCode op = Objects.requireNonNullElse(OpCode.of(type), OpCode.NOTIFICATION); // which is no transaction either
+        return switch (op) {
+            case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> create(op, in);
             case DELETE, DELETE_CONTAINER -> new Txn.Delete(in.readText());
             case SET_DATA, RECONFIG -> new Txn.SetData(in.readText(), in.readBuffer(), in.readInt());
             case SET_ACL -> new Txn.SetAcl(in.readText(), ReplyFieldCodec.readAcls(in), in.readInt());
@@ -98,21 +83,18 @@ public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors)
     }
 
     /** The oldest records of the kind lack the number of children ever created. */
-    private static Txn.Body create(int type, JuteReader in) throws MalformedFrameException {
+    private static Txn.Body create(OpCode op, JuteReader in) throws MalformedFrameException {
         String path = in.readText();
         byte[] data = in.readBuffer();
         List<Acl> acl = ReplyFieldCodec.readAcls(in);
+        if (op == OpCode.CREATE_CONTAINER) {
+            return new Txn.Create(path, data, acl, NodeKind.CONTAINER, created(in));
+        } else if (op == OpCode.CREATE_TTL) {
+            return new Txn.Create(path, data, acl, NodeKind.TTL, created(in), in.readLong());
+        }
         NodeKind kind = in.readBool() ? NodeKind.EPHEMERAL : NodeKind.PERSISTENT;
-        boolean counted = in.remaining() >= 4 && (type == CREATE2 || in.remaining() != DIGEST_BYTES);
+        boolean counted = in.remaining() >= 4 && (op == OpCode.CREATE2 || in.remaining() != DIGEST_BYTES);
         return new Txn.Create(path, data, acl, kind, counted ? created(in) : UNKNOWN_COUNT);
-    }
-
-    private static Txn.Body createTtl(JuteReader in) throws MalformedFrameException {
-        String path = in.readText();
-        byte[] data = in.readBuffer();
-        List<Acl> acl = ReplyFieldCodec.readAcls(in);
-        long created = created(in);
-        return new Txn.Create(path, data, acl, NodeKind.TTL, created, in.readLong());
     }
 
     /** The number wraps around in ZooKeeper, but not here. */
@@ -168,10 +150,10 @@ public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors)
         out.writeLong(txn.zxid());
         out.writeLong(txn.timeMillis());
         if (errors.isEmpty()) {
-            out.writeInt(type(txn.body()));
+            out.writeInt(type(txn.body()).number());
             write(txn.body(), out);
         } else {
-            out.writeInt(ERROR);
+            out.writeInt(OpCode.ERROR.number());
             out.writeInt(errors.get(0));
         }
         if (digest != null) {
@@ -180,25 +162,25 @@ public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors)
         }
     }
 
-    private static int type(Txn.Body body) {
+    private static OpCode type(Txn.Body body) {
         if (body instanceof Txn.Create create) {
             return switch (create.kind()) {
-                case PERSISTENT, EPHEMERAL -> CREATE2;
-                case CONTAINER -> CREATE_CONTAINER;
-                case TTL -> CREATE_TTL;
+                case PERSISTENT, EPHEMERAL -> OpCode.CREATE2;
+                case CONTAINER -> OpCode.CREATE_CONTAINER;
+                case TTL -> OpCode.CREATE_TTL;
             };
         } else if (body instanceof Txn.Delete) {
-            return DELETE;
+            return OpCode.DELETE;
         } else if (body instanceof Txn.SetData) {
-            return SET_DATA;
+            return OpCode.SET_DATA;
         } else if (body instanceof Txn.SetAcl) {
-            return SET_ACL;
+            return OpCode.SET_ACL;
         } else if (body instanceof Txn.Check) {
-            return CHECK;
+            return OpCode.CHECK;
         } else if (body instanceof Txn.Multi) {
-            return MULTI;
+            return OpCode.MULTI;
         }
-        return body instanceof Txn.CreateSession ? CREATE_SESSION : CLOSE_SESSION;
+        return body instanceof Txn.CreateSession ? OpCode.CREATE_SESSION : OpCode.CLOSE_SESSION;
     }
 
     private static void write(Txn.Body body, JuteWriter out) {
@@ -220,7 +202,7 @@ public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors)
         } else if (body instanceof Txn.Multi multi) {
             out.writeInt(multi.ops().size());
             for (Txn.Body op : multi.ops()) {
-                out.writeInt(type(op));
+                out.writeInt(type(op).number());
                 int mark = out.beginFrame();
                 write(op, out);
                 out.endFrame(mark);

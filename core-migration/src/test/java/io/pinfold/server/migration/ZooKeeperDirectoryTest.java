@@ -209,7 +209,7 @@ class ZooKeeperDirectoryTest {
             Path exported = dir.resolve(Long.toHexString(zxid));
             TreeBuilder tree = new TreeBuilder();
             new DataTree().forEach(tree::node);
-            ZooKeeperDirectory.write(tree.build(zxid), exported, bytes -> ProgressListener.NONE);
+            ZooKeeperDirectory.write(tree.build(zxid), exported, bytes -> written -> {});
             Path snapshot = exported.resolve("version-2/snapshot." + Long.toHexString(zxid));
             assertTrue(completeness(exported).isGood());
 
@@ -224,9 +224,7 @@ class ZooKeeperDirectoryTest {
     }
 
     private static Verdict completeness(Path exported) throws IOException {
-        return ZooKeeperDirectory.at(exported, exported)
-                .read(ProgressListener.NONE)
-                .completeness();
+        return ZooKeeperDirectory.at(exported, exported).read(moved -> {}).completeness();
     }
 
     /** {@return the snapshot with the right checksums: one behind the znodes, the digest and the last zxid each} */
@@ -320,6 +318,6 @@ class ZooKeeperDirectoryTest {
     }
 
     private ZooKeeperState read() throws IOException {
-        return ZooKeeperDirectory.at(dir, dir).read(ProgressListener.NONE);
+        return ZooKeeperDirectory.at(dir, dir).read(moved -> {});
     }
 }

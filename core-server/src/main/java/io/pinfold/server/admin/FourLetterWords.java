@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Answers the words that operators and their scripts send to the port for clients, with Apache ZooKeeper's words and fields. A
  * word is what would be the length of a client's first frame, far beyond any that is allowed. Confined to the node loop.
  */
-public final class FourLetterWords {
+public record FourLetterWords(MemberInfo info, AdminHttpServer.Member member) {
     static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
 
     /** ZooKeeper's mask of what it traces, as it begins; there is nothing here that it could turn on or off. */
@@ -45,8 +45,7 @@ public final class FourLetterWords {
 
     private static final Map<String, Function<AdminRequest, String>> SHORT = Map.ofEntries(
             Map.entry("ruok", request -> "imok"),
-            Map.entry(
-                    "isro", request -> request.view().readOnly() ? "ro" : request.isServing() ? "rw" : "null"),
+            Map.entry("isro", request -> request.view().readOnly() ? "ro" : request.isServing() ? "rw" : "null"),
             Map.entry("srvr", request -> version(request) + statistics(request)),
             Map.entry("conf", FourLetterWords::configuration),
             Map.entry("envi", request -> "Environment:\n" + lines(request.environment())),
@@ -74,15 +73,6 @@ public final class FourLetterWords {
             "mntr", FourLetterWords::metrics,
             "wchc", (request, answer) -> watches(request, answer, LongLists::watchesBySession),
             "wchp", (request, answer) -> watches(request, answer, LongLists::watchesByPath));
-
-    private final MemberInfo info;
-    private final AdminHttpServer.Member member;
-
-    /** Answers for one member. */
-    public FourLetterWords(MemberInfo info, AdminHttpServer.Member member) {
-        this.info = info;
-        this.member = member;
-    }
 
     /**
      * {@return the answer, after which the connection closes; null if the bytes are not a word}
@@ -290,7 +280,8 @@ public final class FourLetterWords {
             answer.each(sessions.ids(), id -> answer.add(hex(id) + "\t" + sessions.timeoutMillis(id) + "ms\n"));
         } else {
             answer.add("Session Sets ");
-            lists.<Long>byExpiry(sessions.ids(), sessions.size(), lists::endMillis, sets(request, lists, sessions.size(), id -> id));
+            lists.<Long>byExpiry(
+                    sessions.ids(), sessions.size(), lists::endMillis, sets(request, lists, sessions.size(), id -> id));
         }
         answer.add("ephemeral nodes dump:\nSessions with Ephemerals (" + sessions.ownerCount() + "):\n");
         lists.ephemerals();
@@ -298,21 +289,33 @@ public final class FourLetterWords {
         int tick = request.info().tickMillis();
         int count = view.connections().size();
         lists.<Connection>byExpiry(
-                Stream.iterate(view.connectionAfter(null), Objects::nonNull, view::connectionAfter).iterator(),
+                Stream.iterate(view.connectionAfter(null), Objects::nonNull, view::connectionAfter)
+                        .iterator(),
                 count,
                 connection -> (connection.endNanos() / 1_000_000 / tick + 1) * tick,
-                sets(request, lists, count, one -> "ip: /" + one.remoteSocket() + " sessionId: " + hex(one.sessionId())));
+                sets(
+                        request,
+                        lists,
+                        count,
+                        one -> "ip: /" + one.remoteSocket() + " sessionId: " + hex(one.sessionId())));
     }
 
     /** {@return what writes how many entries expire when on the wall clock, and which} The heading counts the sets of the first page. */
-    private static <T> Consumer<SortedMap<Long, List<T>>> sets(AdminRequest request, LongLists lists, int count, Function<T, Object> line) {
+    private static <T> Consumer<SortedMap<Long, List<T>>> sets(
+            AdminRequest request, LongLists lists, int count, Function<T, Object> line) {
         long offset = System.currentTimeMillis() - request.nowNanos() / 1_000_000;
         AtomicBoolean isFirst = new AtomicBoolean(true);
         return page -> {
             lists.answer().add(isFirst.getAndSet(false) ? "(" + page.size() + ")/(" + count + "):\n" : "");
-            lists.answer().each(page.entrySet().iterator(), set -> lists.group().accept(
-                    set.getValue().size() + " expire at " + new Date(offset + set.getKey()),
-                    () -> set.getValue().stream().map(line).forEach(lists.value())));
+            lists.answer()
+                    .each(
+                            page.entrySet().iterator(),
+                            set -> lists.group()
+                                    .accept(
+                                            set.getValue().size() + " expire at " + new Date(offset + set.getKey()),
+                                            () -> set.getValue().stream()
+                                                    .map(line)
+                                                    .forEach(lists.value())));
         };
     }
 

@@ -6,6 +6,7 @@ import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.Latencies;
 import io.pinfold.server.engine.SizeStats;
 import io.pinfold.server.engine.TrafficStats;
+import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.QuotaUse;
 import io.pinfold.server.tree.Znode;
 import java.lang.management.ManagementFactory;
@@ -25,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 abstract sealed class Metrics permits FlatMetrics, PrometheusText {
     static final double MICROS_PER_MILLI = 1000;
-    private static final String QUOTAS = "/zookeeper/quota";
 
     final AdminRequest request;
     final Answer answer;
@@ -94,23 +94,23 @@ abstract sealed class Metrics permits FlatMetrics, PrometheusText {
     private void events(EngineView view, Latencies latencies) {
         counter("commit_count", latencies.committed());
         counter("proposal_count", latencies.proposed());
-        summary("readlatency", latencies.reads(), true);
-        summary("updatelatency", latencies.updates(), true);
-        summary("quorum_ack_latency", latencies.quorums(), true);
-        summary("fsynctime", latencies.forces(), false);
-        summary("sync_process_time", latencies.forces(), false);
-        summary("sync_processor_queue_time_ms", latencies.queues(), true);
-        summary("write_final_proc_time_ms", latencies.applies(), true);
-        summary("election_time", latencies.elections(), false);
-        counter("looking_count", latencies.searches());
-        summary("snapshottime", latencies.snapshots(), false);
+        summary("readlatency", latencies.times(Latencies.Timer.READ), true);
+        summary("updatelatency", latencies.times(Latencies.Timer.UPDATE), true);
+        summary("quorum_ack_latency", latencies.times(Latencies.Timer.QUORUM), true);
+        summary("fsynctime", latencies.times(Latencies.Timer.FORCE), false);
+        summary("sync_process_time", latencies.times(Latencies.Timer.FORCE), false);
+        summary("sync_processor_queue_time_ms", latencies.times(Latencies.Timer.QUEUE), true);
+        summary("write_final_proc_time_ms", latencies.times(Latencies.Timer.APPLY), true);
+        summary("election_time", latencies.times(Latencies.Timer.ELECTION), false);
+        counter("looking_count", latencies.count(Latencies.Event.LEADER_SEARCH));
+        summary("snapshottime", latencies.times(Latencies.Timer.SNAPSHOT), false);
         counter("snap_count", view.followed(true));
         counter("diff_count", view.followed(false));
-        counter("connection_revalidate_count", latencies.continued());
-        counter("revalidate_count", latencies.continuedElsewhere());
+        counter("connection_revalidate_count", latencies.count(Latencies.Event.SESSION_CONTINUED));
+        counter("revalidate_count", latencies.count(Latencies.Event.SESSION_CONTINUED_ELSEWHERE));
         gauge("local_sessions", 0); // every session belongs to the whole ensemble
-        counter("stale_sessions_expired", latencies.expired());
-        counter("connection_rejected", latencies.rejected());
+        counter("stale_sessions_expired", latencies.count(Latencies.Event.SESSION_EXPIRED));
+        counter("connection_rejected", latencies.count(Latencies.Event.CONNECTION_REJECTED));
     }
 
     private void ensemble() {
@@ -130,7 +130,7 @@ abstract sealed class Metrics permits FlatMetrics, PrometheusText {
     /** Shows the sum of the quotas of each namespace that everybody may read. */
     private void quotas(String name, ToLongFunction<QuotaUse> value) {
         EngineView view = request.view();
-        answer.<Znode>each(Objects.requireNonNull(view.znode(QUOTAS))::childAfter, namespace -> {
+        answer.<Znode>each(Objects.requireNonNull(view.znode(DataTree.SYSTEM_QUOTA))::childAfter, namespace -> {
             Znode top = view.znode("/" + namespace.name());
             if (top != null && view.authorizer().permits(top.acl(), Acl.READ, List.of())) {
                 AtomicReference<@Nullable QuotaUse> sum = new AtomicReference<>();
@@ -142,7 +142,7 @@ abstract sealed class Metrics permits FlatMetrics, PrometheusText {
     }
 
     private void addQuotas(Znode node, AtomicReference<@Nullable QuotaUse> sum) {
-        QuotaUse use = request.view().quota(node.path().substring(QUOTAS.length()));
+        QuotaUse use = request.view().quota(node.path().substring(DataTree.SYSTEM_QUOTA.length()));
         if (use != null) {
             sum.updateAndGet(before -> before == null ? use : before.plus(use));
         }

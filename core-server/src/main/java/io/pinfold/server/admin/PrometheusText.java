@@ -87,13 +87,13 @@ final class PrometheusText extends Metrics {
     private void phases(Latencies latencies) {
         answer.add("# HELP " + PHASES + " how long the phases of requests take\n");
         type(PHASES, "histogram");
-        phase("apply", latencies.applies());
-        phase("force", latencies.forces());
-        phase("queue", latencies.queues());
-        phase("quorum", latencies.quorums());
-        phase("read", latencies.reads());
-        phase("turn", latencies.turns());
-        phase("update", latencies.updates());
+        phase("apply", latencies.times(Latencies.Timer.APPLY));
+        phase("force", latencies.times(Latencies.Timer.FORCE));
+        phase("queue", latencies.times(Latencies.Timer.QUEUE));
+        phase("quorum", latencies.times(Latencies.Timer.QUORUM));
+        phase("read", latencies.times(Latencies.Timer.READ));
+        phase("turn", latencies.times(Latencies.Timer.TURN));
+        phase("update", latencies.times(Latencies.Timer.UPDATE));
     }
 
     private void phase(String phase, Histogram times) {

@@ -10,6 +10,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.pinfold.server.engine.AuditLine;
 import io.pinfold.server.engine.EngineView;
+import io.pinfold.server.engine.Latencies;
 import io.pinfold.server.tree.Limit;
 import io.pinfold.tls.netty.ReloadingSslContext;
 import io.pinfold.tls.netty.TlsReadyHandler;
@@ -150,7 +151,7 @@ public final class ClientAcceptor implements AutoCloseable {
     /** Somebody connected to a port with TLS, and was refused before anything else was read. Any thread. */
     public void notEncrypted(Channel channel, String reason) {
         LOG.info("connection-refused client={} reason={}", channel.remoteAddress(), reason);
-        node.inputLater(engine -> engine.latencies().connectionRejected());
+        node.inputLater(engine -> engine.latencies().increment(Latencies.Event.CONNECTION_REJECTED));
         String host = host(channel);
         node.auditLog()
                 .write(
@@ -187,7 +188,7 @@ public final class ClientAcceptor implements AutoCloseable {
         leave(host);
         LOG.warn("connection-refused client={} reason={} limit={}", host, reason, limit);
         node.inputLater(engine -> {
-            engine.latencies().connectionRejected();
+            engine.latencies().increment(Latencies.Event.CONNECTION_REJECTED);
             engine.limits().reject(kind);
         });
     }

@@ -152,15 +152,13 @@ public final class LocalClient implements ServerConnection, FrameDecoder.FrameCo
 
     @Override
     public boolean isReady() {
-        Connection current = connection;
-        return current != null && node.turn().takes(current);
+        return connection != null && node.turn().takes(connection);
     }
 
     @Override
     public boolean onFrame(byte[] bytes, int offset, int length) {
-        Connection current = connection;
-        if (current != null) {
-            node.turn().onFrame(current, bytes, offset, length);
+        if (connection != null) {
+            node.turn().onFrame(connection, bytes, offset, length);
         }
         return connection != null;
     }

@@ -15,6 +15,7 @@ import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -91,8 +92,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
 
     /** {@return the other member; 0 while it is not known} */
     int peer() {
-        PeerHandshakeFrame.Hello hello = greeting;
-        return hello == null ? dialled : hello.from();
+        return greeting == null ? dialled : greeting.from();
     }
 
     /** {@return whether the greeting is over and the link carries frames} */
@@ -111,8 +111,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
 
     /** {@return whether another process says that it is this peer, which is still heard} */
     boolean isHeardBeside(PeerHandshakeFrame.Hello other) {
-        PeerHandshakeFrame.Hello hello = greeting;
-        return isUp() && hello != null && hello.isOfOther(other) && silentTicks <= HEARD_TICKS;
+        return isUp() && greeting != null && greeting.isOfOther(other) && silentTicks <= HEARD_TICKS;
     }
 
     /** {@return whether the other end has the same data directory as another process, which has run for longer} */
@@ -122,8 +121,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
 
     /** {@return whether the other end has this data directory} */
     boolean hasDirectory(long incarnation) {
-        PeerHandshakeFrame.Hello hello = greeting;
-        return hello != null && hello.state().incarnation() == incarnation;
+        return greeting != null && greeting.state().incarnation() == incarnation;
     }
 
     /** {@return whether the other end was not who it had to be} */
@@ -138,14 +136,17 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
 
     /** {@return the address of the other end without its port} */
     String host() {
-        ChannelHandlerContext ctx = context;
-        return ctx == null ? "" : PeerConnectionManager.hostOf(ctx.channel());
+        return PeerConnectionManager.hostOf(context().channel());
     }
 
     /** {@return the other end, for the log} */
     String remote() {
-        ChannelHandlerContext ctx = context;
-        return ctx == null ? "" : String.valueOf(ctx.channel().remoteAddress());
+        return String.valueOf(context().channel().remoteAddress());
+    }
+
+    /** Nobody knows this handler before it is in a pipeline. */
+    private ChannelHandlerContext context() {
+        return Objects.requireNonNull(context);
     }
 
     // ---- the socket ----
@@ -217,7 +218,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
         }
         int at = offset + CHECKSUM_BYTES;
         int size = length - CHECKSUM_BYTES;
-        if (checksumOf(bytes, at, size) != intAt(bytes, offset)) {
+        if (checksumOf(bytes, at, size) != ByteBuffer.wrap(bytes).getInt(offset)) {
             close("a frame with a wrong checksum");
             return false;
         }
@@ -240,11 +241,10 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
 
     /** A new member links with members before it joins their cluster, and one of them may belong to another. {@return whether this one does} */
     private boolean endsAsForeign() {
-        PeerHandshakeFrame.Hello hello = greeting;
-        if (!compared && hello != null) {
+        if (!compared && greeting != null) {
             PeerHello own = node.turn().hello();
             compared = own.joined();
-            if (hello.isForeign(own)) {
+            if (greeting.isForeign(own)) {
                 close(PeerConnectionManager.FOREIGN);
             }
         }
@@ -261,16 +261,14 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
 
     /** Tells the other end who the members are, if its version reads that. */
     void sendMembers(ClusterMembership members) {
-        PeerHandshakeFrame.Hello hello = greeting;
-        if (hello != null && hello.readsMembers() && isUp()) {
+        if (greeting != null && greeting.readsMembers() && isUp()) {
             send(MEMBERS, members.toPayload());
         }
     }
 
     /** {@return what the other end says about its health; nothing if its version does not. Never completes if the link breaks} */
     CompletableFuture<String> askHealth() {
-        PeerHandshakeFrame.Hello hello = greeting;
-        if (hello == null || !hello.reportsHealth()) {
+        if (greeting == null || !greeting.reportsHealth()) {
             return CompletableFuture.completedFuture("");
         }
         CompletableFuture<String> answer = new CompletableFuture<>();
@@ -284,10 +282,6 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
         frame[0] = type;
         System.arraycopy(payload, 0, frame, 1, payload.length);
         send(frame, frame.length);
-    }
-
-    private static int intAt(byte[] bytes, int at) {
-        return bytes[at] << 24 | (bytes[at + 1] & 0xff) << 16 | (bytes[at + 2] & 0xff) << 8 | bytes[at + 3] & 0xff;
     }
 
     private int checksumOf(byte[] bytes, int offset, int length) {
@@ -377,7 +371,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
     }
 
     private void onHello(PeerHandshakeFrame.Hello hello) {
-        String problem = connections.problemWith(hello, dialled, node.turn().hello(), Objects.requireNonNull(context));
+        String problem = connections.problemWith(hello, dialled, node.turn().hello(), context());
         if (!problem.isEmpty()) {
             refuse(problem, hello);
             return;
@@ -389,18 +383,15 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
         begunNanos = node.nowNanos() - hello.ageNanos();
         if (!hello.state().joined()) {
             byte[] key = node.turn().sessionKey();
-            PeerLinkKeys agreed = keys;
-            say(new PeerHandshakeFrame.Key(agreed == null ? key : agreed.seal(key)));
+            say(new PeerHandshakeFrame.Key(keys == null ? key : keys.seal(key)));
         }
-        PeerHello own = said;
-        if (own != null && own.joined()) {
+        if (said != null && said.joined()) {
             becomeUp(new byte[0]);
         }
     }
 
     private void onKey(byte[] shown) {
-        PeerLinkKeys agreed = keys;
-        byte[] key = agreed == null ? shown : agreed.open(shown);
+        byte[] key = keys == null ? shown : keys.open(shown);
         if (key.length == 0) {
             close("the key of the cluster cannot be read");
         } else {
@@ -409,11 +400,10 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
     }
 
     private void becomeUp(byte[] key) {
-        PeerHandshakeFrame.Hello hello = greeting;
-        if (hello != null && !closed) {
+        if (greeting != null && !closed) {
             up = true;
             frames.limit(MAX_FRAME_BYTES);
-            connections.up(this, hello, key);
+            connections.up(this, greeting, key);
         }
     }
 
@@ -441,17 +431,15 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
             unflushed = true;
             node.atEndOfTurn(flush);
         }
-        ChannelHandlerContext ctx = context;
-        ChannelOutboundBuffer queued =
-                ctx == null ? null : ctx.channel().unsafe().outboundBuffer();
+        ChannelOutboundBuffer queued = context().channel().unsafe().outboundBuffer();
         if (queued != null && queued.totalPendingWriteBytes() > MAX_QUEUED_BYTES) {
             close("it does not read what it is sent");
         }
     }
 
     private void write(byte[] bytes, int length) {
-        ChannelHandlerContext ctx = context;
-        if (ctx == null || closed) {
+        ChannelHandlerContext ctx = context();
+        if (closed) {
             return;
         }
         ByteBuf out;
@@ -470,9 +458,8 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
 
     private void flush() {
         unflushed = false;
-        ChannelHandlerContext ctx = context;
-        if (ctx != null && !closed) {
-            ctx.flush();
+        if (!closed) {
+            context().flush();
         }
     }
 
@@ -485,17 +472,13 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
         closed = true;
         ended = false;
         reason = why;
-        ChannelHandlerContext ctx = context;
-        if (ctx != null) {
-            ctx.close();
-        }
+        context().close();
     }
 
     /** Ends the connection as if this process had died. */
     void reset() {
-        ChannelHandlerContext ctx = context;
-        if (ctx != null && ctx.channel().isOpen()) {
-            ctx.channel().config().setOption(ChannelOption.SO_LINGER, 0);
+        if (context().channel().isOpen()) {
+            context().channel().config().setOption(ChannelOption.SO_LINGER, 0);
             close("reset");
         }
     }

@@ -145,7 +145,7 @@ sealed interface PeerHandshakeFrame {
             return readHello(in);
         }
         if (kind == 2) {
-            String reason = readText(in);
+            String reason = in.readText();
             boolean copied = in.remaining() > 0 && in.readBool();
             boolean unknown = in.remaining() > 0 && in.readBool();
             return new Refusal(reason, copied, unknown, in.remaining() > 0 ? in.readLong() : 0);
@@ -181,7 +181,7 @@ sealed interface PeerHandshakeFrame {
         long process = in.readLong();
         long ageNanos = in.readLong();
         PeerHello reachable =
-                in.remaining() == 0 ? whole : whole.withClients(new ClientAddresses(readText(in), readText(in)));
+                in.remaining() == 0 ? whole : whole.withClients(new ClientAddresses(in.readText(), in.readText()));
         boolean reportsHealth = in.remaining() > 0 && in.readBool();
         PeerView view = in.remaining() > 0 ? PeerView.read(in) : PeerView.UNKNOWN;
         return new Hello(from, to, reachable, readsMembers, process, ageNanos, reportsHealth, view);
@@ -197,11 +197,6 @@ sealed interface PeerHandshakeFrame {
                 in.readBool(),
                 in.readBool(),
                 ClientAddresses.UNKNOWN);
-    }
-
-    private static String readText(JuteReader in) throws MalformedFrameException {
-        String text = in.readString();
-        return text == null ? "" : text;
     }
 
     private static void writeIds(JuteWriter out, List<Integer> ids) {

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
 
@@ -116,8 +115,8 @@ record PeerView(long lastZxid, List<Address> addresses, String host, String sign
         return new PeerView(
                 lastZxid,
                 List.copyOf(addresses),
-                Objects.requireNonNullElse(in.readString(), ""),
-                Objects.requireNonNullElse(in.readString(), ""),
+                in.readText(),
+                in.readText(),
                 in.remaining() > 0 ? in.readLong() : Limits.UNLIMITED);
     }
 }

@@ -54,8 +54,7 @@ final class SaslLogin {
 
     /** {@return how much memory waits for other threads} */
     int heldBytes() {
-        byte[] frame = preparing;
-        return frame == null ? 0 : frame.length;
+        return preparing == null ? 0 : preparing.length;
     }
 
     /** Takes the next step. {@return what to say to the client, and who it is once that is known} */

@@ -126,7 +126,7 @@ public final class SnapshotThread implements AutoCloseable {
         writer = null;
         if (failed != null) {
             try {
-                failed.abort();
+                failed.close();
             } catch (IOException | RuntimeException | Error e) {
                 LOG.warn("snapshot-leftover reason={}", e.toString());
             }

@@ -131,14 +131,7 @@ public final class TakeoverChannel implements TakeoverNetwork {
     }
 
     /** A connection to another server. Confined to one thread. */
-    private static final class OutgoingCall implements Call {
-        private final Lines lines;
-        private final Channel channel;
-
-        OutgoingCall(Lines lines, Channel channel) {
-            this.lines = lines;
-            this.channel = channel;
-        }
+    private record OutgoingCall(Lines lines, Channel channel) implements Call {
 
         @Override
         public String ask(String line, long timeoutMillis) throws IOException {

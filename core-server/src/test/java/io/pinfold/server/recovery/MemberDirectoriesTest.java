@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.pinfold.evidence.Verdict;
 import io.pinfold.server.MemberAddress;
 import io.pinfold.server.Migration;
-import io.pinfold.server.migration.ProgressListener;
 import io.pinfold.server.migration.ZooKeeperDirectory;
 import io.pinfold.server.storage.FileDisk;
 import io.pinfold.server.storage.Storage;
@@ -33,7 +32,7 @@ class MemberDirectoriesTest {
     void writeData() throws Exception {
         TreeBuilder builder = new TreeBuilder();
         new DataTree().forEach(builder::node);
-        ZooKeeperDirectory.write(builder.build(1L << 60), dir.resolve("data"), bytes -> ProgressListener.NONE);
+        ZooKeeperDirectory.write(builder.build(1L << 60), dir.resolve("data"), bytes -> written -> {});
         begin("ours");
     }
 

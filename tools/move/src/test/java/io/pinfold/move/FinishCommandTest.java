@@ -144,7 +144,7 @@ class FinishCommandTest {
     void takeoverIsFinishedWhenTheNewServersHaveALeader() throws Exception {
         Path config = Files.writeString(dir.resolve("follow.cfg"), "dataDir=" + dir + "\nclientPort=1\n");
         serveOnce();
-        new TakeoverFile(ReadOnlyStorage.open(dir).lastZxid(), Set.of()).write(dir);
+        new TakeoverFile(ReadOnlyStorage.open(dir).lastZxid(), Set.of(), null).write(dir);
         StringWriter err = new StringWriter();
         CommandLine command = new CommandLine(new FinishCommand(NO_SERVER)).setErr(new PrintWriter(err, true));
 
@@ -177,7 +177,7 @@ class FinishCommandTest {
             try (SocketChannel operator = server.accept()) {
                 operator.read(ByteBuffer.allocate(100)); // how long requests of clients may wait
                 Cutover.say(Cutover.HELD, operator);
-                new TakeoverFile(1, Set.of()).write(dir);
+                new TakeoverFile(1, Set.of(), null).write(dir);
                 Cutover.say(Cutover.DONE + "server 1 decides", operator);
             }
             try {

@@ -9,7 +9,6 @@ import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
-import io.pinfold.server.migration.ProgressListener;
 import io.pinfold.server.migration.TakeoverFile;
 import io.pinfold.server.migration.ZooKeeperDirectory;
 import io.pinfold.server.recovery.Recovery;
@@ -56,7 +55,7 @@ class VerifyCommandTest {
         }
         ReadOnlyStorage storage = ReadOnlyStorage.open(data);
         tree = Recovery.treeAt(storage, storage.lastZxid()).either(known -> known, reason -> new DataTree());
-        new TakeoverFile(storage.lastZxid(), Set.of()).write(data);
+        new TakeoverFile(storage.lastZxid(), Set.of(), null).write(data);
         Files.writeString(dir.resolve("zoo.cfg"), "dataDir=" + data + "\nclientPort=1\n");
     }
 
@@ -79,7 +78,7 @@ class VerifyCommandTest {
                 state.version(),
                 state.aversion())));
         Path target = dir.resolve("server-" + server);
-        ZooKeeperDirectory.write(builder.build(tree.lastZxid()), target, bytes -> ProgressListener.NONE);
+        ZooKeeperDirectory.write(builder.build(tree.lastZxid()), target, bytes -> written -> {});
         Files.writeString(target.resolve("myid"), server + "\n");
         return target.toString();
     }

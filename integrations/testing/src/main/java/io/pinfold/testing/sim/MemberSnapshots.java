@@ -59,7 +59,7 @@ final class MemberSnapshots {
         SnapshotWriter failed = writer;
         writer = null;
         if (failed != null) {
-            failed.abort();
+            failed.close();
         }
     }
 

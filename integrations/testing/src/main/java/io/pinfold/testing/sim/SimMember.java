@@ -90,7 +90,7 @@ public final class SimMember implements Effects {
     /** {@return the digest of the tree; as another ensemble computes it if the member follows that} */
     long digest() {
         FollowedEnsemble followed = simCluster.followed();
-        return followed == null ? tree.digest() : followed.digest(tree);
+        return followed == null ? StateDigest.of(tree) : followed.digest(tree);
     }
 
     /** {@return its data} */

@@ -2,6 +2,7 @@ package io.pinfold.console.history;
 
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.engine.EngineView;
+import io.pinfold.server.engine.Latencies;
 import io.pinfold.server.engine.LeaderPeriod;
 import java.util.List;
 import org.HdrHistogram.Histogram;
@@ -41,8 +42,8 @@ record Reading(
                 members.stream().map(ClusterMember::id).filter(view::isLinked).toList(),
                 view.sessions().size(),
                 view.latencies().committed(),
-                view.latencies().reads().getTotalCount(),
-                view.latencies().updates().copy());
+                view.latencies().times(Latencies.Timer.READ).getTotalCount(),
+                view.latencies().times(Latencies.Timer.UPDATE).copy());
     }
 
     /** {@return the rates and the latency since an earlier reading} */
