@@ -58,36 +58,33 @@ final class ConfigFile {
 
     private ConfigFile(Path file) {
         this.file = file;
+        parse();
     }
 
     /** {@return a file, and the dynamic configuration that it names} */
     static ConfigFile load(Path path) {
         ConfigFile file = new ConfigFile(path);
-        file.parse();
         String dynamic = file.entries.remove(DYNAMIC);
         if (dynamic != null) {
-            ConfigFile more = file.located(() -> dynamic(dynamic));
-            more.parse();
-            file.located(() -> {
-                file.checkMembers(more);
-                return file;
-            });
-            boolean repeatsMembers = file.entries.keySet().stream().anyMatch(key -> key.startsWith("server."));
-            file.dynamicFile = repeatsMembers ? null : more.file;
-            file.literals.putAll(more.literals);
-            file.entries.putAll(more.entries);
-            file.places.putAll(more.places);
+            file.include(new ConfigFile(file.located(() -> existing(dynamic))));
         }
         return file;
     }
 
-    private void checkMembers(ConfigFile dynamic) {
+    private void include(ConfigFile dynamic) {
+        dynamicFile = dynamic.file;
         entries.forEach((key, value) -> {
-            if (key.startsWith("server.") && !value.equals(dynamic.entries.get(key))) {
-                throw new ConfigException(
-                        key + " is in the same file as " + DYNAMIC + ", which names other members; keep one of them");
+            if (key.startsWith("server.")) {
+                dynamicFile = null;
+                if (!value.equals(dynamic.entries.get(key))) {
+                    throw new ConfigException(places.get(key) + ": " + key + " is in the same file as " + DYNAMIC
+                            + ", which names other members; keep one of them");
+                }
             }
         });
+        literals.putAll(dynamic.literals);
+        entries.putAll(dynamic.entries);
+        places.putAll(dynamic.places);
     }
 
     /**
@@ -134,12 +131,12 @@ final class ConfigFile {
         return isKnown ? "" : "this server has no such setting";
     }
 
-    private static ConfigFile dynamic(String name) {
+    private static Path existing(String name) {
         Path path = ConfigValues.file(DYNAMIC, name);
         if (!Files.exists(path)) {
             throw new ConfigException(DYNAMIC + "=" + name + ": there is no such file");
         }
-        return new ConfigFile(path);
+        return path;
     }
 
     /** {@return the values by key} */

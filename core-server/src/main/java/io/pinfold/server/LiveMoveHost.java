@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 
 /** A server as its {@link LiveMove} uses it. Thread-safe. */
 record LiveMoveHost(ServerConfig config, NodeLoop node, MemberLinks links, long incarnation, Runnable onRestart)
@@ -58,7 +57,7 @@ record LiveMoveHost(ServerConfig config, NodeLoop node, MemberLinks links, long 
 
     @Override
     public InetSocketAddress peerAddress() {
-        return Objects.requireNonNull(ServerConfigMapper.peerAddress(config));
+        return ServerConfigMapper.peerAddresses(config).get(0);
     }
 
     @Override

@@ -43,7 +43,7 @@ final class MemberLinks {
 
     /** Takes the address for members, and says nothing to anybody. */
     void open() throws IOException {
-        InetSocketAddress at = Objects.requireNonNull(ServerConfigMapper.peerAddress(config));
+        InetSocketAddress at = ServerConfigMapper.peerAddresses(config).get(0);
         PeerConnectionManager opened = new PeerConnectionManager(
                 node,
                 config.memberId(),
@@ -61,7 +61,8 @@ final class MemberLinks {
     void start() {
         peers.ifPresent(opened -> {
             opened.start();
-            ServerConfigMapper.furtherPeerAddresses(config)
+            ServerConfigMapper.peerAddresses(config).stream()
+                    .skip(1)
                     .forEach(at -> Objects.requireNonNull(ports).openFurther(at.getHostString(), at.getPort()));
             node.inputLater(engine -> changed(engine.membership()));
         });

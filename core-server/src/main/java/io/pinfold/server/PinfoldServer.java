@@ -1,5 +1,6 @@
 package io.pinfold.server;
 
+import io.netty.util.NetUtil;
 import io.pinfold.server.consensus.CommitPoint;
 import io.pinfold.server.engine.Engine;
 import io.pinfold.server.engine.EngineOptions;
@@ -29,6 +30,7 @@ import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -243,15 +245,12 @@ public final class PinfoldServer implements AutoCloseable {
 
     /** Opens the port for the other members, which are heard only later. */
     private void openMemberPort() throws IOException {
-        if (ServerConfigMapper.peerAddress(config) == null) {
-            return;
-        }
-        if (!followsZooKeeper()) {
+        List<InetSocketAddress> addresses = ServerConfigMapper.peerAddresses(config);
+        if (!addresses.isEmpty() && !followsZooKeeper()) {
             links.open();
         }
-        for (InetSocketAddress at : ServerConfigMapper.peerAddresses(config)
-                .filter(config.security()::believesPeers)
-                .toList()) {
+        for (InetSocketAddress at :
+                addresses.stream().filter(config.security()::believesPeers).toList()) {
             LOG.warn(
                     "peers-unproven member={} address={} reason=whoever reaches this address can pose as a"
                             + " member, read and change all data and stop the ensemble: set pinfold.peerSecretFile"
@@ -346,8 +345,7 @@ public final class PinfoldServer implements AutoCloseable {
 
     /** {@return the address as clients want it: host, colon, port} */
     public String connectString() {
-        String host = clientAddress().getAddress().getHostAddress();
-        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + clientPort();
+        return NetUtil.toSocketAddressString(clientAddress().getAddress().getHostAddress(), clientPort());
     }
 
     /** {@return the address where operators are served over HTTP; null if the configuration has none} */

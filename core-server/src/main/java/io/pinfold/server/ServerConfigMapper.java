@@ -68,11 +68,10 @@ final class ServerConfigMapper {
             return "";
         }
         InetAddress address = at.address().getAddress();
-        String port = Integer.toString(at.address().getPort());
+        int port = at.address().getPort();
         return address.isAnyLocalAddress()
-                ? port
-                : NetUtil.toSocketAddressString(
-                        address.getHostAddress(), at.address().getPort());
+                ? Integer.toString(port)
+                : NetUtil.toSocketAddressString(address.getHostAddress(), port);
     }
 
     /** {@return what peers show each other; reads keys and certificates} */
@@ -119,26 +118,14 @@ final class ServerConfigMapper {
                 .toList();
     }
 
-    /** {@return where this member listens to its peers; null if it is not among the members} Looks the host up. */
-    static @Nullable InetSocketAddress peerAddress(ServerConfig config) {
-        return self(config)
-                .map(at -> config.peersOnAllAddresses()
-                        ? new InetSocketAddress(at.peerPort())
-                        : new InetSocketAddress(at.host(), at.peerPort()))
-                .orElse(null);
-    }
-
-    /** {@return where this member listens to its peers besides its first address} */
-    static List<InetSocketAddress> furtherPeerAddresses(ServerConfig config) {
-        return self(config).filter(member -> !config.peersOnAllAddresses()).stream()
-                .flatMap(member -> member.others().stream())
-                .map(at -> new InetSocketAddress(at.host(), at.peerPort()))
+    /** {@return where this member listens to its peers, the main address first; empty if it has none} Looks the hosts up. */
+    static List<InetSocketAddress> peerAddresses(ServerConfig config) {
+        return self(config).stream()
+                .flatMap(own -> config.peersOnAllAddresses()
+                        ? Stream.of(new InetSocketAddress(own.peerPort()))
+                        : Stream.concat(Stream.of(own), own.others().stream())
+                                .map(at -> new InetSocketAddress(at.host(), at.peerPort())))
                 .toList();
-    }
-
-    /** {@return all addresses at which this member listens to peers} */
-    static Stream<InetSocketAddress> peerAddresses(ServerConfig config) {
-        return Stream.concat(Stream.ofNullable(peerAddress(config)), furtherPeerAddresses(config).stream());
     }
 
     static HeapBudget budget(ServerConfig config) {

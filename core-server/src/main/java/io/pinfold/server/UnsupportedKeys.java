@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -26,9 +27,6 @@ final class UnsupportedKeys {
     /** ZooKeeper's own classes for the schemes that are built in. */
     private static final Pattern BUILT_IN = Pattern.compile(
             "org\\.apache\\.zookeeper\\.server\\.auth\\.(Digest|IP|X509|SASL|Ensemble)AuthenticationProvider");
-
-    /** A key that restricts access, with its value. */
-    private record Rule(String value, Meaning meaning) {}
 
     /** These restrict access, so they must not be without effect. */
     private static final List<Setting<?>> PROTECTIONS = List.of(
@@ -46,7 +44,8 @@ final class UnsupportedKeys {
             Setting.ADMIN_RESTORE);
 
     private final List<IgnoredKey> ignored = new ArrayList<>();
-    private final Map<String, Rule> rules = new TreeMap<>();
+    /** The values of ZooKeeper's keys that have no effect here. */
+    private final Map<String, String> unused = new TreeMap<>();
 
     void ignore(String key, String reason) {
         ignored.add(new IgnoredKey(key, reason));
@@ -56,15 +55,11 @@ final class UnsupportedKeys {
         if (key.startsWith("authProvider.") && BUILT_IN.matcher(value).matches()) {
             return;
         }
-        Meaning meaning = ZooKeeperKeys.of(key);
-        if (meaning == null ? isMistake(key) : isMisspelledProtection(key)) {
+        boolean isKnown = ZooKeeperKeys.of(key) != null;
+        if (isKnown ? isMisspelledProtection(key) : isMistake(key)) {
             throw new ConfigException(key + " is unknown" + hint(key));
-        } else if (meaning != null
-                && meaning.refusal() != Refusal.NEVER
-                && !OFF.contains(value.toLowerCase(Locale.ROOT))) {
-            rules.put(key, new Rule(value, meaning));
-        } else if (meaning != null) {
-            ignore(key, meaning.reason());
+        } else if (isKnown) {
+            unused.put(key, value);
         } else if (key.startsWith(PROPERTY_PREFIX)) {
             ignore(key, "only system properties have the prefix zookeeper; write " + withoutPrefix(key));
         } else {
@@ -106,10 +101,9 @@ final class UnsupportedKeys {
     }
 
     private static String hint(String key) {
-        String hint = settings().contains("pinfold." + key)
-                ? "pinfold." + key
-                : ZooKeeperKeys.nearest(key, settings()).orElse(null);
-        return hint == null ? "" : "; did you mean " + hint + "?";
+        return ZooKeeperKeys.nearest(key, settings())
+                .map(known -> "; did you mean " + known + "?")
+                .orElse("");
     }
 
     /** {@return whether a key of this server restricts access} */
@@ -120,11 +114,12 @@ final class UnsupportedKeys {
 
     /** {@return the keys without effect; refuses a configuration that would admit somebody whom ZooKeeper does not} */
     List<IgnoredKey> check(ServerConfig config) {
-        rules.forEach((key, rule) -> {
-            if (applies(rule.meaning.refusal(), config)) {
-                throw new ConfigException(key + "=" + rule.value + " is not supported: " + rule.meaning.reason());
+        unused.forEach((key, value) -> {
+            Meaning meaning = Objects.requireNonNull(ZooKeeperKeys.of(key));
+            if (applies(meaning.refusal(), config) && !OFF.contains(value.toLowerCase(Locale.ROOT))) {
+                throw new ConfigException(key + "=" + value + " is not supported: " + meaning.reason());
             }
-            ignore(key, rule.meaning.reason());
+            ignore(key, meaning.reason());
         });
         return ignored;
     }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,23 +15,13 @@ import org.slf4j.LoggerFactory;
 final class ZooKeeperSpellings {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperSpellings.class);
 
-    /** Flags whose default ZooKeeper changes only for exactly this text. */
+    /** Flags whose default ZooKeeper changes only for exactly this text. It reads others with {@link Boolean#parseBoolean}. */
     private static final Map<String, String> EXACT = Map.of(
             Setting.SKIP_ACL.key, "yes",
             Setting.FORCE_SYNC.key, "no",
             Setting.ADMIN.key, "false",
             Setting.REMOVE_HOST.key, "true",
             Setting.REMOVE_REALM.key, "true");
-
-    /** Flags that it reads with {@link Boolean#parseBoolean}, which takes {@code yes} for false. */
-    private static final Set<String> FEATURES = Set.of(
-            Setting.EXTENDED_TYPES.key,
-            Setting.READ_ONLY.key,
-            Setting.CANONICAL_HOSTS.key,
-            Setting.DIGEST_LOGINS.key,
-            Setting.TLS_ON_PLAIN_PORT.key,
-            Setting.ADMIN_SNAPSHOT.key,
-            Setting.ADMIN_RESTORE.key);
 
     /** Flags whose apparent meaning is the safer one whenever the two readings differ. */
     private static final Set<String> PROTECTIONS = Set.of(
@@ -64,7 +55,7 @@ final class ZooKeeperSpellings {
             return warn(key, literal, literal, "ZooKeeper takes quotes as part of the name; remove them");
         }
         String exact = EXACT.get(key);
-        if (exact == null && !FEATURES.contains(key) && !PROTECTIONS.contains(key)) {
+        if (!PROTECTIONS.contains(key) && !isLenientFlag(Setting.of(key))) {
             return value;
         }
         boolean apparent = ConfigValues.flag(key, value);
@@ -79,6 +70,14 @@ final class ZooKeeperSpellings {
                 String.valueOf(PROTECTIONS.contains(key) ? apparent : actual),
                 "ZooKeeper reads this as " + actual + "; if you mean " + apparent + ", write exactly " + key + "="
                         + (exact == null ? "true" : exact));
+    }
+
+    /** ZooKeeper validates the flags that only a file can have, and {@code sslQuorum}; it accepts any text for its other flags. */
+    private static boolean isLenientFlag(@Nullable Setting<?> setting) {
+        return setting != null
+                && Setting.Values.PRESET.get(setting) instanceof Boolean
+                && setting.source != Setting.Source.FILE
+                && !setting.key.matches("pinfold\\..*|sslQuorum");
     }
 
     private static String words(String key, String value, String literal) {

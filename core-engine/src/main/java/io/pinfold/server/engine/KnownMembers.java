@@ -136,8 +136,9 @@ public final class KnownMembers {
     public List<ClusterMember> addresses(int id) {
         List<ClusterMember> all =
                 entries().stream().filter(member -> member.id() == id).toList();
-        List<ClusterMember> real =
-                all.stream().filter(member -> !ClusterMember.isWildcard(member.host())).toList();
+        List<ClusterMember> real = all.stream()
+                .filter(member -> !ClusterMember.isWildcard(member.host()))
+                .toList();
         return real.isEmpty() ? all : real;
     }
 

@@ -1,7 +1,6 @@
 package io.pinfold.server.config;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -67,21 +66,21 @@ public final class ZooKeeperKeys {
      *
      * @param used the keys that have an effect; they win over the others when equally near
      */
-    public static Optional<String> nearest(String unknown, Iterable<String> used) {
-        List<String> known = new ArrayList<>();
-        used.forEach(known::add);
-        ALL.keySet().stream().filter(key -> !key.endsWith(".")).forEach(known::add);
-        String wanted = unknown.toLowerCase(Locale.ROOT);
-        String best = null;
-        int bestDistance = 1 + Math.max(1, wanted.length() / 3);
-        for (String key : known) {
-            int distance = distance(wanted, key.toLowerCase(Locale.ROOT));
-            if (distance < bestDistance) {
-                best = key;
-                bestDistance = distance;
-            }
-        }
-        return Optional.ofNullable(best);
+    public static Optional<String> nearest(String unknown, Set<String> used) {
+        return known(used)
+                .min(Comparator.comparingInt(key -> edits(unknown, key)))
+                .filter(key -> edits(unknown, key) <= Math.max(1, unknown.length() / 3));
+    }
+
+    private static Stream<String> known(Set<String> used) {
+        return Stream.concat(used.stream(), ALL.keySet().stream()).filter(key -> !key.endsWith("."));
+    }
+
+    /** Neither the case nor a missing {@code pinfold.} counts. */
+    private static int edits(String unknown, String known) {
+        String a = unknown.toLowerCase(Locale.ROOT);
+        String b = known.toLowerCase(Locale.ROOT);
+        return Math.min(distance(a, b), distance(a, b.replace("pinfold.", "")));
     }
 
     /**
@@ -90,16 +89,10 @@ public final class ZooKeeperKeys {
      * @param used the keys that have an effect
      */
     public static boolean isMisspelled(String key, Set<String> used) {
-        String lower = key.toLowerCase(Locale.ROOT);
-        if (lower.matches("\\D+\\d+") && distance(lower.replaceAll("\\d", ""), "server.") <= 2) {
-            return true; // the server would run without that member
-        }
-        return !ALL.containsKey(key)
-                && Stream.concat(used.stream(), ALL.keySet().stream())
-                        .filter(known -> !known.endsWith("."))
-                        .flatMap(known -> Stream.of(known, known.replaceFirst("^pinfold\\.", "")))
-                        .anyMatch(known ->
-                                distance(lower, known.toLowerCase(Locale.ROOT)) <= Math.min(2, known.length() / 5));
+        boolean isMember = key.matches("\\D+\\d+") && edits(key.replaceAll("\\d", ""), "server.") <= 2;
+        return isMember
+                || !ALL.containsKey(key)
+                        && known(used).anyMatch(known -> edits(key, known) <= Math.min(2, key.length() / 4));
     }
 
     /** Edits (insert, delete, replace, swap of neighbours) that turn one word into the other. */

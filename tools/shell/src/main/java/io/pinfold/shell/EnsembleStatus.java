@@ -118,18 +118,22 @@ public final class EnsembleStatus {
 
     /** {@return the addresses for clients in the configuration of the ensemble, by number; empty ones if it has none} */
     private static Map<String, String> configured(Connector connector) {
-        Map<String, String> addresses = new TreeMap<>();
         try (PinfoldClient client = connector.connect("status", null, true)) {
             byte[] data = client.get("/zookeeper/config").data();
-            Matcher member = MEMBER.matcher(data == null ? "" : new String(data, UTF_8));
-            while (member.find()) {
-                String host = member.group(3);
-                boolean isAny = host == null || host.matches("[0.:\\[\\]]*");
-                String port = member.group(4);
-                addresses.put(member.group(1), port == null ? "" : (isAny ? member.group(2) : host) + ":" + port);
-            }
+            return clientAddresses(data == null ? "" : new String(data, UTF_8));
         } catch (PinfoldException e) {
             return Map.of(); // without a quorum, or permission, only those are known that the given ones tell
+        }
+    }
+
+    static Map<String, String> clientAddresses(String config) {
+        Map<String, String> addresses = new TreeMap<>();
+        Matcher member = MEMBER.matcher(config);
+        while (member.find()) {
+            String host = member.group(3);
+            boolean isAny = host == null || host.matches("[0.:\\[\\]]*");
+            String port = member.group(4);
+            addresses.put(member.group(1), port == null ? "" : (isAny ? member.group(2) : host) + ":" + port);
         }
         return addresses;
     }

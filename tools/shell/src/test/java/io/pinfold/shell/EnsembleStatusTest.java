@@ -6,19 +6,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.ConnectionLostException;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.client.session.ServerAddress;
 import io.pinfold.server.Ensemble;
+import io.pinfold.server.consensus.ClusterMember;
+import io.pinfold.server.consensus.MemberText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
 @Tag("slow")
@@ -174,6 +180,26 @@ class EnsembleStatusTest {
 
             assertTrue(verdict.startsWith("unknown: member 2 (127.0.0.1:" + closed + ") is running, but"), verdict);
         }
+    }
+
+    /** The shell cannot use the server's parser, so its own expression must agree with it. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a:1:2",
+                "a:1:2:participant;2181",
+                "a:1:2:observer;0.0.0.0:2181",
+                "a:1:2;b:2181",
+                "[::1]:1:2:participant;[0:0:0:0:0:0:0:0]:2181",
+                "[fe80::1]:1:2;[fe80::2]:2181",
+                "a:1:2|b:1:2:participant;2181"
+            })
+    void memberLinesAreReadAsTheServerReadsThem(String value) {
+        ClusterMember member = MemberText.parseAll(7, value).get(0);
+        String host = member.clientHost().isEmpty() ? member.host() : member.clientHost();
+        String expected = member.clientPort() == 0 ? "" : new ServerAddress(host, member.clientPort()).toString();
+
+        assertEquals(Map.of("7", expected), EnsembleStatus.clientAddresses("server.7=" + value + "\nversion=1"));
     }
 
     @Test
