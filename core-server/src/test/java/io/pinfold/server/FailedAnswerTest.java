@@ -36,7 +36,8 @@ class FailedAnswerTest {
             ClientAcceptor acceptor = new ClientAcceptor(
                     node,
                     ServerConfigMapper.clients(config),
-                    (word, view, now) -> channel -> channel.pipeline().fireExceptionCaught(new IllegalStateException("a test's")),
+                    (word, view, now) ->
+                            channel -> channel.pipeline().fireExceptionCaught(new IllegalStateException("a test's")),
                     config.security().logins());
             node.start(new Engine(
                     ServerConfigMapper.engine(config, storage.metadata().sessionKey()),

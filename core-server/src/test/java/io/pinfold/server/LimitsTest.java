@@ -71,7 +71,8 @@ class LimitsTest {
         try (ServerWords words = new ServerWords();
                 PinfoldServer server = PinfoldServer.start(config.withDataLimit(MIB));
                 PinfoldClient client = PinfoldClient.connect(server.connectString())) {
-            QuotaExceededException refusal = assertThrows(QuotaExceededException.class, () -> client.create("/a", null));
+            QuotaExceededException refusal =
+                    assertThrows(QuotaExceededException.class, () -> client.create("/a", null));
             assertTrue(refusal.getMessage().contains("data limit"), refusal::getMessage);
             assertRejected(server, words, "data");
 

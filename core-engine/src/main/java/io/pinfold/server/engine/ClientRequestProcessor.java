@@ -188,7 +188,9 @@ final class ClientRequestProcessor {
             handshakes.reject(connection, request.sessionId());
         } else if (request.readOnly() && leaderChannel.isReadOnly() && isReadable(request)) {
             handshakes.welcomeToReadsOnly(connection, request.sessionId());
-        } else if (request.sessionId() == 0 && tree.sessions().size() >= options.maxSessions() && !connection.link.isOperator()) {
+        } else if (request.sessionId() == 0
+                && tree.sessions().size() >= options.maxSessions()
+                && !connection.link.isOperator()) {
             limits.reject(Limit.SESSIONS);
             latencies.increment(Latencies.Event.CONNECTION_REJECTED);
             replies.close(connection, "the session limit of " + options.maxSessions() + " is reached");

@@ -9,6 +9,7 @@ final class WatcherEntry<W> {
     final int number;
     /** The last change that the watcher was told of: no change is told twice. */
     long toldOf;
+
     int size;
     /** How many of its watches operators see. */
     int listed;

@@ -138,11 +138,14 @@ class DataBudgetTest {
     void otherRejectionsNameTheirLimit() {
         TxnPreparer strict = new TxnPreparer(
                 tree, tree.lastZxid(), new TxnPreparerOptions(Authorizer.OPEN, true, 400, true, false, quota -> {}));
-        Function<Request, Limit> limitOf =
-                request -> strict.prepare(request, TreeRun.anonymous(session), 1, 0).limit();
+        Function<Request, Limit> limitOf = request ->
+                strict.prepare(request, TreeRun.anonymous(session), 1, 0).limit();
 
         assertEquals(Limit.TRANSACTION_SIZE, limitOf.apply(create("/a", 400, CreateMode.PERSISTENT)));
-        assertEquals(Limit.TRANSACTION_SIZE, limitOf.apply(multi(create("/a", 200, CreateMode.PERSISTENT), create("/b", 200, CreateMode.PERSISTENT))));
+        assertEquals(
+                Limit.TRANSACTION_SIZE,
+                limitOf.apply(
+                        multi(create("/a", 200, CreateMode.PERSISTENT), create("/b", 200, CreateMode.PERSISTENT))));
         assertNull(limitOf.apply(create("/" + "a".repeat(200), 0, CreateMode.EPHEMERAL)));
         assertEquals(Limit.EPHEMERALS, limitOf.apply(create("/" + "b".repeat(200), 0, CreateMode.EPHEMERAL)));
         assertNull(limitOf.apply(delete("/missing")));

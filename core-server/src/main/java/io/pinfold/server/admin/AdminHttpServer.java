@@ -244,10 +244,14 @@ public final class AdminHttpServer implements AutoCloseable {
             if (response instanceof FirstPart first && !first.answer.isComplete()) {
                 HttpUtil.setTransferEncodingChunked(response, isChunked);
                 HttpUtil.setKeepAlive(response, keep && isChunked);
-                context.write(new DefaultHttpResponse(response.protocolVersion(), response.status(), response.headers()));
+                context.write(
+                        new DefaultHttpResponse(response.protocolVersion(), response.status(), response.headers()));
                 context.write(new DefaultHttpContent(response.content()));
-                first.answer.send(channel, DefaultHttpContent::new, () -> context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT)
-                        .addListener(isChunked ? sent -> next.run() : ChannelFutureListener.CLOSE));
+                first.answer.send(
+                        channel,
+                        DefaultHttpContent::new,
+                        () -> context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT)
+                                .addListener(isChunked ? sent -> next.run() : ChannelFutureListener.CLOSE));
                 return;
             }
             HttpUtil.setKeepAlive(response, keep);
@@ -306,10 +310,12 @@ public final class AdminHttpServer implements AutoCloseable {
 
     private CompletableFuture<FullHttpResponse> command(String name, Map<String, List<String>> arguments) {
         HttpResponseStatus status = Commands.isRefused(name) ? SERVICE_UNAVAILABLE : OK;
-        return stream(status, "application/json", (request, answer) -> new Commands(request, arguments, answer).answer(name));
+        return stream(
+                status, "application/json", (request, answer) -> new Commands(request, arguments, answer).answer(name));
     }
 
-    private CompletableFuture<FullHttpResponse> stream(HttpResponseStatus status, String type, BiConsumer<AdminRequest, Answer> content) {
+    private CompletableFuture<FullHttpResponse> stream(
+            HttpResponseStatus status, String type, BiConsumer<AdminRequest, Answer> content) {
         Answer answer = new Answer(member);
         return ask(request -> {
                     content.accept(request, answer);
@@ -323,7 +329,10 @@ public final class AdminHttpServer implements AutoCloseable {
         return switch (path) {
             case PREFIX -> CompletableFuture.completedFuture(response(OK, "text/html; charset=utf-8", index()));
             case "/metrics" ->
-                stream(OK, "text/plain; version=0.0.4; charset=utf-8", (request, answer) -> new PrometheusText(request, answer).collect());
+                stream(
+                        OK,
+                        "text/plain; version=0.0.4; charset=utf-8",
+                        (request, answer) -> new PrometheusText(request, answer).collect());
             case "/livez" -> ask(request -> text(OK, "ok"));
             case "/readyz" -> ask(AdminHttpServer::ready);
             case "/startz" ->
@@ -335,7 +344,10 @@ public final class AdminHttpServer implements AutoCloseable {
                         info.monitor().get().alarms() + info.monitor().get().unchecked();
                 yield problems.isEmpty() ? now(OK, "no alarms") : now(SERVICE_UNAVAILABLE, problems.stripTrailing());
             }
-            default -> now(NOT_FOUND, "not found; the paths are /commands, /metrics, /livez, /readyz, /startz, /status and /alarms");
+            default ->
+                now(
+                        NOT_FOUND,
+                        "not found; the paths are /commands, /metrics, /livez, /readyz, /startz, /status and /alarms");
         };
     }
 

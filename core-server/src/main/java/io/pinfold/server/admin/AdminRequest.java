@@ -57,7 +57,8 @@ record AdminRequest(MemberInfo info, EngineView view, long nowNanos, DataDirecto
     }
 
     void resetConnectionStats(Answer answer) {
-        answer.<Connection>each(view::connectionAfter, connection -> connection.traffic().reset());
+        answer.<Connection>each(
+                view::connectionAfter, connection -> connection.traffic().reset());
     }
 
     static String hex(long number) {

@@ -48,7 +48,11 @@ final class Commands {
         add(Kind.ALWAYS, call -> call.json.put("read_only", call.view.readOnly()), "is_read_only", "isro");
         add(Kind.SERVING, Commands::lastSnapshot, "last_snapshot", "lsnp");
         add(Kind.ALWAYS, Commands::leader, "leader", "lead");
-        add(Kind.SERVING, call -> new FlatMetrics(call.request, call.answer, call.json::put).collect(), "monitor", "mntr");
+        add(
+                Kind.SERVING,
+                call -> new FlatMetrics(call.request, call.answer, call.json::put).collect(),
+                "monitor",
+                "mntr");
         add(Kind.ALWAYS, call -> {}, "observer_connection_stat_reset", "orst");
         add(Kind.ALWAYS, Commands::observers, "observers", "obsr");
         add(Kind.REFUSED, Commands::refuse, "restore", "rest");
@@ -61,8 +65,16 @@ final class Commands {
         add(Kind.ALWAYS, Commands::systemProperties, "system_properties", "sysp");
         add(Kind.ALWAYS, Commands::votingView, "voting_view");
         add(Kind.SERVING, Commands::watchSummary, "watch_summary", "wchs");
-        add(Kind.SERVING, call -> call.json.object("session_id_to_watched_paths", call.lists::watchesBySession), "watches", "wchc");
-        add(Kind.SERVING, call -> call.json.object("path_to_session_ids", call.lists::watchesByPath), "watches_by_path", "wchp");
+        add(
+                Kind.SERVING,
+                call -> call.json.object("session_id_to_watched_paths", call.lists::watchesBySession),
+                "watches",
+                "wchc");
+        add(
+                Kind.SERVING,
+                call -> call.json.object("path_to_session_ids", call.lists::watchesByPath),
+                "watches_by_path",
+                "wchp");
         add(Kind.ALWAYS, Commands::state, "zabstate");
     }
 
@@ -260,7 +272,13 @@ final class Commands {
     }
 
     private void sessions() {
-        json.object("expiry_time_to_session_ids", () -> lists.<Long>byExpiry(view.sessions().ids(), view.sessions().size(), lists::endMillis, page -> page.forEach((end, ids) -> json.put(end.toString(), ids))));
+        json.object(
+                "expiry_time_to_session_ids",
+                () -> lists.<Long>byExpiry(
+                        view.sessions().ids(),
+                        view.sessions().size(),
+                        lists::endMillis,
+                        page -> page.forEach((end, ids) -> json.put(end.toString(), ids))));
         json.object("session_id_to_ephemeral_paths", lists::ephemerals);
     }
 
@@ -321,7 +339,9 @@ final class Commands {
         json.put("last_zxid", hex(zxid));
         json.put("zab_epoch", zxid >>> 32);
         json.put("zab_counter", zxid & 0xffff_ffffL);
-        json.put("zabstate", view.status().inService() ? "broadcast" : view.status().serving() ? "synchronization" : "election");
+        json.put(
+                "zabstate",
+                view.status().inService() ? "broadcast" : view.status().serving() ? "synchronization" : "election");
     }
 
     /** A member has one address, which is all that is asked for here under many names. */

@@ -27,8 +27,10 @@ record LongLists(EngineView view, Answer answer, BiConsumer<Object, Runnable> gr
     void ephemerals() {
         answer.each(view.sessions().ids(), id -> {
             if (view.sessions().ephemeralCount(id) > 0) {
-                group.accept(id, () -> answer.<Znode>each(
-                        node -> view.sessions().ephemeralAfter(id, node), node -> value.accept(node.path())));
+                group.accept(
+                        id,
+                        () -> answer.<Znode>each(
+                                node -> view.sessions().ephemeralAfter(id, node), node -> value.accept(node.path())));
             }
         });
     }
@@ -64,7 +66,8 @@ record LongLists(EngineView view, Answer answer, BiConsumer<Object, Runnable> gr
      * @param count about how many entries there are
      * @param endMillis negative for an entry that is left out
      */
-    <T> void byExpiry(Iterator<T> entries, int count, ToLongFunction<T> endMillis, Consumer<SortedMap<Long, List<T>>> pages) {
+    <T> void byExpiry(
+            Iterator<T> entries, int count, ToLongFunction<T> endMillis, Consumer<SortedMap<Long, List<T>>> pages) {
         int pageCount = count / PAGE + 1;
         SortedMap<Long, List<T>> page = new TreeMap<>();
         int[] seen = {0};

@@ -196,7 +196,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
             return false;
         }
         asked = true;
-        node.loop().schedule(() -> keeps(ANSWER_BYTES), PROGRESS_MILLIS, TimeUnit.MILLISECONDS); // most are sent by then
+        node.loop()
+                .schedule(() -> keeps(ANSWER_BYTES), PROGRESS_MILLIS, TimeUnit.MILLISECONDS); // most are sent by then
         socket().answer(answer);
         return true;
     }

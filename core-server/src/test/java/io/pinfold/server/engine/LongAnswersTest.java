@@ -112,8 +112,7 @@ class LongAnswersTest {
         }
         int asked = number;
 
-        Answer answer = member.ask(
-                        (view, now) -> new FourLetterWords(info, member).answer(asked, view, now))
+        Answer answer = member.ask((view, now) -> new FourLetterWords(info, member).answer(asked, view, now))
                 .join();
 
         long length = 0;

@@ -108,7 +108,8 @@ class BoundedRequestsTest {
         FourLetterWords.known().forEach(routes::add);
         routes.addAll(find(admin, "/commands/", "add\\(\\s*Kind\\.[^;]*?,\\s+\"(\\w+)\"(?:,\\s+\"\\w+\")*\\);"));
         routes.addAll(find(admin, "", "(?:case|PATH =|PREFIX =) \"(/[\\w/]+)\""));
-        routes.addAll(find(console + "/WebConsole.java", API, "(?:Map\\.entry\\(\\s*|view\\(\\)\\.equals\\(|case )\"([\\w-]+)\""));
+        routes.addAll(find(
+                console + "/WebConsole.java", API, "(?:Map\\.entry\\(\\s*|view\\(\\)\\.equals\\(|case )\"([\\w-]+)\""));
         routes.addAll(find(console + "/ChangeRequests.java", API, "case \"([\\w-]+)\""));
 
         rows().forEach(row -> routes.remove(row.request().replaceFirst("\\?.*", "")));
@@ -120,7 +121,10 @@ class BoundedRequestsTest {
         List<String> found = new ArrayList<>();
         try (Stream<Path> files = Files.walk(Path.of("../..", sources))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Pattern.compile(pattern).matcher(Files.readString(file)).results().forEach(match -> found.add(prefix + match.group(1)));
+                Pattern.compile(pattern)
+                        .matcher(Files.readString(file))
+                        .results()
+                        .forEach(match -> found.add(prefix + match.group(1)));
             }
         }
         assertFalse(found.isEmpty(), () -> "nothing in " + sources + " matches " + pattern);
@@ -134,7 +138,8 @@ class BoundedRequestsTest {
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     class AtTheLimits {
         private final int probePort = ServerProcess.freePort();
-        private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        private final HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         private final Queue<byte[]> sessions = new ArrayDeque<>();
         private SmallServer server;
         private PinfoldClient client;
@@ -142,19 +147,35 @@ class BoundedRequestsTest {
 
         @BeforeAll
         void fill(@TempDir Path home) throws Exception {
-            Path password = Files.writeString(Files.createTempFile(home, "password", ""), "secret"); // only for its owner
-            server = new SmallServer(home, 1, "pinfold.console=write\npinfold.superPasswordFile=" + password.toString().replace('\\', '/'));
+            Path password =
+                    Files.writeString(Files.createTempFile(home, "password", ""), "secret"); // only for its owner
+            server = new SmallServer(
+                    home,
+                    1,
+                    "pinfold.console=write\npinfold.superPasswordFile="
+                            + password.toString().replace('\\', '/'));
             server.start(128, MeasuredServerMain.class, Integer.toString(probePort));
             client = server.connect();
-            cookie = send(new Row(200, API + "login", "user=super&password=secret")).headers().firstValue("Set-Cookie").orElseThrow().split(";", -1)[0];
+            cookie = send(new Row(200, API + "login", "user=super&password=secret"))
+                    .headers()
+                    .firstValue("Set-Cookie")
+                    .orElseThrow()
+                    .split(";", -1)[0];
             send(new Row(200, API + "set", "path=/&value=")).body().close(); // opens the console's session
             client.multi(Op.create("/wide", null), Op.create("/lock", null), Op.create("/zookeeper/quota/wide", null));
             for (int length = 2; length <= DEEP.length(); length += 2) {
                 client.create(DEEP.substring(0, length), null);
             }
-            assertTrue(create(0, i -> Stream.of("", "/zookeeper_limits", "/zookeeper_stats").map(name -> Op.create("/zookeeper/quota/wide/" + i + name, null)).toList()));
+            assertTrue(create(
+                    0,
+                    i -> Stream.of("", "/zookeeper_limits", "/zookeeper_stats")
+                            .map(name -> Op.create("/zookeeper/quota/wide/" + i + name, null))
+                            .toList()));
             for (int batch = 0; batch < 30; batch++) {
-                assertTrue(create(batch, i -> List.of(Op.create("/lock/_c_" + new UUID(0, i) + "-lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL))));
+                assertTrue(create(
+                        batch,
+                        i -> List.of(Op.create(
+                                "/lock/_c_" + new UUID(0, i) + "-lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL))));
             }
             try (WorkQueue<String> queue = WorkQueue.at(client, "/queue", Codec.TEXT)) {
                 for (int batch = 0; batch < 10; batch++) {
@@ -174,7 +195,11 @@ class BoundedRequestsTest {
         }
 
         private boolean create(int batch, IntFunction<List<Op>> ops) {
-            return SmallServer.fits(client.async().multi(IntStream.range(1000 * batch, 1000 * batch + 1000).mapToObj(ops).flatMap(List::stream).toList()));
+            return SmallServer.fits(client.async()
+                    .multi(IntStream.range(1000 * batch, 1000 * batch + 1000)
+                            .mapToObj(ops)
+                            .flatMap(List::stream)
+                            .toList()));
         }
 
         @AfterAll
@@ -212,15 +237,23 @@ class BoundedRequestsTest {
             assertEquals(watches, values("watches_by_path", "path_to_session_ids"));
             assertEquals(sessionCount, values("dump", "expiry_time_to_session_ids"));
             assertEquals(30_000, values("dump", "session_id_to_ephemeral_paths"));
-            assertEquals(sessionCount, server.word("dump").lines().filter(line -> line.startsWith("\t0x")).count());
+            assertEquals(
+                    sessionCount,
+                    server.word("dump")
+                            .lines()
+                            .filter(line -> line.startsWith("\t0x"))
+                            .count());
         }
 
         /** {@return the number of values in the arrays of an object, whose keys must be unique} */
         private long values(String command, String field) throws IOException {
             long count = 0;
-            try (JsonParser json = new JsonFactory().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION).createParser(server.get("/commands/" + command))) {
+            try (JsonParser json = new JsonFactory()
+                    .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+                    .createParser(server.get("/commands/" + command))) {
                 for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
-                    boolean isInField = json.getParsingContext().pathAsPointer().toString().startsWith("/" + field + "/");
+                    boolean isInField =
+                            json.getParsingContext().pathAsPointer().toString().startsWith("/" + field + "/");
                     count += token.isScalarValue() && isInField ? 1 : 0;
                 }
             }
@@ -248,7 +281,8 @@ class BoundedRequestsTest {
             HttpResponse<InputStream> response = send(row);
             try (InputStream body = response.body()) {
                 if (response.statusCode() != row.status()) {
-                    throw new AssertionError(row + " got " + response.statusCode() + " " + new String(body.readNBytes(300), UTF_8));
+                    throw new AssertionError(
+                            row + " got " + response.statusCode() + " " + new String(body.readNBytes(300), UTF_8));
                 }
                 if (row.request().startsWith(API + "events")) {
                     body.readNBytes(100); // the stream does not end
@@ -259,8 +293,11 @@ class BoundedRequestsTest {
         }
 
         private HttpResponse<InputStream> send(Row row) throws IOException, InterruptedException {
-            String target = row.request().replace("SESSION", Long.toHexString(client.session().id())).replace("DEEP", DEEP);
-            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.adminPort + target))
+            String target = row.request()
+                    .replace("SESSION", Long.toHexString(client.session().id()))
+                    .replace("DEEP", DEEP);
+            HttpRequest.Builder request = HttpRequest.newBuilder(
+                            URI.create("http://127.0.0.1:" + server.adminPort + target))
                     .header("Authorization", "digest super:secret")
                     .header("X-Pinfold-Console", "test");
             if (!target.startsWith(API + "log")) { // these would end the login that the other rows use

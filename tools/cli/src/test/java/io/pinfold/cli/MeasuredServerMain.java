@@ -36,7 +36,8 @@ final class MeasuredServerMain {
             longest.accumulateAndGet(now - previous.getAndSet(now), Math::max);
         };
         var unused = loop.scheduleWithFixedDelay(measure, 0, 1, TimeUnit.MILLISECONDS);
-        try (ServerSocket port = new ServerSocket(Integer.parseInt(arguments[0]), 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket port =
+                new ServerSocket(Integer.parseInt(arguments[0]), 1, InetAddress.getLoopbackAddress())) {
             System.out.println("serving " + server.connectString());
             while (!server.failure().isDone()) {
                 try (Socket socket = port.accept()) {

@@ -72,8 +72,10 @@ class RecipesAtDataLimitTest {
         fill();
 
         try (PinfoldClient other = PinfoldClient.connect(server.connectString())) {
-            Lease first = DistributedLock.at(client, "/app/locks/a").tryAcquire(SOON).orElseThrow();
-            CompletableFuture<Lease> second = DistributedLock.at(other, "/app/locks/a").acquireAsync();
+            Lease first =
+                    DistributedLock.at(client, "/app/locks/a").tryAcquire(SOON).orElseThrow();
+            CompletableFuture<Lease> second =
+                    DistributedLock.at(other, "/app/locks/a").acquireAsync();
             first.close();
             assertTrue(second.join().fencingToken() > first.fencingToken());
         }
@@ -115,7 +117,9 @@ class RecipesAtDataLimitTest {
 
     @Test
     void aFirstDeadLetterThatDoesNotFitDoesNotBlockTheOtherItems() throws InterruptedException {
-        try (WorkQueue<String> queue = WorkQueue.builder(client, "/app/queue", Codec.TEXT).maxDeliveries(1).build()) {
+        try (WorkQueue<String> queue = WorkQueue.builder(client, "/app/queue", Codec.TEXT)
+                .maxDeliveries(1)
+                .build()) {
             queue.putAll(List.of("poison", "a", "b"));
             fill();
 

@@ -67,7 +67,8 @@ final class SmallServer implements AutoCloseable {
                 maxClientCnxns=0
                 forceSync=no
                 %s
-                """.formatted(data.toString().replace('\\', '/'), port, adminPort, SESSION_TIMEOUT.toMillis(), settings));
+                """.formatted(
+                        data.toString().replace('\\', '/'), port, adminPort, SESSION_TIMEOUT.toMillis(), settings));
     }
 
     /** Starts a main class whose last argument is the configuration file, and waits until it serves clients. */
@@ -82,17 +83,21 @@ final class SmallServer implements AutoCloseable {
     }
 
     void assertRunning() {
-        assertTrue(ProcessHandle.of(process.pid()).filter(ProcessHandle::isAlive).isPresent(), process::output);
+        assertTrue(
+                ProcessHandle.of(process.pid()).filter(ProcessHandle::isAlive).isPresent(), process::output);
     }
 
     /** {@return a client that uses only this server, and whose session outlasts the test} */
     PinfoldClient connect() {
-        return PinfoldClient.builder("127.0.0.1:" + port).sessionTimeout(SESSION_TIMEOUT).build();
+        return PinfoldClient.builder("127.0.0.1:" + port)
+                .sessionTimeout(SESSION_TIMEOUT)
+                .build();
     }
 
     /** {@return the body of a successful answer of the admin port} */
     String get(String path) throws IOException {
-        URLConnection connection = URI.create("http://127.0.0.1:" + adminPort + path).toURL().openConnection();
+        URLConnection connection =
+                URI.create("http://127.0.0.1:" + adminPort + path).toURL().openConnection();
         connection.setReadTimeout(TIMEOUT_MILLIS);
         try (InputStream in = connection.getInputStream()) {
             return new String(in.readAllBytes(), UTF_8);
@@ -109,7 +114,11 @@ final class SmallServer implements AutoCloseable {
     /** {@return a sample of {@code /metrics}, such as {@code pinfold_limit_used}, for one limit} */
     long metric(String name, String limit) throws IOException {
         String prefix = name + "{limit=\"" + limit + "\"} ";
-        String line = get("/metrics").lines().filter(one -> one.startsWith(prefix)).findFirst().orElseThrow();
+        String line = get("/metrics")
+                .lines()
+                .filter(one -> one.startsWith(prefix))
+                .findFirst()
+                .orElseThrow();
         return Long.parseLong(line.substring(prefix.length()));
     }
 

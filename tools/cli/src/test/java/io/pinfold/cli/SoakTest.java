@@ -55,7 +55,13 @@ class SoakTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int BATCH = 100;
     private static final List<String> POLLED = List.of(
-            "/console/api/overview", "/metrics", "/console/api/locks", "/commands/dump", "/console/api/queues", "/status", "/console/api/sessions");
+            "/console/api/overview",
+            "/metrics",
+            "/console/api/locks",
+            "/commands/dump",
+            "/console/api/queues",
+            "/status",
+            "/console/api/sessions");
 
     private interface Step {
         void run() throws Exception;
@@ -97,7 +103,8 @@ class SoakTest {
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void membersAtTheirLimitsSurviveAndLoseNothing() throws Exception {
         startMembers();
-        List<PinfoldClient> watchers = members.stream().map(member -> keep(member.connect())).toList();
+        List<PinfoldClient> watchers =
+                members.stream().map(member -> keep(member.connect())).toList();
         PinfoldClient writer = connect();
         List<PinfoldClient> contenders = List.of(connect(), connect());
         WorkQueue<String> queue = WorkQueue.at(connect(), "/app/queue", Codec.TEXT);
@@ -124,21 +131,25 @@ class SoakTest {
 
     private void startMembers() throws IOException {
         String servers = IntStream.rangeClosed(1, 3)
-                .mapToObj(id -> "server." + id + "=127.0.0.1:" + ServerProcess.freePort() + ":" + ServerProcess.freePort())
+                .mapToObj(id ->
+                        "server." + id + "=127.0.0.1:" + ServerProcess.freePort() + ":" + ServerProcess.freePort())
                 .collect(Collectors.joining("\n"));
         for (int id = 1; id <= 3; id++) {
             members.add(new SmallServer(directory.resolve("member" + id), id, "pinfold.console=read\n" + servers));
             sessions.add(new ConcurrentLinkedQueue<>());
         }
         members.stream()
-                .map(member -> CompletableFuture.runAsync(() -> member.start(HEAP_MEGABYTES, Main.class, "server"), threads))
+                .map(member ->
+                        CompletableFuture.runAsync(() -> member.start(HEAP_MEGABYTES, Main.class, "server"), threads))
                 .toList()
                 .forEach(CompletableFuture::join);
     }
 
     private PinfoldClient connect() {
         String all = members.stream().map(member -> "127.0.0.1:" + member.port).collect(Collectors.joining(","));
-        return keep(PinfoldClient.builder(all).sessionTimeout(Duration.ofSeconds(90)).build());
+        return keep(PinfoldClient.builder(all)
+                .sessionTimeout(Duration.ofSeconds(90))
+                .build());
     }
 
     private PinfoldClient keep(PinfoldClient client) {
@@ -147,13 +158,21 @@ class SoakTest {
     }
 
     private void fill(PinfoldClient writer, List<PinfoldClient> watchers) throws Exception {
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(1)).pollInSameThread().ignoreExceptions().until(() -> !create(writer));
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(1))
+                .pollInSameThread()
+                .ignoreExceptions()
+                .until(() -> !create(writer));
         int[] turn = {0};
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(1)).pollInSameThread().until(() -> {
-            int i = turn[0]++ % 3;
-            SmallServer member = members.get(i);
-            return !member.addSessions(sessions.get(i)) && member.metric("pinfold_limit_rejections_total", "sessions") > 0;
-        });
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(1))
+                .pollInSameThread()
+                .until(() -> {
+                    int i = turn[0]++ % 3;
+                    SmallServer member = members.get(i);
+                    return !member.addSessions(sessions.get(i))
+                            && member.metric("pinfold_limit_rejections_total", "sessions") > 0;
+                });
         for (int i = 0; i < 3; i++) {
             fillMember(i, watchers.get(i));
         }
@@ -162,7 +181,11 @@ class SoakTest {
     /** Watches and connections belong to one member, so they are filled again after its restart. */
     private void fillMember(int i, PinfoldClient watcher) {
         SmallServer member = members.get(i);
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(1)).pollInSameThread().ignoreExceptions().until(() -> !member.addWatches(watcher));
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(1))
+                .pollInSameThread()
+                .ignoreExceptions()
+                .until(() -> !member.addWatches(watcher));
         await().atMost(TIMEOUT).pollInSameThread().ignoreExceptions().until(() -> {
             member.fillConnections(sessions.get(i));
             return member.metric("pinfold_limit_rejections_total", "connections") > 0;
@@ -188,12 +211,17 @@ class SoakTest {
     private void awaitProgress() {
         for (AtomicLong counter : List.of(handovers, consumed, polls)) {
             long before = counter.get();
-            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertTrue(counter.get() > before + 1, this::describe));
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertTrue(counter.get() > before + 1, this::describe));
         }
     }
 
     private String describe() {
-        return counters() + " " + failures + " " + expected + members.stream().map(member -> "\n--- " + member.port + "\n" + member.process().output()).collect(Collectors.joining());
+        return counters() + " " + failures + " " + expected
+                + members.stream()
+                        .map(member ->
+                                "\n--- " + member.port + "\n" + member.process().output())
+                        .collect(Collectors.joining());
     }
 
     private String counters() {
@@ -242,7 +270,9 @@ class SoakTest {
     private boolean create(PinfoldClient writer) throws InterruptedException {
         int batch = batches++;
         try {
-            writer.multi(IntStream.range(0, BATCH).mapToObj(i -> Op.create(path(batch, i), new byte[1000])).toList());
+            writer.multi(IntStream.range(0, BATCH)
+                    .mapToObj(i -> Op.create(path(batch, i), new byte[1000]))
+                    .toList());
         } catch (PinfoldException e) {
             if (e.code() != ErrorCode.NO_ROOM) {
                 throw e;
@@ -257,7 +287,9 @@ class SoakTest {
         if (!create(writer)) {
             int batch = created.first();
             created.remove(batch);
-            writer.multi(IntStream.range(0, BATCH).mapToObj(i -> Op.delete(path(batch, i))).toList());
+            writer.multi(IntStream.range(0, BATCH)
+                    .mapToObj(i -> Op.delete(path(batch, i)))
+                    .toList());
             deleted.add(batch);
             create(writer);
         }
@@ -291,7 +323,10 @@ class SoakTest {
         await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> reader.sync("/"));
         for (int batch = 0; batch < batches; batch++) {
             if (created.contains(batch) || deleted.contains(batch)) {
-                boolean exists = reader.async().exists(path(batch, BATCH - 1), null).join().isPresent();
+                boolean exists = reader.async()
+                        .exists(path(batch, BATCH - 1), null)
+                        .join()
+                        .isPresent();
                 assertEquals(created.contains(batch), exists, "batch " + batch);
             }
         }
