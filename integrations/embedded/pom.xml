@@ -23,6 +23,11 @@
       <groupId>io.pinfold</groupId>
       <artifactId>pinfold-core-server</artifactId>
     </dependency>
+    <!-- The server finds it as a service, and raises alarms with it. -->
+    <dependency>
+      <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-health</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
@@ -30,11 +35,6 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.pinfold</groupId>
-      <artifactId>pinfold-recipes-locks</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.pinfold</groupId>

@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.example.ShopInstance;
+import io.pinfold.client.net.ConnectString;
+import io.pinfold.client.net.FourLetterClient;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.server.ConfigException;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,6 +77,19 @@ class EmbeddedEnsembleTest {
             assertFalse(first.awaitReady(Duration.ofSeconds(1)), "nobody may stop another member now");
             Instances.awaitReady(instances.start(2));
             Instances.awaitReady(first);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void memberChecksItsAlarmsWithoutAFurtherDependency() throws Exception {
+        try (Instances instances = new Instances(directory, 1)) {
+            EmbeddedEnsemble member = instances.start(1, builder -> builder.members(1));
+            Instances.awaitReady(member);
+            InetSocketAddress address = ConnectString.resolve(member.connectString());
+
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> FourLetterClient.say("load", address, 30_000).contains("Tree checked: true"));
         }
     }
 

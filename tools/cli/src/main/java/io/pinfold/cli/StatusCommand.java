@@ -30,12 +30,12 @@ final class StatusCommand implements Callable<Integer> {
     private final Arguments arguments = Arguments.of(
             this,
             "status",
-            "Shows whether an ensemble is healthy, what to do if not, the state of each member, and the alarms.");
+            "Shows the health of an ensemble, the state of each member, and the alarms with their next steps.");
     private final Supplier<@Nullable String> server = arguments.optional(
-            0, "HOST:PORT", "Ask only this admin server (admin.serverPort) how it sees the members.");
+            0, "HOST:PORT", "Show only the view of the member with this admin port (admin.serverPort).");
     private final Supplier<Boolean> json = arguments.flag("Print one line of JSON.", "--json");
     private final Supplier<Boolean> strict =
-            arguments.flag("End with 1 also if an alarm is raised, or a member could not check something.", "--strict");
+            arguments.flag("Also exit with code 1 if an alarm is raised or a check is incomplete.", "--strict");
     private final ServerOptions servers;
 
     StatusCommand(ServerOptions servers) {
@@ -45,7 +45,7 @@ final class StatusCommand implements Callable<Integer> {
         spec().usageMessage()
                 .footer(
                         "",
-                        "It ends with 0 if all members serve, or the server is ready, and otherwise with 1, also if that cannot be found out.");
+                        "The exit code is 0 if all members are serving, or if the server at HOST:PORT is ready. It is 1 otherwise, and also if the state cannot be determined.");
     }
 
     /** {@return the command for picocli} */
@@ -63,14 +63,14 @@ final class StatusCommand implements Callable<Integer> {
         if (json.get() || strict.get()) {
             throw new ParameterException(
                     spec().commandLine(),
-                    (json.get() ? "--json" : "--strict") + " is for the ensemble; leave out " + address);
+                    (json.get() ? "--json" : "--strict") + " applies to the whole ensemble; omit " + address);
         }
         HttpURLConnection request;
         try {
             request = (HttpURLConnection)
                     URI.create("http://" + address + "/status").toURL().openConnection();
         } catch (IllegalArgumentException e) {
-            throw new IOException(address + " is no address; give HOST:PORT", e);
+            throw new IOException(address + " is not a valid address; expected HOST:PORT", e);
         }
         request.setConnectTimeout(TIMEOUT_MILLIS);
         request.setReadTimeout(TIMEOUT_MILLIS);
@@ -85,7 +85,7 @@ final class StatusCommand implements Callable<Integer> {
                             + "); set admin.serverPort in the configuration of the server",
                     e);
         } catch (FileNotFoundException e) {
-            throw new IOException(address + " has no /status; the server is an older version, or no Pinfold server", e);
+            throw new IOException(address + " has no /status; it is an older version, or not a Pinfold server", e);
         } finally {
             request.disconnect();
         }
@@ -99,30 +99,45 @@ final class StatusCommand implements Callable<Integer> {
                 .forEach((member, facts) -> members.add(MemberReport.parse(facts)
                         .map(MemberReport::health)
                         .orElseGet(() ->
-                                Health.unknown("No alarms are known of " + member + ": it does not report any."))));
+                                Health.unknown("The alarms of " + member + " are unknown: it does not report them."))));
         Health health = Health.merge(members);
+        Health.State state = health.state(status.isHealthy() ? Health.State.HEALTHY : Health.State.DEGRADED);
+        String caveat = caveat(health);
+        // The exit code, the first word of the verdict and the field "healthy" always agree.
+        boolean passes = status.isHealthy() && (caveat.isEmpty() || !strict.get());
+        String verdict = status.verdict();
+        if (passes && !caveat.isEmpty()) {
+            verdict += ", but " + caveat;
+        } else if (!passes && status.isHealthy()) {
+            verdict = (health.alarms().isEmpty() ? "unknown: " : "degraded: ") + caveat;
+        }
         if (json.get()) {
-            out.println(status.toJson(fields -> HealthText.writeFields(health, fields)));
+            out.println(status.toJson(passes, verdict, fields -> {
+                fields.writeStringField("state", state.toString());
+                HealthText.writeFields(health, fields);
+            }));
         } else {
-            out.print(text(status, health));
+            out.print(verdict + status.toText().substring(status.verdict().length()) + text(health));
         }
         out.flush();
-        boolean isQuiet = health.alarms().isEmpty() && health.unchecked().isEmpty();
-        return status.isHealthy() && (isQuiet || !strict.get()) ? 0 : 1;
+        return passes ? 0 : 1;
     }
 
-    private static String text(EnsembleStatus status, Health health) {
+    /** {@return what {@code --strict} objects to; empty if there is nothing} */
+    private static String caveat(Health health) {
         int count = health.alarms().size();
-        String raised = count == 1 ? "1 alarm is raised" : count + " alarms are raised";
-        String caveat = count > 0 ? raised : "not everything was checked";
+        if (count > 0) {
+            return count == 1 ? "1 alarm is raised" : count + " alarms are raised";
+        }
+        return health.unchecked().isEmpty() ? "" : "not everything was checked";
+    }
+
+    private static String text(Health health) {
         // The lines of the members say more recently what is pending about them.
         List<Alarm> pending = health.pending().stream()
                 .filter(alarm -> !alarm.kind().concernsMembers())
                 .toList();
-        return ((count > 0 || !health.unchecked().isEmpty()) && status.isHealthy()
-                        ? status.toText().replaceFirst("\n", ", but " + caveat + "\n")
-                        : status.toText())
-                + HealthText.lines("!", health.alarms())
+        return HealthText.lines("!", health.alarms())
                 + HealthText.lines("~ not an alarm yet:", pending)
                 + HealthText.unchecked(health);
     }

@@ -9,8 +9,9 @@ import io.pinfold.console.monitor.MemberReport;
 import io.pinfold.shell.EnsembleStatus;
 import java.io.PrintWriter;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Spec;
 /** {@code pinfold why}: who holds, who waits, what is wrong. Confined to the thread that runs it. */
 @Command(
         name = "why",
-        description = "Shows who holds a lock, leads, waits or is a member, and reports problems.",
+        description = "Shows the holders, waiters, leader or members at a path, and reports problems.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
@@ -32,21 +33,21 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "The children of PATH tell which recipe uses it. The command changes nothing. Problems that it reports:",
+            "The command recognizes the recipe by the children of PATH, and changes nothing. It reports these problems:",
             "- the path does not exist",
-            "- a znode of a holder, waiter or member belongs to no session, so it stays until somebody deletes it",
+            "- a znode of a holder, waiter or member belongs to no session, so it never expires",
             "- different recipes share the path, or it has children that the recipe ignores",
-            "- a lock has znodes of kazoo's Lock beside others, which it may not wait for",
-            "- the size of a semaphore is not stored, or more permits are taken than it has",
+            "- a lock is shared with kazoo's Lock, which by default does not wait for other clients",
+            "- the size of a semaphore is not stored, or more permits are held than it has",
             "- a queue is paused, has dead letters, or has items that are due but no claims",
-            "- a znode is named like a place but is persistent, so Curator's clients wait behind it for ever",
+            "- a znode is named like a lock node but is persistent, so Curator clients wait behind it forever",
             "- a holder also waits at the same path, so it may wait for itself",
-            "- a holder has been silent for half of its session timeout: its process is paused, has crashed or is cut off",
+            "- a holder has been silent for half of its session timeout: its process is paused, has crashed or is disconnected",
             "- the servers have raised an alarm for the path, or for a quota above it",
-            "- a deadlock: holders and waiters wait for each other, also at other paths. Servers know sessions, not"
-                    + " threads, so it is one only if the same threads hold and wait",
+            "- a deadlock: holders wait for each other's locks. Servers know sessions but not"
+                    + " threads, so a cycle is a deadlock only if the same threads hold and wait",
             "",
-            "If somebody waits at PATH, the command searches up to 100,000 znodes for a deadlock. It also reports what it"
+            "If PATH has waiters, the command searches up to 100,000 znodes for a deadlock. It also reports what it"
                     + " could not read."
         })
 final class WhyCommand implements Callable<Integer> {
@@ -63,7 +64,8 @@ final class WhyCommand implements Callable<Integer> {
 
     @Option(
             names = "--json",
-            description = "Print one line of JSON. Its field tokenText is for programs that round long numbers.")
+            description =
+                    "Print one line of JSON. The field tokenText has the token as a string, for parsers that round large numbers.")
     private boolean json;
 
     private final ServerOptions servers;
@@ -77,7 +79,7 @@ final class WhyCommand implements Callable<Integer> {
         Logging.errorsOnly();
         PrintWriter out = spec.commandLine().getOut();
         try (PinfoldClient client = servers.connect("why")) {
-            Diagnosis found = withWhatServersKnow(PathDiagnoser.examine(client, path));
+            Diagnosis found = withWhatServersKnow(PathDiagnoser.examine(client, path), client);
             if (json) {
                 out.println(found.toJson());
             } else {
@@ -94,12 +96,17 @@ final class WhyCommand implements Callable<Integer> {
         }
     }
 
-    private Diagnosis withWhatServersKnow(Diagnosis found) {
-        Optional<MemberReport> report = MemberReport.parse(EnsembleStatus.firstAnswer(servers));
+    private Diagnosis withWhatServersKnow(Diagnosis found, PinfoldClient client) {
+        Map<String, String> answer = EnsembleStatus.firstAnswer(servers);
+        if (MemberReport.isTruncated(answer)) {
+            return found.with(
+                    List.of(), List.of("alarms cannot be ruled out: the server's list of alarms is too long"));
+        }
         String chroot = servers.servers().replaceFirst("^[^/]*(/$)?", "");
-        return report.isPresent()
-                ? report.get().addTo(found, chroot)
-                : found.withFact("not checked", "alarms and silent holders, which this server does not report");
+        return MemberReport.parse(answer)
+                .map(report -> report.addTo(found, client, chroot))
+                .orElseGet(() ->
+                        found.withFact("not checked", "alarms and silent holders, which this server does not report"));
     }
 
     private static void print(Diagnosis found, PrintWriter out) {

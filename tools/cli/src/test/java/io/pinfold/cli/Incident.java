@@ -6,31 +6,37 @@ import java.util.Locale;
 enum Incident {
     NO_QUORUM(
             "member 1",
-            "Member 1 has no leader, so its clients can change nothing: of the voters [1, 2, 3] the members [2, 3] are missing",
-            "Start the members that are missing"),
+            "Member 1 has no leader, so its clients cannot write: of the voters [1, 2, 3] the members [2, 3] are missing",
+            "Start the missing members"),
     MEMBER_DOWN(
             "member 3",
-            "Member 3 on 127.0.0.1 cannot be reached; 2 of 3 voters are up, and one more loss stops all clients",
-            "Start it; if it runs, read its log"),
-    MEMBER_BEHIND("member 3", "Member 3 does not keep up", "Check its disk, its network and its processor"),
+            "Member 3 on 127.0.0.1 cannot be reached; 2 of 3 voters are up, and one more failure stops all clients",
+            "Start it; if it is running, read its log"),
+    MEMBER_BEHIND("member 3", "Member 3 is falling behind", "Check its disk, network and CPU"),
     DISK_NEARLY_FULL("member 3", " MB of free disk space", "Delete other files on the volume of its data directory"),
+    DATA_NEARLY_FULL("ensemble", " of the data limit of 16.0 MB", "Delete znodes, or give every voter a larger heap"),
+    LIMIT_REACHED(
+            "member 2",
+            "Member 2 rejects requests or clients at the limit connections_per_address",
+            "raise maxClientCnxns"),
     CERTIFICATE_EXPIRES(
-            "member 2", "Member 2 shows clients a certificate that expires at ", "Replace the file of its key store"),
+            "member 2", "Member 2 presents a certificate to clients that expires at ", "Replace its key store file"),
     CLOCK_OFF(
             "member 3",
             "Member 3 has a clock that is about 1 d 0 h ahead of the others",
-            "Synchronise the clock of its machine"),
+            "Synchronize the clock of its machine"),
     DEADLOCK(
             "/locks/account-a",
             ") waits for /locks/account-a, which app-3 (session 0x",
             "Restart one of these processes, and acquire these locks in the same order"),
     HOLDER_SILENT(
-            "/locks/nightly-report", ": its process is paused, has crashed, or is cut off", "Resume that process"),
+            "/locks/nightly-report", ": its process is paused, has crashed, or is disconnected", "Resume that process"),
     LONG_WAIT("/locks/invoice-run", ", behind app-7 (session 0x", "Find out what the holder is doing"),
     QUOTA_NEARLY_USED(
             "/uploads", "The subtree uses 19 of the 20 znodes that its quota allows", "raise the limit with setquota"),
     QUEUE_BACKLOG("/queues/thumbnails", "and no consumer has claimed one", "Start the consumers"),
-    DEAD_LETTERS("/queues/mail", " given up", "Look for queue-handler-failed in the logs of the consumers");
+    DEAD_LETTERS(
+            "/queues/mail", " in the dead-letter queue", "Look for queue-handler-failed in the logs of the consumers");
 
     final String cause;
     final String nextStep;

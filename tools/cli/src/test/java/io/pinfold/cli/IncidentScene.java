@@ -3,6 +3,7 @@ package io.pinfold.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.pinfold.client.PinfoldClient;
@@ -12,6 +13,9 @@ import io.pinfold.queue.WorkQueue;
 import io.pinfold.testing.FaultProxy;
 import io.pinfold.testing.ServerProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -26,6 +30,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +91,8 @@ final class IncidentScene {
                 maxSessionTimeout=3600000
                 pinfold.electionTimeout=2000
                 pinfold.console=read
+                pinfold.dataLimit=16777216
+                maxClientCnxns=20
                 pinfold.alarmDelaySeconds=1
                 pinfold.alarmWaitSeconds=2
                 """;
@@ -140,6 +149,8 @@ final class IncidentScene {
             case MEMBER_DOWN -> kill(3);
             case MEMBER_BEHIND -> stopTheDisk();
             case DISK_NEARLY_FULL -> shrinkTheDisk(200);
+            case DATA_NEARLY_FULL -> fillTheData();
+            case LIMIT_REACHED -> leakConnections();
             case CERTIFICATE_EXPIRES -> {
                 showCertificate(keyStore(5));
                 remedies.push(() -> showCertificate(dir.resolve("365-days.p12")));
@@ -206,6 +217,37 @@ final class IncidentScene {
                     .exceptionally(problem -> null)
                     .join();
             return get(1, "/alarms").body().contains("member-behind");
+        });
+    }
+
+    private void fillTheData() {
+        PinfoldClient client = client();
+        client.create("/archive", null);
+        remedies.push(() -> command("deleteall /archive"));
+        IntStream.range(0, 140).forEach(child -> client.create("/archive/" + child, new byte[100_000]));
+    }
+
+    /** Another host keeps opening connections to the second member. */
+    private void leakConnections() {
+        ScheduledExecutorService host = Executors.newSingleThreadScheduledExecutor();
+        Deque<Socket> leaked = new ArrayDeque<>();
+        var unused = host.scheduleWithFixedDelay(
+                () -> {
+                    try {
+                        leaked.add(new Socket("127.0.0.1", clientPorts.get(1), InetAddress.getByName("127.0.0.2"), 0));
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                0,
+                100,
+                TimeUnit.MILLISECONDS);
+        remedies.push(() -> {
+            host.shutdown();
+            assertTrue(host.awaitTermination(1, TimeUnit.MINUTES));
+            for (Socket socket : leaked) {
+                socket.close();
+            }
         });
     }
 

@@ -232,7 +232,7 @@ class MissingEvidenceTest {
             1    | belong to 2 ensembles              | status
             1    | lack the latest changes            | undo
             1    | /app                               | ls, get, stat, tree, find
-            1    | there is no such path              | why
+            1    | the path does not exist            | why
             0    | 4 znodes to create                 | restore --dry-run
             -    | serves without peers               | backup
             -    | cannot know                        | status HOST:PORT, watch, bench, lock, elect, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble

@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.Codec;
+import io.pinfold.queue.WorkQueue;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StatusCommandTest {
@@ -50,6 +53,32 @@ class StatusCommandTest {
                             text -> text.contains("\n? "));
 
             assertTrue(out.lines().findFirst().orElseThrow().endsWith(", but not everything was checked"), out);
+            Invocation strict = Invocation.of("status", "--strict", "--json", "--connect", server.connectString());
+            assertEquals(1, strict.exitCode());
+            assertTrue(strict.out().startsWith("{\"healthy\":false,\"verdict\":\"unknown: "), strict.out());
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void strictJsonIsNotHealthyBesideAnAlarm() throws Exception {
+        try (PinfoldServer server =
+                        PinfoldServer.start(ServerConfig.standalone().withClientPort(0));
+                PinfoldClient client = PinfoldClient.connect(server.connectString());
+                WorkQueue<String> queue = WorkQueue.at(client, "/mail", Codec.TEXT)) {
+            queue.put("letter");
+            queue.take().reject("no address");
+
+            Invocation strict = await().atMost(Duration.ofSeconds(90))
+                    .until(
+                            () -> Invocation.of("status", "--strict", "--json", "--connect", server.connectString()),
+                            run -> run.out().contains("dead-letters"));
+
+            assertEquals(1, strict.exitCode());
+            assertTrue(strict.out().startsWith("{\"healthy\":false,\"verdict\":\"degraded: "), strict.out());
+            Invocation lenient = Invocation.of("status", "--json", "--connect", server.connectString());
+            assertEquals(0, lenient.exitCode());
+            assertTrue(lenient.out().contains("\"state\":\"degraded\""), lenient.out());
         }
     }
 

@@ -60,7 +60,7 @@ class WhyCommandTest extends CommandScene {
             Invocation run = why("/l/self");
 
             assertTrue(held.isHeld());
-            assertTrue(run.out().contains("\n  ? one holds a place here and waits for another one; "), run.out());
+            assertTrue(run.out().contains("\n  ? one both holds and waits at this path; "), run.out());
             assertFalse(run.out().contains("nothing is wrong"), run.out());
             assertEquals(1, run.exitCode());
             again.cancel(false);
@@ -129,9 +129,9 @@ class WhyCommandTest extends CommandScene {
         assertSays(1, """
                 /l/o: lock, free
                   note: elections of Curator's LeaderSelector look the same
-                  ! /l/o/lock-0000000000 is named like a place, but belongs to no session: Pinfold's clients ignore it, \
-                and those of Curator wait behind it for ever; delete it, unless it is the path of another recipe
-                  ! 2 children are nobody's place, and ignored: lock-0000000000, notes
+                  ! /l/o/lock-0000000000 is named like a lock node but is persistent: Pinfold clients ignore it, \
+                and Curator clients wait behind it forever; delete it, unless it is the path of another recipe
+                  ! 2 children are not part of the recipe and ignored: lock-0000000000, notes
                 """, why("/l/o"));
     }
 
@@ -150,7 +150,7 @@ class WhyCommandTest extends CommandScene {
                       note: elections of Curator's LeaderSelector look the same
                       holder         one  token N  since T  session S
                       writer         two  token N  since T  session S
-                      ! different recipes use this path; they do not keep each other out
+                      ! different recipes use this path, and they do not exclude each other
                     """, why("/mixed"));
         }
     }
@@ -173,7 +173,7 @@ class WhyCommandTest extends CommandScene {
                   note: elections of Curator's LeaderSelector look the same
                   holder         worker.py  token N  since T  session S  (another library, such as Curator)
                   waiter         two  token N  since T  session S
-                  ? a program with kazoo may hold the lock, too: its Lock waits for other clients only with \
+                  ? a kazoo client may also hold the lock, because kazoo's Lock waits for other clients only with \
                 extra_lock_patterns=["lock-"]
                 """, why("/python"));
         waiter.cancel(true);
@@ -218,12 +218,12 @@ class WhyCommandTest extends CommandScene {
                       size: 1
                       permit         one  token N  since T  session S
                       permit         one  token N  since T  session S
-                      ! 2 permits are out of 1: the semaphore was made smaller, or processes count on different numbers
+                      ! 2 permits are held, but the size is 1: the semaphore was shrunk, or processes assume different sizes
                     """, why("/s"));
         }
         client.set("/s", new byte[0]);
         Invocation run = why("/s");
-        assertTrue(run.out().contains("! nobody stored how many permits there are"), run.out());
+        assertTrue(run.out().contains("! the number of permits is not stored"), run.out());
     }
 
     @Test
@@ -237,7 +237,7 @@ class WhyCommandTest extends CommandScene {
                       delayed: 0
                       dead letters: 0
                       oldest since: T
-                      ! items are due and nobody has claimed one: no consumer runs, or none has come to it yet
+                      ! items are due but none is claimed: no consumer is running, or none has claimed one yet
                     """, why("/q"));
 
             Delivery<String> taken = queue.take();
@@ -268,7 +268,7 @@ class WhyCommandTest extends CommandScene {
             assertTrue(held.isHeld());
 
             assertSays(1, """
-                    /directory: znode, no recipe's, as far as its children tell
+                    /directory: znode, not used by a known recipe
                       ? nothing was examined: name the path of a lock, an election, a semaphore, a queue or a group, such as /directory/a
                     """, why("/directory"));
         }
@@ -278,7 +278,7 @@ class WhyCommandTest extends CommandScene {
     void aPathThatIsNotThereIsSaidSo() {
         assertSays(1, """
                 /no/such: nothing, nobody holds or waits
-                  ! there is no such path; / is there
+                  ! the path does not exist; its nearest existing ancestor is /
                 """, why("/no/such"));
     }
 

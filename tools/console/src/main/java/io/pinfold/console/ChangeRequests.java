@@ -19,17 +19,20 @@ import io.pinfold.queue.WorkQueue;
 import io.pinfold.server.admin.ConsoleProvider.People;
 import io.pinfold.server.engine.AuditLine;
 import io.pinfold.server.engine.AuditLine.Result;
+import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.Znode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Changes what somebody who logged in may change, if it still is what was shown, and writes each attempt to the audit log. */
@@ -104,7 +107,7 @@ final class ChangeRequests {
         int version = change.number("version", -1, Integer.MAX_VALUE);
         long shown = change.hex("mzxid");
         if (version < 0) {
-            throw new IllegalArgumentException("say which version you saw");
+            throw new IllegalArgumentException("the request has no version");
         }
         return change(
                 viewer,
@@ -121,8 +124,7 @@ final class ChangeRequests {
     }
 
     private static IllegalArgumentException changed() {
-        return new IllegalArgumentException(
-                "nothing was saved, because somebody changed the value after it was shown to you");
+        return new IllegalArgumentException("nothing was saved, because the value changed after it was shown to you");
     }
 
     private interface Change {
@@ -175,23 +177,22 @@ final class ChangeRequests {
 
     private static IllegalArgumentException changedBelow(String path) {
         return new IllegalArgumentException("nothing was deleted, because " + path
-                + " or something below it changed after it was shown to you; look at it and delete again");
+                + " or something below it changed after it was shown to you; review it and try again");
     }
 
     /** Puts the first dead letter back into its queue, if it is the one that was shown. It keeps its access control list. */
     private CompletableFuture<Void> retry(Viewer viewer, Query change) {
         String path = ZnodePath.check(change.needed("path"));
         String shown = change.text("item");
-        return queries.ask(view -> ItemsView.firstDeadLetter(view, viewer, path))
-                .thenCompose(first -> {
-                    if (!shown.isEmpty() && !shown.equals(first.id())) {
-                        throw anotherIsFirst();
-                    }
-                    return clients.run(viewer.person(), first.acl(), client -> {
-                        putBack(client, path, first.id());
-                        return null;
-                    });
-                });
+        return ItemsView.firstDeadLetter(queries, viewer, path).thenCompose(first -> {
+            if (!shown.isEmpty() && !shown.equals(first.item().id())) {
+                throw anotherIsFirst();
+            }
+            return clients.run(viewer.person(), first.acl(), client -> {
+                putBack(client, path, first.item().id());
+                return null;
+            });
+        });
     }
 
     private static void putBack(PinfoldClient client, String path, String id) {
@@ -209,22 +210,36 @@ final class ChangeRequests {
     }
 
     private static IllegalArgumentException anotherIsFirst() {
-        return new IllegalArgumentException("nothing was put back, because another dead letter is the first one now");
+        return new IllegalArgumentException("nothing was put back, because a different dead letter is now first");
     }
 
-    /** Who could delete all that the session owns may end the session. Completes when it has ended. */
+    /**
+     * A session may be ended by its own user and by the administrators of the root, if they may also delete all its ephemeral znodes.
+     * Completes when it has ended.
+     */
     private CompletableFuture<Void> endSession(Viewer viewer, long id) {
-        return queries.ask(view -> {
-                    for (String path : view.sessions().ephemerals(id)) {
-                        if (!mayDelete(view, viewer, path)) {
-                            throw new IllegalArgumentException("the session owns a znode that you may not delete");
-                        }
+        AtomicReference<@Nullable Znode> last = new AtomicReference<>();
+        return queries.run(view -> {
+                    Znode node = view.sessions().ephemeralAfter(id, last.get());
+                    last.set(node);
+                    if (node != null
+                            && !viewer.may(
+                                    Acl.DELETE,
+                                    Objects.requireNonNull(node.parent()).acl())) {
+                        throw new IllegalArgumentException("the session owns a znode that you may not delete");
+                    }
+                    return node != null;
+                })
+                .thenCompose(checked -> queries.ask(view -> {
+                    if (!isOwnerOrAdministrator(view, viewer, id)) {
+                        throw new IllegalArgumentException(
+                                "to end the session of another user, you need the admin permission on /");
                     }
                     if (!view.expireSession(id)) {
                         throw new IllegalArgumentException("there is no such session, or no leader to end it");
                     }
                     return null;
-                })
+                }))
                 .thenCompose(asked -> awaitEnd(id, PATIENCE));
     }
 
@@ -237,8 +252,8 @@ final class ChangeRequests {
             if (patience.isNegative()) {
                 throw new OutcomeUnknownException(
                         null,
-                        "the end of the session is on its way, but it has not ended within " + PATIENCE.toSeconds()
-                                + " seconds; look at it again");
+                        "the session is being closed, but has not ended within " + PATIENCE.toSeconds()
+                                + " seconds; check it again");
             }
             CompletableFuture<Duration> left = new CompletableFuture<>();
             var unused = console.schedule(() -> left.complete(patience.minus(PAUSE)), PAUSE.toMillis(), MILLISECONDS);
@@ -246,8 +261,12 @@ final class ChangeRequests {
         });
     }
 
-    private static boolean mayDelete(EngineView view, Viewer viewer, String path) {
-        Znode parent = view.znode(ZnodePath.parent(path));
-        return parent != null && viewer.may(Acl.DELETE, parent.acl());
+    /** A member knows the user only of sessions that are connected to it. An address does not identify a user. */
+    private static boolean isOwnerOrAdministrator(EngineView view, Viewer viewer, long session) {
+        Connection connection = view.connectionOf(session);
+        return viewer.may(
+                        Acl.ADMIN,
+                        Objects.requireNonNull(view.znode(ZnodePath.ROOT)).acl())
+                || connection != null && viewer.person().proven().stream().anyMatch(connection.identities()::contains);
     }
 }

@@ -2,18 +2,20 @@ package io.pinfold.console;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.pinfold.Acl;
+import io.pinfold.ZnodePath;
 import io.pinfold.console.activity.Action;
 import io.pinfold.console.activity.Place;
+import io.pinfold.console.monitor.Visibility;
 import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.RecentChanges;
 import io.pinfold.server.engine.RecentChanges.Change;
+import io.pinfold.server.tree.Znode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ChangesView implements View {
     private static final int MOST_ROWS = 200;
+    private static final int MAX_ANCESTORS = 2_000;
 
     /** What one viewer gets to see. */
     private static final class Selection {
@@ -37,6 +40,8 @@ final class ChangesView implements View {
         final Map<Change, Integer> rows = new LinkedHashMap<>();
         /** The latest access list of a znode counts, also for what happened before. */
         final Map<String, List<Acl>> acls = new HashMap<>();
+        /** The access lists of ancestors, as the tree has them now. */
+        final Map<String, List<Acl>> ancestors = new HashMap<>();
 
         boolean isPartial;
 
@@ -55,7 +60,11 @@ final class ChangesView implements View {
         }
 
         boolean mayRead(String znode, List<Acl> then) {
-            return viewer.mayRead(acls.getOrDefault(znode, then));
+            return viewer.maySee(Visibility.of(
+                    znode,
+                    at -> at.equals(znode)
+                            ? acls.getOrDefault(at, then)
+                            : ancestors.containsKey(at) ? ancestors.get(at) : acls.get(at)));
         }
 
         /** Takes the actions, the latest first. */
@@ -109,17 +118,45 @@ final class ChangesView implements View {
     @Override
     public CompletableFuture<String> read(Viewer viewer, Query query) {
         Selection shown = new Selection(viewer, query.path());
-        for (Iterator<Action> latest = updates.latest(); latest.hasNext() && !shown.isFull(); ) {
-            shown.offer(latest.next());
+        List<Action> latest = new ArrayList<>();
+        updates.latest().forEachRemaining(latest::add);
+        long completeSinceMillis = updates.completeSinceMillis();
+        return queries.forEach(ancestors(shown, latest), (view, path) -> {
+                    Znode node = view.znode(path);
+                    if (node != null) {
+                        shown.ancestors.put(path, node.acl());
+                    }
+                })
+                .thenCompose(done -> answer(shown, latest, completeSinceMillis));
+    }
+
+    /** {@return the ancestors of the latest changes; a change whose ancestors are not among them is not shown} */
+    private static Set<String> ancestors(Selection shown, List<Action> latest) {
+        Set<String> paths = new HashSet<>();
+        latest.stream()
+                .filter(action -> action.changes().stream().anyMatch(shown::isWanted))
+                .flatMap(action -> action.changes().stream())
+                .forEach(change -> {
+                    String at = ZnodePath.parent(change.path());
+                    while (paths.size() < MAX_ANCESTORS && paths.add(at)) {
+                        at = ZnodePath.parent(at);
+                    }
+                });
+        return paths;
+    }
+
+    private CompletableFuture<String> answer(Selection shown, List<Action> latest, long completeSinceMillis) {
+        for (int i = 0; i < latest.size() && !shown.isFull(); i++) {
+            shown.offer(latest.get(i));
         }
-        long since = shown.isFull()
-                ? shown.actions.get(shown.actions.size() - 1).timeMillis()
-                : updates.completeSinceMillis();
+        long since =
+                shown.isFull() ? shown.actions.get(shown.actions.size() - 1).timeMillis() : completeSinceMillis;
         Set<Long> sessions = new HashSet<>();
         shown.actions.forEach(action -> sessions.add(action.sessionId()));
         shown.rows.keySet().forEach(change -> sessions.add(change.sessionId()));
-        return queries.ask(view -> names(view, viewer, sessions))
-                .thenApply(names -> Json.object(json -> {
+        Map<Long, String> names = new HashMap<>();
+        return queries.forEach(sessions, (view, session) -> names.put(session, name(view, shown.viewer, session)))
+                .thenApply(done -> Json.object(json -> {
                     json.writeNumberField("since", since);
                     Json.writeGaps(shown.isPartial ? List.of("you may not read all that changed") : List.of(), json);
                     json.writeArrayFieldStart("rows");
@@ -174,20 +211,10 @@ final class ChangesView implements View {
         json.writeEndObject();
     }
 
-    /** {@return what sessions call themselves, or the address of those that are connected to this member} */
-    private static Map<Long, String> names(EngineView view, Viewer viewer, Set<Long> sessions) {
-        Map<Long, String> names = new HashMap<>();
-        for (Connection connection : view.connections()) {
-            if (sessions.contains(connection.sessionId())) {
-                names.put(connection.sessionId(), connection.remoteSocket());
-            }
-        }
-        for (long session : sessions) {
-            String name = SessionNames.of(view, viewer, session);
-            if (!name.isEmpty()) {
-                names.put(session, name);
-            }
-        }
-        return names;
+    /** {@return what a session calls itself, or else its address if it is connected to this member} */
+    private static String name(EngineView view, Viewer viewer, long session) {
+        String name = SessionNames.of(view, viewer, session);
+        Connection connection = view.connectionOf(session);
+        return name.isEmpty() && connection != null ? connection.remoteSocket() : name;
     }
 }

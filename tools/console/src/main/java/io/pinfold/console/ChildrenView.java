@@ -2,31 +2,81 @@ package io.pinfold.console;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.pinfold.ZnodePath;
+import io.pinfold.console.monitor.Scan;
+import io.pinfold.console.monitor.TreeCursor;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.Znode;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Some of the children of a znode, in order of their names: as many as a page shows at once. */
+/**
+ * A page of the children of a znode. They are sorted by name unless their names would take too much memory; then they are in the order of
+ * their creation.
+ */
 final class ChildrenView implements View {
-    private static final int MOST_ROWS = 100;
+    private static final int MAX_ROWS = 100;
+    private static final int MAX_SORTED = 10_000;
+    private static final int MAX_SORTED_BYTES = 1 << 20;
 
-    /** A child, if the viewer may read it. Immutable. */
-    private record Row(String name, int children, int bytes, int version, long session, long modifiedMillis) {}
+    /** A child; its name is empty if the viewer may not read it. Immutable. */
+    private record Row(String name, int children, int bytes, int version, long session, long modifiedMillis) {
+        static Row of(Viewer viewer, @Nullable Znode node) {
+            if (node == null || !viewer.mayRead(node.acl())) {
+                return new Row("", 0, 0, 0, 0, 0);
+            }
+            String name = node.name();
+            return new Row(
+                    name.length() > TreeCursor.MAX_PATH_BYTES
+                            ? name.substring(0, TreeCursor.MAX_PATH_BYTES) + "..."
+                            : name,
+                    node.childCount(),
+                    node.dataLength(),
+                    node.version(),
+                    node.ephemeralOwner(),
+                    node.mtime());
+        }
+    }
 
-    /**
-     * All names in order. Immutable.
-     *
-     * @param pzxid the last change of the set of children
-     */
-    private record Listing(String path, long pzxid, List<String> names) {}
+    /** Collects the names of all children, or gives up if there are too many. */
+    private static final class Listing implements Scan {
+        final Znode parent;
+        final long pzxid;
+        final int total;
+        final TreeCursor cursor;
+        final List<String> names = new ArrayList<>();
+        boolean isTooLarge;
+        long bytes;
+
+        Listing(Znode parent) {
+            this.parent = parent;
+            this.pzxid = parent.pzxid();
+            this.total = parent.childCount();
+            this.cursor = new TreeCursor(parent);
+            this.isTooLarge = total > MAX_SORTED;
+        }
+
+        @Override
+        public boolean step(EngineView view) {
+            Znode child = isTooLarge ? null : cursor.next();
+            if (child != null) {
+                names.add(child.name());
+                bytes += child.nameLength();
+                isTooLarge = bytes > MAX_SORTED_BYTES;
+            }
+            return child != null;
+        }
+    }
+
+    /** The sorted names of a znode's children after one transaction. Immutable. */
+    private record Sorted(String path, long pzxid, List<String> names) {}
 
     private final MemberQueries queries;
     /** What was shown last: whoever scrolls through many children needs it again and again. */
-    private Listing latest = new Listing("", 0, List.of());
+    private Sorted latest = new Sorted("", 0, List.of());
 
     ChildrenView(MemberQueries queries) {
         this.queries = queries;
@@ -36,55 +86,57 @@ final class ChildrenView implements View {
     public CompletableFuture<String> read(Viewer viewer, Query query) {
         String path = query.path();
         int from = query.number("from", 0, Integer.MAX_VALUE);
-        int count = query.number("count", MOST_ROWS, MOST_ROWS);
-        Listing known = latest;
-        return queries.ask(view -> list(view, viewer, path, known)).thenCompose(listing -> {
-            List<String> names = listing.names;
-            if (listing.pzxid != known.pzxid || !path.equals(known.path)) {
-                Collections.sort(names); // beside the node loop: there may be very many
-                latest = listing;
+        int count = query.number("count", MAX_ROWS, MAX_ROWS);
+        List<Row> rows = new ArrayList<>();
+        return queries.ask(view -> new Listing(viewer.read(view, path)))
+                .thenCompose(listing -> sorted(path, listing)
+                        .thenCompose(names -> listing.isTooLarge
+                                ? byCreation(
+                                        listing.parent, from, count, query, child -> rows.add(Row.of(viewer, child)))
+                                : queries.forEach(
+                                        names.stream().skip(from).limit(count).toList(),
+                                        (view, name) ->
+                                                rows.add(Row.of(viewer, view.znode(ZnodePath.child(path, name))))))
+                        .thenApply(done -> Json.object(json -> {
+                            json.writeStringField("path", path);
+                            json.writeNumberField("total", listing.total);
+                            json.writeNumberField("from", from);
+                            json.writeArrayFieldStart("rows");
+                            for (Row row : rows) {
+                                write(row, json);
+                            }
+                            json.writeEndArray();
+                            json.writeStringField("order", listing.isTooLarge ? "creation" : "name");
+                        })));
+    }
+
+    private CompletableFuture<List<String>> sorted(String path, Listing listing) {
+        if (latest.path.equals(path) && latest.pzxid == listing.pzxid) {
+            return CompletableFuture.completedFuture(latest.names);
+        }
+        return queries.run(listing).thenApply(done -> {
+            if (listing.isTooLarge) {
+                return List.of();
             }
-            List<String> shown = names.subList(Math.min(from, names.size()), Math.min(from + count, names.size()));
-            return queries.ask(view -> rows(view, viewer, path, shown))
-                    .thenApply(rows -> Json.object(json -> {
-                        json.writeStringField("path", path);
-                        json.writeNumberField("total", names.size());
-                        json.writeNumberField("from", from);
-                        json.writeArrayFieldStart("rows");
-                        for (Row row : rows) {
-                            write(row, json);
-                        }
-                        json.writeEndArray();
-                    }));
+            latest = new Sorted(
+                    path, listing.pzxid, listing.names.stream().sorted().toList());
+            return latest.names;
         });
     }
 
-    private static Listing list(EngineView view, Viewer viewer, String path, Listing known) {
-        Znode node = viewer.read(view, path);
-        if (known.pzxid == node.pzxid() && known.path.equals(path)) {
-            return known;
-        }
-        List<String> names = new ArrayList<>(node.childCount());
-        node.forEachChild(names::add);
-        return new Listing(path, node.pzxid(), names);
-    }
-
-    private static List<Row> rows(EngineView view, Viewer viewer, String path, List<String> names) {
-        List<Row> rows = new ArrayList<>(names.size());
-        for (String name : names) {
-            Znode node = viewer.find(view, ZnodePath.child(path, name));
-            rows.add(
-                    node != null
-                            ? new Row(
-                                    name,
-                                    node.childCount(),
-                                    node.dataLength(),
-                                    node.version(),
-                                    node.ephemeralOwner(),
-                                    node.mtime())
-                            : new Row("", 0, 0, 0, 0, 0));
-        }
-        return rows;
+    private CompletableFuture<Void> byCreation(Znode parent, int from, int count, Query query, Consumer<Znode> page) {
+        return queries.ask(view -> new TreeCursor(parent)).thenCompose(cursor -> {
+            int[] position = {0};
+            return queries.run(
+                    view -> {
+                        Znode child = position[0] - from < count ? cursor.next() : null;
+                        if (child != null && position[0]++ >= from) {
+                            page.accept(child);
+                        }
+                        return child != null;
+                    },
+                    query.isWanted());
+        });
     }
 
     private static void write(Row row, JsonGenerator json) throws IOException {

@@ -1,25 +1,69 @@
 package io.pinfold.console;
 
+import io.pinfold.ZnodePath;
 import io.pinfold.console.diagnosis.Diagnosis;
 import io.pinfold.console.diagnosis.Participant;
 import io.pinfold.console.diagnosis.PathDiagnoser;
+import io.pinfold.console.diagnosis.RecipeLayout;
 import io.pinfold.console.monitor.Diagnoses;
+import io.pinfold.console.monitor.QueueCounts;
 import io.pinfold.console.monitor.Recipe;
+import io.pinfold.console.monitor.RecipeScan;
+import io.pinfold.console.monitor.Scan;
+import io.pinfold.console.monitor.ServerTree;
+import io.pinfold.console.monitor.TreeCursor;
+import io.pinfold.server.engine.EngineView;
+import io.pinfold.server.tree.Znode;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** What {@code pinfold why --json} prints about a lock, an election, a semaphore or a queue, and who had it before. */
 final class DiagnosisView implements View {
+    /** The diagnosis reads every znode of the recipe into the heap, so larger subtrees get a summary. */
+    private static final int MAX_ZNODES = 2_000;
+
+    private static final long MAX_BYTES = 1 << 20;
+
+    /** Finds out whether a subtree is small enough; the tree does not sum up the lengths of names. */
+    private static final class Size implements Scan {
+        final String path;
+        final TreeCursor cursor;
+        long bytes;
+
+        Size(@Nullable Znode top) {
+            path = top == null ? "" : top.path();
+            cursor = new TreeCursor(top);
+            bytes = top == null ? 0 : top.descendants() > MAX_ZNODES ? Long.MAX_VALUE : top.subtreeBytes();
+        }
+
+        boolean fits() {
+            return bytes <= MAX_BYTES;
+        }
+
+        @Override
+        public boolean step(EngineView view) {
+            Znode node = fits() ? cursor.next() : null;
+            if (node != null) {
+                bytes += path.length() + node.nameLength();
+                cursor.enter(Integer.MAX_VALUE);
+            }
+            return node != null;
+        }
+    }
+
+    private final MemberQueries queries;
     private final RecipeIndex index;
-    private final SessionWaits waits;
     private final Clients clients;
     private final Diagnoses diagnoses;
 
-    DiagnosisView(RecipeIndex index, SessionWaits waits, Clients clients, Diagnoses diagnoses) {
+    DiagnosisView(MemberQueries queries, RecipeIndex index, Clients clients, Diagnoses diagnoses) {
         this.diagnoses = diagnoses;
         this.index = index;
-        this.waits = waits;
+        this.queries = queries;
         this.clients = clients;
     }
 
@@ -31,9 +75,51 @@ final class DiagnosisView implements View {
     @Override
     public CompletableFuture<String> read(Viewer viewer, Query query) {
         String path = query.path();
-        return clients.run(viewer.person(), client -> PathDiagnoser.examineAlone(client, path))
+        return queries.ask(view -> new Size(subject(view, path)))
+                .thenCompose(size -> queries.run(size)
+                        .thenCompose(done -> size.fits()
+                                ? clients.run(viewer.person(), client -> PathDiagnoser.examineAlone(client, path))
+                                : summary(viewer, size.path)))
                 .thenCompose(found -> withOtherLocks(viewer, found))
-                .thenApply(found -> json(viewer, diagnoses.complete(found, viewer::mayRead)));
+                .thenCompose(found ->
+                        clients.run(viewer.person(), client -> diagnoses.complete(found, client, viewer::mayRead)))
+                .thenApply(found -> json(viewer, found));
+    }
+
+    /** {@return the znode that {@link PathDiagnoser} examines for a path; null if it is missing} */
+    private static @Nullable Znode subject(EngineView view, String path) {
+        Znode node = view.znode(path);
+        String directory = node != null && node.ephemeralOwner() != 0 ? ZnodePath.parent(path) : path;
+        return view.znode(RecipeLayout.recipeOf(new ServerTree(view), directory));
+    }
+
+    private CompletableFuture<Diagnosis> summary(Viewer viewer, String path) {
+        return queries.ask(
+                        view -> new RecipeScan(view, viewer.read(view, path).path(), null, System.currentTimeMillis()))
+                .thenCompose(scan -> queries.run(scan).thenApply(done -> summary(viewer, path, scan.result())));
+    }
+
+    private Diagnosis summary(Viewer viewer, String path, @Nullable Recipe recipe) {
+        List<String> gaps =
+                List.of("this subtree is too large for a complete diagnosis in the console; run pinfold why " + path);
+        if (recipe == null) {
+            return new Diagnosis(path, "znode", "not examined", Map.of(), List.of(), List.of(), gaps);
+        }
+        QueueCounts queue = recipe.queue();
+        return new Diagnosis(
+                path,
+                recipe.kind().toString(),
+                queue == null
+                        ? PathDiagnoser.counted(recipe.holders(), "holder", "holders") + ", "
+                                + PathDiagnoser.counted(recipe.waiters(), "waiter", "waiters")
+                        : PathDiagnoser.counted(queue.items(), "item", "items"),
+                Map.of(),
+                recipe.holding().stream()
+                        .filter(holder -> viewer.mayRead(holder.acl()))
+                        .map(holder -> holder.as(queue == null ? "holder" : "claim"))
+                        .toList(),
+                List.of(),
+                gaps);
     }
 
     private CompletableFuture<Diagnosis> withOtherLocks(Viewer viewer, Diagnosis found) {
@@ -41,7 +127,7 @@ final class DiagnosisView implements View {
             return CompletableFuture.completedFuture(found);
         }
         Set<Long> holders = found.holders().stream().map(Participant::session).collect(Collectors.toSet());
-        return waits.from(viewer, holders).thenApply(graph -> {
+        return index.waits(viewer, holders).thenApply(graph -> {
             found.waits().forEach(graph::add);
             return found.with(graph);
         });
@@ -49,7 +135,7 @@ final class DiagnosisView implements View {
 
     private String json(Viewer viewer, Diagnosis found) {
         Recipe recipe = index.get(found.path());
-        boolean isReadable = recipe != null && viewer.mayRead(recipe.acl());
+        boolean isReadable = recipe != null && viewer.maySee(recipe.visibility());
         return Json.object(json -> {
             json.writeFieldName("diagnosis");
             json.writeRawValue((viewer.isLoggedIn() ? found : found.withoutValues()).toJson());

@@ -1,10 +1,12 @@
 package io.pinfold.console;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.netty.util.NetUtil;
 import io.pinfold.console.history.Event;
 import io.pinfold.console.history.History;
 import io.pinfold.server.admin.DataDirectoryInfo;
 import io.pinfold.server.admin.MemberInfo;
+import io.pinfold.server.consensus.ClientAddresses;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.Role;
 import io.pinfold.server.engine.EngineView;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** All members of the ensemble, and who led when. */
 final class EnsembleView implements View {
@@ -42,7 +45,9 @@ final class EnsembleView implements View {
             int sessions,
             double forceMillis) {
         static Known of(EngineView view) {
-            List<ClusterMember> members = List.copyOf(view.membership().members());
+            List<ClusterMember> members = view.membership().members().stream()
+                    .map(member -> withClientAddress(member, view.clientsOf(member.id())))
+                    .toList();
             return new Known(
                     view.status(),
                     members,
@@ -58,6 +63,20 @@ final class EnsembleView implements View {
                     view.sessions().size(),
                     view.latencies().forceMillis(PERCENTILE));
         }
+    }
+
+    /** A {@code server.N} line need not have a client address, but each member tells the others its own. */
+    private static ClusterMember withClientAddress(ClusterMember member, @Nullable ClientAddresses told) {
+        return !member.clients().isEmpty() || told == null || told.plain().isEmpty()
+                ? member
+                : new ClusterMember(
+                        member.id(),
+                        member.incarnation(),
+                        member.observer(),
+                        member.host(),
+                        member.peerPort(),
+                        member.electionPort(),
+                        told.plain());
     }
 
     private final MemberInfo info;
@@ -103,7 +122,7 @@ final class EnsembleView implements View {
         for (ClusterMember member : known.members) {
             json.writeStartObject();
             json.writeNumberField("id", member.id());
-            json.writeStringField("address", member.clients().isEmpty() ? member.host() : member.clients());
+            json.writeStringField("address", address(member));
             if (member.id() == info.memberId()) {
                 own(known, json);
             } else {
@@ -114,6 +133,12 @@ final class EnsembleView implements View {
         }
         json.writeEndArray();
         leaders(json);
+    }
+
+    private String address(ClusterMember member) {
+        int port = member.clientPort() == 0 && member.id() == info.memberId() ? info.port() : member.clientPort();
+        String host = member.clientHost().isEmpty() ? member.host() : member.clientHost();
+        return port <= 0 || host.isEmpty() ? host : NetUtil.toSocketAddressString(host, port);
     }
 
     private void own(Known known, JsonGenerator json) throws IOException {

@@ -3,30 +3,105 @@ package io.pinfold.console;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.pinfold.Acl;
 import io.pinfold.ZnodePath;
-import io.pinfold.console.monitor.QueueCounts;
+import io.pinfold.console.diagnosis.RecipeLayout;
+import io.pinfold.console.monitor.ContenderInfo;
+import io.pinfold.console.monitor.Scan;
+import io.pinfold.console.monitor.TreeCursor;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.Znode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** The first items of a work queue with those who work on them, and its first dead letters. */
+/** The first items of a work queue with their consumers, and its first dead letters with their reasons. */
 final class ItemsView implements View {
-    private static final int MOST_ROWS = 100;
-    private static final int PARTS = 5;
-    private static final Comparator<String> BY_ARRIVAL = Comparator.comparing(
-                    (String name) -> name.substring(0, Math.max(0, name.indexOf('.'))))
-            .thenComparing(name -> name.substring(name.lastIndexOf('.') + 1));
+    private static final int MAX_ROWS = 100;
+    private static final int MAX_WATCHERS = 50;
+    private static final int MAX_REASON = 1_000;
+    private static final Comparator<Row> ORDER = Comparator.comparingInt(Row::bucket)
+            .thenComparingInt(row -> row.item.priority())
+            .thenComparingLong(row -> row.item.sequence());
 
-    /** An item that is called PRIORITY.DUE.KEY.ID.SEQUENCE. Immutable. */
-    record Row(String id, String priority, boolean isDelayed, long sinceMillis, String consumer, List<Acl> acl) {}
+    /**
+     * An item. Immutable.
+     *
+     * @param bucket the position of its bucket
+     * @param consumer who has claimed it; empty if nobody has
+     * @param reason why it is a dead letter; empty if it is not, or if the viewer may not see values
+     */
+    record Row(int bucket, RecipeLayout.Item item, long sinceMillis, String consumer, String reason, List<Acl> acl) {}
 
-    private record Rows(int total, List<Row> rows) {}
+    /** Counts the items of a queue, and keeps the first ones that a viewer may read. */
+    private static final class Items implements Scan {
+        final Viewer viewer;
+        final String queue;
+        final boolean showsReasons;
+        final TreeSet<Row> first = new TreeSet<>(ORDER.thenComparing(row -> row.item.id()));
+        int total;
+        int bucket;
+        boolean mayList;
 
-    private record Found(Rows items, Rows dead, boolean isPaused) {}
+        @Nullable
+        TreeCursor cursor;
+
+        Items(Viewer viewer, String queue, boolean showsReasons) {
+            this.viewer = viewer;
+            this.queue = queue;
+            this.showsReasons = showsReasons;
+        }
+
+        @Override
+        public boolean step(EngineView view) {
+            if (cursor == null) {
+                String items = ZnodePath.child(queue, RecipeLayout.ITEMS);
+                cursor = new TreeCursor(view.znode(items));
+                mayList = viewer.find(view, queue) != null && viewer.find(view, items) != null;
+            }
+            Znode node = cursor.next();
+            if (node != null && cursor.depth() > 1) {
+                add(view, node);
+            } else if (node != null && RecipeLayout.isBucket(TreeCursor.nameOf(node))) {
+                total += node.childCount(); // with those that the viewer may not read: the queue is not empty
+                bucket++;
+                if (mayList && first.size() < MAX_ROWS && viewer.mayRead(node.acl())) {
+                    cursor.enter(Integer.MAX_VALUE);
+                }
+            }
+            return node != null;
+        }
+
+        private void add(EngineView view, Znode node) {
+            RecipeLayout.Item item = RecipeLayout.Item.parse(TreeCursor.nameOf(node));
+            if (item == null || !viewer.mayRead(node.acl())) {
+                return;
+            }
+            String reason = showsReasons ? RecipeLayout.deadLetterReason(node.data()) : "";
+            first.add(new Row(
+                    bucket,
+                    item,
+                    node.stat().ctime(),
+                    node.childCount() == 0 ? "" : consumer(view, item),
+                    reason.substring(0, Math.min(reason.length(), MAX_REASON)),
+                    node.acl()));
+            if (first.size() > MAX_ROWS) {
+                first.pollLast();
+            }
+        }
+
+        private String consumer(EngineView view, RecipeLayout.Item item) {
+            Znode claim = viewer.find(view, ZnodePath.child(queue, RecipeLayout.CLAIMS + "/" + item.claim()));
+            String name = claim == null ? "" : ContenderInfo.of(claim).owner();
+            return name.isEmpty() ? "claimed" : name;
+        }
+    }
+
+    /** @param watchers the addresses of the clients of this member that watch the claims, as all consumers do */
+    private record Claims(boolean isPaused, List<String> watchers) {}
 
     private final MemberQueries queries;
 
@@ -35,83 +110,63 @@ final class ItemsView implements View {
     }
 
     @Override
-    public CompletableFuture<String> read(Viewer viewer, Query query) {
-        String path = query.path();
-        return queries.ask(view -> find(view, viewer, path))
-                .thenApply(found -> Json.object(json -> {
-                    json.writeStringField("path", path);
-                    json.writeBooleanField("isPaused", found.isPaused);
-                    json.writeNumberField("total", found.items.total);
-                    write("items", found.items.rows, json);
-                    json.writeNumberField("deadTotal", found.dead.total);
-                    write("dead", found.dead.rows, json);
-                }));
+    public Set<Refresh> refresh() {
+        return Set.of(Refresh.PATH, Refresh.TIME); // items become due, and consumers connect, without a change
     }
 
-    private static Found find(EngineView view, Viewer viewer, String path) {
+    @Override
+    public CompletableFuture<String> read(Viewer viewer, Query query) {
+        String path = query.path();
+        Items items = new Items(viewer, path, false);
+        // The reason is a part of the item's value.
+        Items dead = new Items(viewer, ZnodePath.child(path, RecipeLayout.DEAD), viewer.isLoggedIn());
+        return queries.ask(view -> claims(view, viewer, path))
+                .thenCompose(claims -> queries.run(items, query.isWanted())
+                        .thenCompose(done -> queries.run(dead, query.isWanted()))
+                        .thenApply(done -> Json.object(json -> {
+                            json.writeStringField("path", path);
+                            json.writeBooleanField("isPaused", claims.isPaused);
+                            json.writeNumberField("total", items.total);
+                            write("items", items.first, json);
+                            json.writeNumberField("deadTotal", dead.total);
+                            write("dead", dead.first, json);
+                            json.writeArrayFieldStart("watchers");
+                            for (String watcher : claims.watchers) {
+                                json.writeString(watcher);
+                            }
+                            json.writeEndArray();
+                        })));
+    }
+
+    private static Claims claims(EngineView view, Viewer viewer, String path) {
         viewer.read(view, path);
-        return new Found(
-                rows(view, viewer, path),
-                rows(view, viewer, path + "/dead"),
-                view.znode(path + "/claims/" + QueueCounts.PAUSED) != null);
+        String claims = ZnodePath.child(path, RecipeLayout.CLAIMS);
+        return new Claims(
+                view.znode(ZnodePath.child(claims, RecipeLayout.PAUSED)) != null,
+                viewer.find(view, claims) == null ? List.of() : view.watchers(claims, MAX_WATCHERS));
     }
 
     /** {@return the first dead letter of a queue that the viewer may read; fails if there is none} */
-    static Row firstDeadLetter(EngineView view, Viewer viewer, String queue) {
-        return rows(view, viewer, queue + "/dead").rows.stream()
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no dead letter"));
+    static CompletableFuture<Row> firstDeadLetter(MemberQueries queries, Viewer viewer, String queue) {
+        Items dead = new Items(viewer, ZnodePath.child(queue, RecipeLayout.DEAD), false);
+        return queries.run(dead)
+                .thenApply(done -> dead.first.stream()
+                        .findFirst()
+                        .orElseThrow(() -> new IllegalArgumentException("there is no dead letter")));
     }
 
-    private static Rows rows(EngineView view, Viewer viewer, String queue) {
-        int total = 0;
-        List<Row> rows = new ArrayList<>();
-        long now = System.currentTimeMillis();
-        for (String bucket : QueueCounts.children(view, queue + "/items")) {
-            String directory = queue + "/items/" + bucket;
-            List<String> names = QueueCounts.children(view, directory);
-            total += names.size(); // with those that the viewer may not read: the queue is not empty
-            if (rows.size() < MOST_ROWS && viewer.find(view, directory) != null) {
-                names.sort(BY_ARRIVAL);
-                for (String name : names) {
-                    Znode item = viewer.find(view, ZnodePath.child(directory, name));
-                    String[] parts = name.split("\\.", PARTS);
-                    if (item != null && parts.length == PARTS && rows.size() < MOST_ROWS) {
-                        rows.add(new Row(
-                                parts[3],
-                                parts[0].replaceFirst("^0+(?=.)", ""),
-                                QueueCounts.dueMillis(name) > now,
-                                item.stat().ctime(),
-                                item.childCount() == 0 ? "" : consumer(view, viewer, queue, parts),
-                                item.acl()));
-                    }
-                }
-            }
-        }
-        return new Rows(total, rows);
-    }
-
-    /** The claim is called like the item, or like its key, which excludes others with the same key. */
-    private static String consumer(EngineView view, Viewer viewer, String queue, String[] parts) {
-        for (String marker : new String[] {parts[2], parts[3]}) {
-            Znode claim = viewer.find(view, queue + "/claims/" + marker);
-            byte[] data = claim == null ? null : claim.data();
-            if (data != null) {
-                return new String(data, StandardCharsets.UTF_8);
-            }
-        }
-        return "in work";
-    }
-
-    private static void write(String name, List<Row> rows, JsonGenerator json) throws IOException {
+    private static void write(String name, Collection<Row> rows, JsonGenerator json) throws IOException {
         json.writeArrayFieldStart(name);
         for (Row row : rows) {
             json.writeStartObject();
-            json.writeStringField("id", row.id);
-            json.writeStringField("priority", row.priority);
-            json.writeBooleanField("isDelayed", row.isDelayed);
+            json.writeStringField("id", row.item.id());
+            json.writeStringField("priority", Integer.toString(row.item.priority()));
+            json.writeBooleanField("isDelayed", row.item.dueMillis() > System.currentTimeMillis());
             json.writeNumberField("since", row.sinceMillis);
             json.writeStringField("consumer", row.consumer);
+            if (!row.reason.isEmpty()) {
+                json.writeStringField("reason", row.reason);
+            }
             json.writeEndObject();
         }
         json.writeEndArray();

@@ -2,6 +2,7 @@ package io.pinfold.console;
 
 import io.pinfold.console.activity.Action;
 import io.pinfold.console.activity.ChangeBatch;
+import io.pinfold.console.monitor.TreeCursor;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.RecentChanges.Change;
 import io.pinfold.server.engine.RecentChanges.Changes;
@@ -144,6 +145,10 @@ final class LiveUpdates {
             forgetLatest(); // an access list may have changed unnoticed
         }
         for (Action action : batch.actions()) {
+            if (action.changes().stream().anyMatch(change -> change.path().length() > 2 * TreeCursor.MAX_PATH_BYTES)) {
+                completeSinceMillis = action.timeMillis(); // a thousand such paths could fill the heap
+                continue;
+            }
             latest.add(action);
             latestChanges += action.changes().size();
         }

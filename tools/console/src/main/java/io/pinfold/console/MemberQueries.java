@@ -1,10 +1,15 @@
 package io.pinfold.console;
 
+import io.pinfold.console.monitor.Scan;
 import io.pinfold.server.admin.AdminHttpServer;
 import io.pinfold.server.engine.EngineView;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -21,5 +26,42 @@ record MemberQueries(AdminHttpServer.Member member, Executor executor) {
     /** As {@link #ask}, with the time on the engine's clock. */
     <T> CompletableFuture<T> askAt(BiFunction<EngineView, Long, T> question) {
         return member.ask(question).thenApplyAsync(Function.identity(), executor);
+    }
+
+    /** Runs a scan to its end, one slice in each turn of the node loop. */
+    CompletableFuture<Void> run(Scan scan) {
+        return run(scan, () -> true);
+    }
+
+    /** As {@link #run(Scan)}, but stops early if the result is no longer wanted. */
+    CompletableFuture<Void> run(Scan scan, BooleanSupplier isWanted) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        resume(scan, isWanted, done);
+        return done;
+    }
+
+    private void resume(Scan scan, BooleanSupplier isWanted, CompletableFuture<Void> done) {
+        if (!isWanted.getAsBoolean()) {
+            done.complete(null);
+            return;
+        }
+        var unused = ask(scan::slice).whenComplete((hasMore, failure) -> {
+            if (failure != null) {
+                done.completeExceptionally(failure);
+            } else {
+                resume(scan, hasMore ? isWanted : () -> false, done);
+            }
+        });
+    }
+
+    /** Runs a short action for each element on the node loop, in as many turns as that takes. */
+    <T> CompletableFuture<Void> forEach(Collection<T> elements, BiConsumer<EngineView, T> action) {
+        Iterator<T> rest = elements.iterator();
+        return run(
+                view -> {
+                    action.accept(view, rest.next());
+                    return rest.hasNext();
+                },
+                rest::hasNext);
     }
 }

@@ -60,18 +60,15 @@ final class OverviewView implements View {
     }
 
     /** The members are newer than the health, which may not have noticed yet that one is missing. */
-    private static String state(Health health, Members members) {
-        if (!health.alarms().isEmpty()) {
-            return health.alarms().stream().anyMatch(alarm -> alarm.kind().isCritical()) ? "critical" : "degraded";
+    private static Health.State state(Members members) {
+        if (!members.all.stream().allMatch(Member::isUp)) {
+            return Health.State.PENDING;
         }
-        if (!health.pending().isEmpty() || !members.all.stream().allMatch(Member::isUp)) {
-            return "pending";
-        }
-        return health.unchecked().isEmpty() && members.isUpToDate ? "healthy" : "unknown";
+        return members.isUpToDate ? Health.State.HEALTHY : Health.State.UNKNOWN;
     }
 
     private void write(Health health, Members members, JsonGenerator json) throws IOException {
-        json.writeStringField("state", state(health, members));
+        json.writeStringField("state", health.state(state(members)).toString());
         HealthText.writeFields(health, json);
         json.writeArrayFieldStart("members");
         for (Member member : members.all) {

@@ -1,6 +1,7 @@
 package io.pinfold.console;
 
 import io.pinfold.client.net.FourLetterClient;
+import io.pinfold.console.monitor.Diagnoses;
 import io.pinfold.server.consensus.ClusterMember;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -10,7 +11,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Asks the other members how they are. */
+/**
+ * Asks the other members for their load at their client ports. For a member that cannot be asked there, such as one that requires TLS,
+ * it uses the figures that came with its last health report, which lack the zxid.
+ */
 final class PeerProbe {
     private static final int PATIENCE_MILLIS = 500;
     /** What the console shows, by what the members call it. */
@@ -24,12 +28,14 @@ final class PeerProbe {
             "Heap limit MB", "heapMost");
 
     private final Executor blocking;
+    private final Diagnoses diagnoses;
 
-    PeerProbe(Executor blocking) {
+    PeerProbe(Executor blocking, Diagnoses diagnoses) {
+        this.diagnoses = diagnoses;
         this.blocking = blocking;
     }
 
-    /** {@return what each says, by number; nothing if it does not answer soon} */
+    /** {@return what each says, by server ID} */
     Map<Integer, CompletableFuture<Map<String, String>>> ask(List<ClusterMember> members) {
         Map<Integer, CompletableFuture<Map<String, String>>> answers = new HashMap<>();
         for (ClusterMember member : members) {
@@ -38,22 +44,26 @@ final class PeerProbe {
         return answers;
     }
 
-    private static Map<String, String> ask(ClusterMember member) {
+    private Map<String, String> ask(ClusterMember member) {
         if (member.clientPort() == 0) {
-            return Map.of(); // it listens to clients with TLS only, or does not say where
+            return diagnoses.figuresOf(member.id()); // it listens to clients with TLS only, or does not say where
         }
         String host = member.clientHost().isEmpty() ? member.host() : member.clientHost();
         try {
-            Map<String, String> shown = new HashMap<>();
-            FourLetterClient.ask(new InetSocketAddress(host, member.clientPort()), PATIENCE_MILLIS, "srvr", "load")
-                    .forEach((name, value) -> {
-                        if (SHOWN.containsKey(name)) {
-                            shown.put(SHOWN.get(name), value.replaceFirst("^0x", ""));
-                        }
-                    });
+            Map<String, String> shown = new HashMap<>(diagnoses.figuresOf(member.id()));
+            Map<String, String> facts = FourLetterClient.ask(
+                    new InetSocketAddress(host, member.clientPort()), PATIENCE_MILLIS, "srvr", "load");
+            if (!facts.getOrDefault("Member", "").equals(Integer.toString(member.id()))) {
+                return shown; // a loopback address leads to the member on this machine
+            }
+            facts.forEach((name, value) -> {
+                if (SHOWN.containsKey(name)) {
+                    shown.put(SHOWN.get(name), value.replaceFirst("^0x", ""));
+                }
+            });
             return shown;
         } catch (IOException e) {
-            return Map.of(); // the page shows no numbers of this member
+            return diagnoses.figuresOf(member.id()); // its client port may be closed to other members
         }
     }
 }

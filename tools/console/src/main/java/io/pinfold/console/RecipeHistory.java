@@ -5,8 +5,10 @@ import io.pinfold.console.monitor.Recipe;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,10 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecipeHistory {
     private static final int MOST_HAND_OVERS = 50;
-    private static final int MOST_HISTORIES = 10_000;
+    /** Of all recipes together; those that changed hands longest ago lose theirs first. */
+    private static final int MAX_TOTAL = 5_000;
 
-    private final Map<String, ArrayDeque<HandOver>> handOvers = new HashMap<>();
+    private final Map<String, ArrayDeque<HandOver>> handOvers = new LinkedHashMap<>();
     private final Map<String, DoneItems> removedItems = new HashMap<>();
+    private int total;
 
     /** {@return who took over a recipe, the latest last} */
     Collection<HandOver> handOvers(String path) {
@@ -39,24 +43,28 @@ final class RecipeHistory {
     /** Records a hand-over if a recipe has another holder than before. */
     void update(String path, @Nullable Recipe before, Recipe now) {
         ContenderInfo holder = now.first();
-        if (holder != null
-                && now.hasOtherHolder(before)
-                && (handOvers.size() < MOST_HISTORIES || handOvers.containsKey(path))) {
-            ArrayDeque<HandOver> known = handOvers.computeIfAbsent(path, any -> new ArrayDeque<>());
-            known.add(new HandOver(before == null ? holder.sinceMillis() : System.currentTimeMillis(), holder));
-            if (known.size() > MOST_HAND_OVERS) {
-                known.remove();
-            }
+        if (holder == null || !now.hasOtherHolder(before)) {
+            return;
+        }
+        ArrayDeque<HandOver> known = Objects.requireNonNullElseGet(handOvers.remove(path), ArrayDeque::new);
+        handOvers.put(path, known);
+        known.add(new HandOver(before == null ? holder.sinceMillis() : System.currentTimeMillis(), holder));
+        if (known.size() > MOST_HAND_OVERS) {
+            known.remove();
+        } else if (++total > MAX_TOTAL) {
+            remove(handOvers.keySet().iterator().next());
         }
     }
 
     /** The recipe does not exist any more. */
     void remove(String path) {
+        total -= handOvers(path).size();
         handOvers.remove(path);
         removedItems.remove(path);
     }
 
     void clear() {
+        total = 0;
         handOvers.clear();
         removedItems.clear();
     }

@@ -1,50 +1,123 @@
 package io.pinfold.console;
 
 import io.pinfold.ZnodePath;
-import io.pinfold.console.diagnosis.RecipeKind;
+import io.pinfold.console.diagnosis.RecipeLayout;
+import io.pinfold.console.diagnosis.RecipeLayout.Marker;
+import io.pinfold.console.diagnosis.WaitGraph;
+import io.pinfold.console.monitor.QueueCounts;
 import io.pinfold.console.monitor.Recipe;
+import io.pinfold.console.monitor.RecipeScan;
+import io.pinfold.console.monitor.Scan;
+import io.pinfold.console.monitor.SessionWaits;
+import io.pinfold.console.monitor.TreeCursor;
+import io.pinfold.console.monitor.TreeWalk;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.RecentChanges;
 import io.pinfold.server.engine.RecentChanges.Change;
-import io.pinfold.server.tree.Znode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds all locks, elections, semaphores and queues of the tree, and follows their changes. Reads in small steps, so that the node
- * loop is never held up. Filled only while somebody looks: {@link LiveUpdates} clears it, with the history, a minute later. Confined to
- * the console's thread.
+ * Finds the locks, elections, semaphores and queues of the tree, and follows their changes. It has a fixed share of the heap; when that
+ * runs short, it leaves out the locks without waiters first. Filled only while somebody looks: {@link LiveUpdates} clears it, with the
+ * history, a minute later. Confined to the console's thread, except for {@link #get}.
  */
 final class RecipeIndex {
-    /** Why something may be missing. */
-    static final String INCOMPLETE = "this member is still looking through the tree";
-    /** Znodes that are looked at in one step. */
+    private static final long MAX_BYTES =
+            Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 32);
+    /** About this many znodes are read before the pages are told. */
     private static final int STEP = 2_000;
-    /** A recipe with many znodes is read again less often: for each znode it rests so long. */
+    /** A recipe with many znodes is read less often: it rests this long for each znode. */
     private static final long REST_NANOS = 50_000;
+    /** With more new paths to read, walking the tree again is cheaper. */
+    private static final int MAX_BACKLOG = 5_000;
+    /** After this time, recipes that did not fit are looked for again. */
+    private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** The depth of a claimed dead letter below its queue, which is the deepest znode of any recipe. */
+    private static final int MAX_DEPTH = 5;
 
-    /** What one step found. */
-    private record Found(Map<String, @Nullable Recipe> recipes, List<String> toCrawl) {}
+    /** A walk through the tree that collects the paths to read. Used by one thread at a time. */
+    private static final class Crawl implements TreeWalk.Visitor {
+        final TreeWalk walk = new TreeWalk(this);
+        final List<String> found = new ArrayList<>();
+        boolean hasSkipped;
+
+        @Override
+        public void candidate(EngineView view, String path) {
+            found.add(path);
+        }
+
+        @Override
+        public void tooLong(String parent) {
+            hasSkipped = true;
+        }
+    }
+
+    /** Reads some recipes, one after the other. Used by one thread at a time. */
+    private static final class Batch implements Scan {
+        final Deque<String> paths;
+        final Function<String, @Nullable Recipe> before;
+        final Map<String, @Nullable Recipe> found = new HashMap<>();
+        long bytes;
+
+        @Nullable
+        RecipeScan scan;
+
+        Batch(Collection<String> paths, Function<String, @Nullable Recipe> before) {
+            this.paths = new ArrayDeque<>(paths);
+            this.before = before;
+        }
+
+        @Override
+        public boolean step(EngineView view) {
+            if (scan == null && !paths.isEmpty()) {
+                scan = new RecipeScan(view, paths.element(), before.apply(paths.element()), System.currentTimeMillis());
+            } else if (scan != null && !scan.step(view)) {
+                found.put(paths.remove(), scan.result());
+                bytes += bytes(scan.result());
+                scan = null;
+            }
+            return !paths.isEmpty() && bytes < MAX_BYTES / 8;
+        }
+    }
 
     private final MemberQueries queries;
     private final Runnable onChange;
-    private final Map<String, Recipe> recipes = new HashMap<>();
+    private final NavigableMap<String, Recipe> recipes = new ConcurrentSkipListMap<>();
     private final RecipeHistory history = new RecipeHistory();
     private final Map<String, Long> restUntilNanos = new HashMap<>();
     /** Znodes with a recipe that has changed, or perhaps with a new one. */
-    private final LinkedHashSet<String> toRefresh = new LinkedHashSet<>();
-    /** Znodes that may have recipes below them, and were not read since the last {@link #rebuild}. */
-    private ArrayDeque<String> toCrawl = new ArrayDeque<>();
+    private final Set<String> toRefresh = new LinkedHashSet<>();
+    /** Znodes that the walk found, and that were not read yet. */
+    private final Set<String> unread = new LinkedHashSet<>();
+    /** The paths of the batch that is under way, without those whose result must not be used. */
+    private final NavigableSet<String> reading = new TreeSet<>();
 
-    private boolean isReading;
+    private @Nullable Crawl crawl;
+    private long dueCheckedNanos = System.nanoTime();
+    private long crawledNanos;
+    private long bytes;
+    private boolean isBusy;
     private boolean isIncomplete = true;
+    private boolean lacksIdle;
+    private boolean lacksContended;
+    private boolean lacksLongPaths;
 
     RecipeIndex(MemberQueries queries, Runnable onChange) {
         this.queries = queries;
@@ -54,28 +127,58 @@ final class RecipeIndex {
     /** Looks through the whole tree. */
     void rebuild() {
         isIncomplete = true;
-        toCrawl = new ArrayDeque<>(List.of(ZnodePath.ROOT));
+        lacksIdle = false;
+        lacksContended = false;
+        lacksLongPaths = false;
+        crawl = new Crawl();
+        crawledNanos = System.nanoTime();
+        unread.clear();
+        toRefresh.clear();
         toRefresh.addAll(recipes.keySet());
         step();
     }
 
     void clear() {
         isIncomplete = true;
-        toCrawl.clear();
-        toRefresh.clear();
+        crawl = null;
+        bytes = 0;
+        List.of(toRefresh, unread, reading).forEach(Set::clear);
         recipes.clear();
         history.clear();
         restUntilNanos.clear();
     }
 
-    /** {@return whether some of the tree was not looked at yet} */
-    boolean isIncomplete() {
-        return isIncomplete;
+    /**
+     * {@return why recipes may be missing; empty if none is}
+     *
+     * @param needsIdle whether locks without waiters matter
+     */
+    List<String> gaps(boolean needsIdle) {
+        List<String> gaps = new ArrayList<>();
+        if (isIncomplete) {
+            gaps.add("this member is still looking through the tree");
+        }
+        if (lacksContended || needsIdle && lacksIdle) {
+            gaps.add("there are too many locks and queues to list all of them"
+                    + (lacksContended ? "" : ", so some locks without waiters are left out"));
+        }
+        if (lacksLongPaths) {
+            gaps.add("paths of more than " + TreeCursor.MAX_PATH_BYTES + " bytes are not searched");
+        }
+        return gaps;
     }
 
+    /** {@return the recipe at a path; null if none is known} Any thread. */
     @Nullable
     Recipe get(String path) {
         return recipes.get(path);
+    }
+
+    /** {@return the waits that some sessions depend on, as far as a viewer may see them} */
+    CompletableFuture<WaitGraph> waits(Viewer viewer, Collection<Long> sessions) {
+        SessionWaits waits = new SessionWaits(sessions, this::get, viewer::maySee);
+        gaps(false).forEach(waits.graph()::addGap);
+        return queries.run(waits).thenApply(done -> waits.graph());
     }
 
     Collection<Recipe> recipes() {
@@ -87,138 +190,190 @@ final class RecipeIndex {
         return history;
     }
 
-    /** A znode came, went or changed. */
+    /** A znode was created, deleted or changed. */
     void changed(Change change) {
-        if (change.type() == RecentChanges.Type.DATA_CHANGED) {
-            return; // nothing that the lists show
-        }
         String path = change.path();
+        if (path.length() > 2 * TreeCursor.MAX_PATH_BYTES) {
+            lacksLongPaths = true;
+            return;
+        }
+        refreshIfKnown(path);
+        if (change.type() == RecentChanges.Type.DATA_CHANGED) {
+            return; // it matters only as the size of a semaphore
+        }
+        if (change.type() == RecentChanges.Type.ACL_CHANGED) {
+            hideUntilRead(path);
+        }
         String parent = ZnodePath.parent(path);
-        if (change.type() != RecentChanges.Type.CREATED && recipes.containsKey(path)) {
-            toRefresh.add(path);
+        String above = parent;
+        for (int i = 0; i < MAX_DEPTH; i++) {
+            refreshIfKnown(above);
+            above = ZnodePath.parent(above);
         }
-        String near = parent;
-        for (int i = 0; i < 4 && near.length() > 1; i++) {
-            Recipe known = recipes.get(near);
-            if (known != null) {
-                toRefresh.add(near);
-                if (i == 2
-                        && known.queue() != null
-                        && change.type() == RecentChanges.Type.DELETED
-                        && path.startsWith(near + "/items/")) {
-                    history.itemRemoved(near);
-                }
-                return;
-            }
-            near = ZnodePath.parent(near);
-        }
-        if (change.type() == RecentChanges.Type.CREATED && tellsRecipe(ZnodePath.name(path))) {
+        String name = ZnodePath.name(path);
+        RecipeLayout.ItemPath item = RecipeLayout.ItemPath.parse(path);
+        if (change.type() == RecentChanges.Type.CREATED
+                && (RecipeLayout.isDirectory(name) || Marker.of(name) != null)) {
             toRefresh.add(parent);
+            if (RecipeLayout.isDirectory(ZnodePath.name(parent))) {
+                toRefresh.add(ZnodePath.parent(parent));
+            }
+        } else if (change.type() == RecentChanges.Type.DELETED
+                && item != null
+                && !item.isDead()
+                && !item.isClaim()
+                && recipes.containsKey(item.queue())) {
+            history.itemRemoved(item.queue());
+        }
+        if (toRefresh.size() > recipes.size() + MAX_BACKLOG) {
+            rebuild();
         }
     }
 
-    private static boolean tellsRecipe(String name) {
-        return switch (name) {
-            case "leases", "locks", "items", "claims" -> true;
-            default -> RecipeKind.isAnyPlace(name);
-        };
+    private void refreshIfKnown(String path) {
+        if (recipes.containsKey(path) || reading.contains(path)) {
+            toRefresh.add(path);
+        }
+    }
+
+    /** Nobody sees the recipes at or below a znode until its new access control list was read. */
+    private void hideUntilRead(String top) {
+        String first = top.equals(ZnodePath.ROOT) ? top : top + '/';
+        String end = first.substring(0, first.length() - 1) + (char) ('/' + 1);
+        List<String> paths = new ArrayList<>(recipes.subMap(first, end).keySet());
+        paths.addAll(reading.subSet(first, end));
+        paths.add(top);
+        for (String path : paths) {
+            refreshIfKnown(path);
+            reading.remove(path);
+            restUntilNanos.remove(path);
+            recipes.computeIfPresent(path, (same, recipe) -> recipe.hidden());
+        }
     }
 
     /** Reads some of what is to be read, unless that is under way. */
     void step() {
-        if (isReading) {
+        if (isBusy) {
             return;
         }
-        Map<String, @Nullable Recipe> toRefreshNow = due();
-        List<String> toCrawlNow = new ArrayList<>();
-        while (toRefreshNow.isEmpty() && !toCrawl.isEmpty() && toCrawlNow.size() < STEP) {
-            toCrawlNow.add(toCrawl.removeLast());
-        }
-        if (toRefreshNow.isEmpty() && toCrawlNow.isEmpty()) {
+        if (!isIncomplete
+                && (lacksIdle || lacksContended || lacksLongPaths)
+                && System.nanoTime() - crawledNanos > RETRY_NANOS) {
+            rebuild();
             return;
         }
-        isReading = true;
-        long nowMillis = System.currentTimeMillis();
-        var unused = queries.ask(view -> read(view, toRefreshNow, toCrawlNow, nowMillis))
-                .whenComplete((found, failure) -> {
-                    isReading = false;
-                    if (failure != null) {
-                        toCrawl.addAll(toCrawlNow);
-                        toRefresh.addAll(toRefreshNow.keySet());
-                    } else {
-                        toCrawl.addAll(found.toCrawl);
-                        found.recipes.forEach(this::put);
-                        boolean isEnd = isIncomplete && toCrawl.isEmpty();
-                        isIncomplete &= !isEnd;
-                        if (isEnd || !found.recipes.isEmpty()) {
-                            onChange.run();
-                        }
-                        step();
-                    }
-                });
+        takeDue();
+        if (reading.isEmpty() && unread.isEmpty() && crawl == null) {
+            return;
+        }
+        isBusy = true;
+        var unused = crawlFurther().thenCompose(crawled -> read()).whenComplete((hasNews, failure) -> {
+            isBusy = false;
+            toRefresh.addAll(reading);
+            reading.clear();
+            if (failure == null) {
+                boolean isEnd = isIncomplete && crawl == null && unread.isEmpty();
+                isIncomplete &= !isEnd;
+                if (isEnd || hasNews) {
+                    onChange.run();
+                }
+                step();
+            }
+        });
     }
 
-    /** {@return what changed and has rested long enough, as it was before} */
-    private Map<String, @Nullable Recipe> due() {
+    /** Chooses the recipes that have changed and rested long enough. */
+    private void takeDue() {
         long now = System.nanoTime();
-        Map<String, @Nullable Recipe> due = new HashMap<>();
+        if (now - dueCheckedNanos > TimeUnit.SECONDS.toNanos(1)) { // delayed items become due without a change
+            dueCheckedNanos = now;
+            for (Recipe recipe : recipes.values()) {
+                QueueCounts queue = recipe.queue();
+                if (queue != null && queue.delayed() > 0) {
+                    toRefresh.add(recipe.path());
+                }
+            }
+        }
         int cost = 0;
         for (Iterator<String> each = toRefresh.iterator(); each.hasNext() && cost < STEP; ) {
             String path = each.next();
             Long rest = restUntilNanos.get(path);
             if (rest == null || rest - now <= 0) {
                 Recipe before = recipes.get(path);
-                due.put(path, before);
+                reading.add(path);
                 cost += before == null ? 1 : before.cost();
                 each.remove();
             }
         }
-        return due;
     }
 
-    /** Looks at the tree, on the node loop. */
-    private static Found read(
-            EngineView view, Map<String, @Nullable Recipe> toRefreshNow, List<String> toCrawlNow, long nowMillis) {
-        Map<String, @Nullable Recipe> found = new HashMap<>();
-        toRefreshNow.forEach((path, before) -> found.put(path, Recipe.read(view, path, before, nowMillis)));
-        List<String> toCrawl = new ArrayList<>();
-        for (String path : toCrawlNow) {
-            Znode node = view.znode(path);
-            if (node == null || node.childCount() == 0) {
-                continue;
-            }
-            Recipe recipe = Recipe.read(view, path, null, nowMillis);
-            if (recipe != null) {
-                found.put(path, recipe);
-            }
-            if (recipe == null || !isClosed(recipe.kind())) {
-                node.forEachChild(name -> {
-                    if (recipe == null || !recipe.kind().isPlace(name)) {
-                        toCrawl.add(ZnodePath.child(path, name));
-                    }
-                });
-            }
+    private CompletableFuture<?> crawlFurther() {
+        Crawl current = crawl;
+        if (current == null || !unread.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
         }
-        return new Found(found, toCrawl);
+        return queries.ask(current.walk::slice).thenAccept(hasMore -> {
+            if (current.equals(crawl)) { // otherwise it has started again
+                unread.addAll(current.found);
+                current.found.clear();
+                lacksLongPaths |= current.hasSkipped;
+                crawl = hasMore ? current : null;
+            }
+        });
     }
 
-    /** Nothing but its own is below such a recipe. */
-    private static boolean isClosed(RecipeKind kind) {
-        return kind == RecipeKind.QUEUE || kind == RecipeKind.SEMAPHORE;
+    /** {@return whether anything was read} */
+    private CompletableFuture<Boolean> read() {
+        reading.addAll(unread);
+        Batch batch = new Batch(reading, recipes::get);
+        return queries.run(batch, () -> !reading.isEmpty()).thenApply(done -> {
+            batch.found.forEach((path, recipe) -> {
+                if (reading.remove(path)) {
+                    unread.remove(path);
+                    put(path, recipe);
+                }
+            });
+            return !batch.found.isEmpty();
+        });
     }
 
     private void put(String path, @Nullable Recipe now) {
-        Recipe before = now == null ? recipes.remove(path) : recipes.put(path, now);
-        if (now == null) {
+        Recipe before = recipes.get(path);
+        bytes -= bytes(before);
+        restUntilNanos.remove(path);
+        if (now == null || !fits(now)) {
+            recipes.remove(path);
             history.remove(path);
-            restUntilNanos.remove(path);
             return;
         }
+        recipes.put(path, now);
+        bytes += bytes(now);
         if (now.cost() > 100) {
             restUntilNanos.put(path, System.nanoTime() + now.cost() * REST_NANOS);
-        } else {
-            restUntilNanos.remove(path);
         }
         history.update(path, before, now);
+    }
+
+    /** Records what is left out. A quarter of the room is reserved for queues and for locks with waiters. */
+    private boolean fits(Recipe recipe) {
+        boolean isIdle = recipe.waiters() == 0 && recipe.queue() == null;
+        boolean fits = bytes + bytes(recipe) <= (isIdle ? MAX_BYTES / 4 * 3 : MAX_BYTES);
+        lacksIdle |= !fits && isIdle;
+        lacksContended |= !fits && !isIdle;
+        return fits;
+    }
+
+    /** {@return an estimate of the heap that a recipe takes here} */
+    private static long bytes(@Nullable Recipe recipe) {
+        return recipe == null
+                ? 0
+                : 400
+                        + recipe.path().length()
+                        + recipe.persistentPlace().length()
+                        + recipe.holding().stream()
+                                .mapToInt(holder -> 150
+                                        + holder.name().length()
+                                        + holder.owner().length())
+                                .sum();
     }
 }

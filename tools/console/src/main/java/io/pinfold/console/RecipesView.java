@@ -12,12 +12,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Locks, read-write locks, semaphores and elections, those first that somebody waits for the longest; or queues, the fullest first. */
+/** Locks, read-write locks, semaphores and elections, those first that somebody waits for the longest; or queues, those with problems first. */
 final class RecipesView implements View {
     private static final int MOST_ROWS = 200;
 
@@ -44,20 +47,21 @@ final class RecipesView implements View {
     @Override
     public CompletableFuture<String> read(Viewer viewer, Query query) {
         String filter = query.text("filter").toLowerCase(Locale.ROOT);
-        Comparator<Recipe> order = areQueues ? Comparator.comparing(Recipe::path) : BY_WAIT;
+        Comparator<Recipe> order = areQueues
+                ? Comparator.comparing((Recipe queue) ->
+                                diagnoses.problems(queue, viewer::mayRead).isEmpty())
+                        .thenComparing(Recipe::path)
+                : BY_WAIT;
         PriorityQueue<Recipe> best = new PriorityQueue<>(order.reversed());
         int total = 0;
         int hidden = 0;
         int waited = 0;
-        List<String> gaps = new ArrayList<>();
-        if (index.isIncomplete()) {
-            gaps.add(RecipeIndex.INCOMPLETE);
-        }
+        List<String> gaps = index.gaps(!areQueues);
         for (Recipe recipe : index.recipes()) {
             if (areQueues != (recipe.kind() == RecipeKind.QUEUE)) {
                 continue;
             }
-            if (!viewer.mayRead(recipe.acl())) {
+            if (!viewer.maySee(recipe.visibility())) {
                 hidden++;
             } else if (matches(viewer, recipe, filter)) {
                 total++;
@@ -104,12 +108,16 @@ final class RecipesView implements View {
         json.writeStringField("path", recipe.path());
         json.writeStringField("kind", recipe.kind().toString());
         QueueCounts queue = recipe.queue();
+        Problem.write(diagnoses.problems(recipe, viewer::mayRead), json);
         if (queue != null) {
-            json.writeNumberField("waiting", queue.items() - queue.claimed() - queue.delayed());
+            json.writeNumberField("waiting", queue.waiting());
             json.writeNumberField("claimed", queue.claimed());
             json.writeNumberField("delayed", queue.delayed());
             json.writeNumberField("dead", queue.dead());
             json.writeNumberField("oldest", queue.oldestMillis());
+            json.writeNumberField("dueSince", queue.dueSinceMillis());
+            json.writeBooleanField("isPaused", queue.isPaused());
+            writeConsumers(viewer, recipe, json);
             json.writeNumberField("perMinute", index.history().itemsPerMinute(recipe.path()));
         } else {
             json.writeNumberField("size", recipe.size());
@@ -117,9 +125,24 @@ final class RecipesView implements View {
             json.writeNumberField("waiters", recipe.waiters());
             json.writeNumberField("waitingSince", recipe.waitingSinceMillis());
             write(viewer, recipe.first(), json);
-            Problem.write(diagnoses.problems(recipe, viewer::mayRead), json);
         }
         json.writeEndObject();
+    }
+
+    /** Writes the consumers that hold claims, each with the number of its claims. */
+    private static void writeConsumers(Viewer viewer, Recipe queue, JsonGenerator json) throws IOException {
+        Map<Long, List<ContenderInfo>> bySession = queue.holding().stream()
+                .filter(claim -> viewer.mayRead(claim.acl()))
+                .collect(Collectors.groupingBy(ContenderInfo::sessionId, TreeMap::new, Collectors.toList()));
+        json.writeArrayFieldStart("consumers");
+        for (List<ContenderInfo> claims : bySession.values()) {
+            json.writeStartObject();
+            json.writeStringField("name", claims.get(0).owner());
+            json.writeStringField("session", Json.hex(claims.get(0).sessionId()));
+            json.writeNumberField("claims", claims.size());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     private static void write(Viewer viewer, @Nullable ContenderInfo first, JsonGenerator json) throws IOException {

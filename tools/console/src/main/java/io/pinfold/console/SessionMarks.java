@@ -1,7 +1,6 @@
 package io.pinfold.console;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.pinfold.console.diagnosis.RecipeKind;
 import io.pinfold.console.monitor.AlarmKind;
 import io.pinfold.console.monitor.ContenderInfo;
 import io.pinfold.console.monitor.Health;
@@ -43,7 +42,7 @@ final class SessionMarks {
                 .forEach(alarm -> deadlocked.addAll(alarm.sessions()));
         for (Recipe recipe : recipes) {
             // Candidates go on without the leadership.
-            if (recipe.waiters() > 0 && recipe.kind() != RecipeKind.ELECTION && viewer.mayRead(recipe.acl())) {
+            if (recipe.waiters() > 0 && recipe.kind().isBlocking() && viewer.maySee(recipe.visibility())) {
                 Wanted lock = new Wanted(recipe.path(), recipe.waiters(), recipe.waiters());
                 recipe.holding().stream()
                         .filter(holder -> viewer.mayRead(holder.acl()))

@@ -1,11 +1,11 @@
 package io.pinfold.console;
 
-import io.pinfold.ZnodePath;
-import io.pinfold.console.diagnosis.RecipeKind;
+import io.pinfold.console.diagnosis.RecipeLayout;
 import io.pinfold.console.monitor.ContenderInfo;
+import io.pinfold.console.monitor.TreeCursor;
+import io.pinfold.console.monitor.Visibility;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.Znode;
-import java.util.List;
 
 /** Finds out what sessions call themselves: owners of locks and candidates leave a name. On the node loop. */
 final class SessionNames {
@@ -15,12 +15,12 @@ final class SessionNames {
 
     /** {@return a name; empty if the session left none that the viewer may read} */
     static String of(EngineView view, Viewer viewer, long session) {
-        List<String> owned = view.sessions().ephemerals(session);
-        for (int i = 0; i < Math.min(owned.size(), MOST_LOOKED_AT); i++) {
-            Znode node = view.znode(owned.get(i));
-            if (node != null && viewer.mayRead(node.acl()) && RecipeKind.isAnyPlace(ZnodePath.name(node.path()))) {
+        Znode node = view.sessions().ephemeralAfter(session, null);
+        for (int i = 0; i < MOST_LOOKED_AT && node != null; i++) {
+            if (RecipeLayout.Marker.of(TreeCursor.nameOf(node)) != null && viewer.maySee(Visibility.of(node))) {
                 return ContenderInfo.of(node).owner();
             }
+            node = view.sessions().ephemeralAfter(session, node);
         }
         return "";
     }

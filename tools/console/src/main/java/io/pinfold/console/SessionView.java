@@ -1,16 +1,19 @@
 package io.pinfold.console;
 
-import io.pinfold.Acl;
 import io.pinfold.console.diagnosis.Problem;
 import io.pinfold.console.diagnosis.WaitGraph;
 import io.pinfold.console.monitor.Diagnoses;
 import io.pinfold.console.monitor.Recipe;
+import io.pinfold.console.monitor.Scan;
+import io.pinfold.console.monitor.SessionWaits;
+import io.pinfold.console.monitor.Visibility;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.Znode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Everything that one session holds and waits for, and for whom it waits in turn. */
 final class SessionView implements View {
@@ -18,19 +21,46 @@ final class SessionView implements View {
     private static final int LONGEST_CHAIN = 20;
 
     /** An ephemeral znode of the session. Immutable. */
-    private record Owned(String path, long token, long sinceMillis, List<Acl> acl) {}
+    private record Owned(String path, long token, long sinceMillis) {}
 
-    /** The first ephemeral znodes of a session, and how many it has in all. Immutable. */
-    private record Possessions(int total, List<Owned> first) {}
+    /** Collects those of the first ephemeral znodes of a session that a viewer may see. */
+    private static final class Possessions implements Scan {
+        final Viewer viewer;
+        final long session;
+        final List<Owned> visible = new ArrayList<>();
+        int total;
+        int visited;
+
+        @Nullable
+        Znode last;
+
+        Possessions(Viewer viewer, long session) {
+            this.viewer = viewer;
+            this.session = session;
+        }
+
+        @Override
+        public boolean step(EngineView view) {
+            if (!view.sessions().contains(session)) {
+                throw new IllegalArgumentException("there is no such session, or it has ended");
+            }
+            total = view.sessions().ephemeralCount(session);
+            last = view.sessions().ephemeralAfter(session, last);
+            if (last != null && viewer.maySee(Visibility.of(last))) {
+                visible.add(new Owned(last.path(), last.czxid(), last.stat().ctime()));
+            }
+            return last != null && ++visited < MOST;
+        }
+    }
 
     private final MemberQueries queries;
-    private final SessionWaits waits;
+    private final RecipeIndex index;
     private final Diagnoses diagnoses;
 
-    SessionView(MemberQueries queries, SessionWaits waits, Diagnoses diagnoses) {
+    SessionView(MemberQueries queries, RecipeIndex index, Diagnoses diagnoses) {
         this.diagnoses = diagnoses;
         this.queries = queries;
-        this.waits = waits;
+        this.index = index;
     }
 
     @Override
@@ -41,31 +71,15 @@ final class SessionView implements View {
     @Override
     public CompletableFuture<String> read(Viewer viewer, Query query) {
         long id = query.hex("id");
-        return queries.ask(view -> {
-                    if (!view.sessions().contains(id)) {
-                        throw new IllegalArgumentException("there is no such session, or it has ended");
-                    }
-                    return new Possessions(view.sessions().ephemeralCount(id), owned(view, id));
-                })
-                .thenCompose(
-                        owned -> waits.from(viewer, Set.of(id)).thenApply(graph -> json(viewer, id, owned, graph)));
-    }
-
-    private static List<Owned> owned(EngineView view, long session) {
-        List<Owned> owned = new ArrayList<>();
-        for (String path : view.sessions().ephemerals(session)) {
-            Znode node = view.znode(path);
-            if (node != null && owned.size() < MOST) {
-                owned.add(new Owned(path, node.czxid(), node.stat().ctime(), node.acl()));
-            }
-        }
-        return owned;
+        Possessions owned = new Possessions(viewer, id);
+        return queries.run(owned)
+                .thenCompose(done -> index.waits(viewer, Set.of(id)))
+                .thenApply(graph -> json(viewer, id, owned, graph));
     }
 
     private String json(Viewer viewer, long id, Possessions owned, WaitGraph graph) {
         WaitGraph.Chain chain = graph.follow(wait -> wait.waiter().session() == id);
-        List<Owned> readable =
-                owned.first.stream().filter(each -> viewer.mayRead(each.acl)).toList();
+        List<Owned> readable = owned.visible;
         List<String> gaps = new ArrayList<>(graph.gaps());
         if (readable.size() < owned.total) {
             gaps.add(owned.total - readable.size()
@@ -77,10 +91,10 @@ final class SessionView implements View {
             Json.writeGaps(gaps, json);
             json.writeArrayFieldStart("owned");
             for (Owned each : readable) {
-                Recipe recipe = waits.recipe(each.path);
+                Recipe recipe = SessionWaits.recipeOf(each.path, index::get);
                 json.writeStartObject();
                 json.writeStringField("znode", each.path);
-                if (recipe != null && viewer.mayRead(recipe.acl())) {
+                if (recipe != null && viewer.maySee(recipe.visibility())) {
                     json.writeStringField("path", recipe.path());
                     json.writeStringField("kind", recipe.kind().toString());
                     json.writeBooleanField("waits", recipe.isWaiting(each.path, each.token));

@@ -2,15 +2,17 @@ package io.pinfold.console;
 
 import io.pinfold.AuthId;
 import io.pinfold.console.monitor.Health;
+import io.pinfold.console.monitor.Scan;
 import io.pinfold.server.admin.MemberInfo;
 import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.EngineView;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,16 +41,69 @@ final class SessionsView implements View {
             long silentMillis,
             int ephemerals,
             int watches,
-            long requests,
-            String name) {
-        Row withDetails(int watchCount, String ownName) {
-            return new Row(
-                    id, weight, client, user, timeoutMillis, silentMillis, ephemerals, watchCount, requests, ownName);
+            long requests) {}
+
+    /** Selects the rows, one session in each step. */
+    private static final class Selection implements Scan {
+        final String filter;
+        final SessionMarks marks;
+        final Iterator<Long> ids;
+        /** The engine's clock minus {@link System#nanoTime}. */
+        final long clockOffsetNanos;
+
+        final PriorityQueue<Row> best = new PriorityQueue<>(ORDER.reversed());
+        int total;
+        /** The number of sessions that the filter could not judge. */
+        int unknown;
+
+        Selection(EngineView view, long nowNanos, String filter, SessionMarks marks) {
+            this.filter = filter;
+            this.marks = marks;
+            this.ids = view.sessions().ids();
+            this.clockOffsetNanos = nowNanos - System.nanoTime();
+        }
+
+        @Override
+        public boolean step(EngineView view) {
+            if (!ids.hasNext()) {
+                return false;
+            }
+            long id = ids.next();
+            Connection connection = view.connectionOf(id);
+            String client = connection == null ? "" : connection.remoteSocket();
+            String user = connection == null ? "" : user(connection.identities());
+            if (Json.hex(id).contains(filter)
+                    || client.contains(filter)
+                    || user.toLowerCase(Locale.ROOT).contains(filter)) {
+                total++;
+                best.add(new Row(
+                        id,
+                        marks.weight(id),
+                        client,
+                        user,
+                        Objects.requireNonNullElse(view.sessions().timeoutMillis(id), 0),
+                        connection == null ? -1 : silentMillis(connection),
+                        view.sessions().ephemeralCount(id),
+                        connection == null ? 0 : view.watchesOf(connection),
+                        connection == null ? 0 : connection.traffic().received()));
+                if (best.size() > MOST_ROWS) {
+                    best.remove();
+                }
+            } else if (connection == null) {
+                unknown++;
+            }
+            return true;
+        }
+
+        private long silentMillis(Connection connection) {
+            return Math.max(
+                            0,
+                            System.nanoTime()
+                                    + clockOffsetNanos
+                                    - connection.traffic().lastAnswerNanos())
+                    / 1_000_000;
         }
     }
-
-    /** @param unknown how many sessions the filter could not judge */
-    private record Rows(int total, List<Row> rows, int unknown) {}
 
     private final MemberInfo info;
     private final MemberQueries queries;
@@ -72,29 +127,40 @@ final class SessionsView implements View {
         String filter = query.text("filter").toLowerCase(Locale.ROOT);
         Set<Long> own = clients.sessions();
         SessionMarks marks = new SessionMarks(viewer, Health.of(info), index.recipes());
-        boolean areMarksKnown = !index.isIncomplete();
-        return queries.askAt((view, nowNanos) -> rows(view, nowNanos, viewer, filter, own, marks))
-                .thenApply(found -> Json.object(json -> {
-                    json.writeNumberField("total", found.total);
-                    Json.writeGaps(gaps(found.unknown), json);
-                    json.writeBooleanField("marked", areMarksKnown);
-                    json.writeArrayFieldStart("rows");
-                    for (Row row : found.rows) {
-                        json.writeStartObject();
-                        json.writeStringField("id", Json.hex(row.id));
-                        json.writeStringField("client", row.client);
-                        json.writeStringField("user", row.user);
-                        json.writeStringField("name", row.name);
-                        json.writeNumberField("timeout", row.timeoutMillis);
-                        json.writeNumberField("silent", row.silentMillis);
-                        json.writeNumberField("ephemerals", row.ephemerals);
-                        json.writeNumberField("watches", row.watches);
-                        json.writeNumberField("requests", row.requests);
-                        marks.write(row.id, json);
-                        json.writeEndObject();
-                    }
-                    json.writeEndArray();
-                }));
+        boolean areMarksKnown = index.gaps(false).isEmpty();
+        Map<Long, String> names = new HashMap<>();
+        return queries.askAt((view, nowNanos) -> new Selection(view, nowNanos, filter, marks))
+                .thenCompose(found -> queries.run(found, query.isWanted())
+                        .thenCompose(done -> queries.forEach(
+                                found.best,
+                                (view, row) -> names.put(
+                                        row.id,
+                                        own.contains(row.id) ? "this console" : SessionNames.of(view, viewer, row.id))))
+                        .thenApply(done -> json(found, names, areMarksKnown)));
+    }
+
+    private static String json(Selection found, Map<Long, String> names, boolean areMarksKnown) {
+        return Json.object(json -> {
+            json.writeNumberField("total", found.total);
+            Json.writeGaps(gaps(found.unknown), json);
+            json.writeBooleanField("marked", areMarksKnown);
+            json.writeArrayFieldStart("rows");
+            for (Row row : found.best.stream().sorted(ORDER).toList()) {
+                json.writeStartObject();
+                json.writeStringField("id", Json.hex(row.id));
+                json.writeStringField("client", row.client);
+                json.writeStringField("user", row.user);
+                json.writeStringField("name", names.getOrDefault(row.id, ""));
+                json.writeNumberField("timeout", row.timeoutMillis);
+                json.writeNumberField("silent", row.silentMillis);
+                json.writeNumberField("ephemerals", row.ephemerals);
+                json.writeNumberField("watches", row.watches);
+                json.writeNumberField("requests", row.requests);
+                found.marks.write(row.id, json);
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        });
     }
 
     private static List<String> gaps(int unknown) {
@@ -102,52 +168,6 @@ final class SessionsView implements View {
                 ? List.of()
                 : List.of(unknown + " more may match: this member knows the address and user only of clients that are"
                         + " connected to it");
-    }
-
-    private static Rows rows(
-            EngineView view, long nowNanos, Viewer viewer, String filter, Set<Long> own, SessionMarks marks) {
-        Map<Long, Connection> connections = new HashMap<>();
-        view.connections().forEach(connection -> connections.put(connection.sessionId(), connection));
-        PriorityQueue<Row> best = new PriorityQueue<>(ORDER.reversed());
-        int[] total = new int[1];
-        int[] unknown = new int[1];
-        view.sessions().forEach((id, timeout) -> {
-            Connection connection = connections.get(id);
-            String client = connection == null ? "" : connection.remoteSocket();
-            String user = connection == null ? "" : user(connection.identities());
-            if (Json.hex(id).contains(filter)
-                    || client.contains(filter)
-                    || user.toLowerCase(Locale.ROOT).contains(filter)) {
-                total[0]++;
-                best.add(new Row(
-                        id,
-                        marks.weight(id),
-                        client,
-                        user,
-                        timeout,
-                        connection == null
-                                ? -1
-                                : Math.max(0, nowNanos - connection.traffic().lastAnswerNanos()) / 1_000_000,
-                        view.sessions().ephemeralCount(id),
-                        0,
-                        connection == null ? 0 : connection.traffic().received(),
-                        ""));
-                if (best.size() > MOST_ROWS) {
-                    best.remove();
-                }
-            } else if (connection == null) {
-                unknown[0]++;
-            }
-        });
-        List<Row> rows = new ArrayList<>(best);
-        rows.sort(ORDER);
-        rows.replaceAll(row -> {
-            Connection connection = connections.get(row.id);
-            return row.withDetails(
-                    connection == null ? 0 : view.watchesOf(connection),
-                    own.contains(row.id) ? "this console" : SessionNames.of(view, viewer, row.id));
-        });
-        return new Rows(total[0], rows, unknown[0]);
     }
 
     /** {@return names without the hashes of passwords} */

@@ -3,20 +3,20 @@ package io.pinfold.console;
 import io.pinfold.Acl;
 import io.pinfold.NoNodeException;
 import io.pinfold.Stat;
-import io.pinfold.ZnodePath;
+import io.pinfold.console.monitor.Scan;
+import io.pinfold.console.monitor.TreeCursor;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.Znode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Walks through everything below a path, in steps that do not hold up the node loop. Stateless but for whom it asks. */
@@ -24,44 +24,109 @@ record Subtree(MemberQueries queries) {
     /** So many znodes can be deleted at once, and downloaded before. */
     static final int MOST_COPIED = 1_000;
 
-    private static final int MOST_BYTES = 1 << 24;
-    private static final int STEP = 1_000;
+    /** A download takes several times the size of the copy while it is encoded. */
+    private static final long MAX_BYTES = Math.min(1 << 24, Runtime.getRuntime().maxMemory() / 64);
 
     /** A znode as it was at one moment. Immutable. */
     record Copy(String path, @Nullable ByteBuffer data, List<Acl> acl, Stat stat) {}
 
-    /**
-     * What a search found.
-     *
-     * @param hidden how many znodes the viewer may not read; the search says nothing of them, and of what is below them
-     */
-    record Found(List<String> paths, int hidden) {}
+    /** A search for znodes that have a text in their name. Used by one thread at a time. */
+    static final class Search implements Scan {
+        private final Viewer viewer;
+        private final String top;
+        private final String text;
+        private final int maxPaths;
+        private final List<String> paths = new ArrayList<>();
+        private @Nullable TreeCursor cursor;
+        private int hidden;
+        private boolean hasSkipped;
 
-    private record Step(List<String> found, List<String> unseen, int hidden) {}
+        private Search(Viewer viewer, Query query, int maxPaths) {
+            this.viewer = viewer;
+            this.top = query.path();
+            this.text = query.text("text").toLowerCase(Locale.ROOT);
+            this.maxPaths = maxPaths;
+        }
+
+        @Override
+        public boolean step(EngineView view) {
+            if (cursor == null) {
+                Znode node = viewer.read(view, top); // "nothing found" would be wrong if nobody could look
+                cursor = new TreeCursor(node);
+                match(node);
+            }
+            Znode node = cursor.next();
+            if (node == null) {
+                return false;
+            }
+            if (!viewer.mayRead(node.acl())) {
+                hidden++;
+            } else if (cursor.enter()) {
+                match(node);
+            } else {
+                hasSkipped = true;
+            }
+            return paths.size() <= maxPaths;
+        }
+
+        private void match(Znode node) {
+            if (node.name().toLowerCase(Locale.ROOT).contains(text)) {
+                paths.add(node.path());
+            }
+        }
+
+        /** {@return the paths that were found, in alphabetical order} */
+        List<String> paths() {
+            return paths.stream().limit(maxPaths).sorted().toList();
+        }
+
+        /** {@return why paths may be missing} */
+        List<String> gaps() {
+            List<String> gaps = new ArrayList<>();
+            if (paths.size() > maxPaths) {
+                gaps.add("there are more than " + maxPaths);
+            }
+            if (hidden > 0) {
+                gaps.add("you may not read " + hidden + " of the znodes, nor what is below them");
+            }
+            if (hasSkipped) {
+                gaps.add("paths of more than " + TreeCursor.MAX_PATH_BYTES + " bytes are not searched");
+            }
+            return gaps;
+        }
+    }
 
     /** {@return a znode and all below it, parents first; fails if the viewer may not read all of them} */
     CompletableFuture<List<Copy>> copy(Viewer viewer, String top) {
-        return queries.ask(view -> {
-            List<Copy> copies = new ArrayList<>();
-            Deque<String> unseen = new ArrayDeque<>(List.of(top));
-            long bytes = 0;
-            while (!unseen.isEmpty()) {
-                String path = unseen.removeLast();
-                Znode node = viewer.find(view, path);
-                if (node == null) {
-                    throw new NoNodeException(top, "there is no znode that you may read, or one below it is hidden");
-                }
-                bytes += node.dataLength();
-                if (copies.size() + unseen.size() + node.childCount() > MOST_COPIED || bytes > MOST_BYTES) {
-                    throw new IllegalArgumentException("more than " + MOST_COPIED + " znodes or " + (MOST_BYTES >> 20)
-                            + " MiB are below " + top + "; go to a smaller part");
-                }
-                byte[] data = node.data();
-                copies.add(new Copy(path, data == null ? null : ByteBuffer.wrap(data), node.acl(), node.stat()));
-                node.forEachChild(name -> unseen.add(ZnodePath.child(path, name)));
+        List<Copy> copies = new ArrayList<>();
+        long[] bytes = {0};
+        Consumer<Znode> add = node -> {
+            if (!viewer.mayRead(node.acl())) {
+                throw new NoNodeException(top, "you may not read a znode below it");
             }
-            return copies;
-        });
+            String path = node.path();
+            bytes[0] += path.length() + node.dataLength();
+            if (copies.size() + node.descendants() >= MOST_COPIED || bytes[0] > MAX_BYTES) {
+                throw new IllegalArgumentException(top + " has more than " + MOST_COPIED + " znodes or "
+                        + (MAX_BYTES >> 10) + " KiB; choose a smaller subtree");
+            }
+            byte[] data = node.data();
+            copies.add(new Copy(path, data == null ? null : ByteBuffer.wrap(data), node.acl(), node.stat()));
+        };
+        return queries.ask(view -> {
+                    Znode node = viewer.read(view, top);
+                    add.accept(node);
+                    return new TreeCursor(node);
+                })
+                .thenCompose(cursor -> queries.run(view -> {
+                    Znode node = cursor.next();
+                    if (node != null) {
+                        add.accept(node);
+                        cursor.enter(Integer.MAX_VALUE);
+                    }
+                    return node != null;
+                }))
+                .thenApply(done -> copies);
     }
 
     /** {@return a text that is another one if a znode came, went or changed} */
@@ -85,53 +150,9 @@ record Subtree(MemberQueries queries) {
         }
     }
 
-    /** {@return paths below one that have a text in their last name: all, or more than wanted. Stops when nobody waits any more} */
-    CompletableFuture<Found> find(Viewer viewer, Query query, int most) {
-        String text = query.text("text").toLowerCase(Locale.ROOT);
-        return find(
-                viewer, query, text, most, new Found(new ArrayList<>(), 0), new ArrayDeque<>(List.of(query.path())));
-    }
-
-    private CompletableFuture<Found> find(
-            Viewer viewer, Query query, String text, int most, Found found, Deque<String> unseen) {
-        if (unseen.isEmpty() || found.paths.size() > most || !query.isWanted().getAsBoolean()) {
-            return CompletableFuture.completedFuture(found);
-        }
-        List<String> next = new ArrayList<>();
-        while (!unseen.isEmpty() && next.size() < STEP) {
-            next.add(unseen.removeLast());
-        }
-        return queries.ask(view -> {
-                    if (next.contains(query.path())) {
-                        viewer.read(view, query.path()); // nothing found is no answer if nobody could look
-                    }
-                    return visit(view, viewer, text, next);
-                })
-                .thenComposeAsync(
-                        step -> {
-                            found.paths.addAll(step.found);
-                            unseen.addAll(step.unseen);
-                            Found all = new Found(found.paths, found.hidden + step.hidden);
-                            return find(viewer, query, text, most, all, unseen);
-                        },
-                        queries.executor());
-    }
-
-    private static Step visit(EngineView view, Viewer viewer, String text, List<String> paths) {
-        List<String> found = new ArrayList<>();
-        List<String> unseen = new ArrayList<>();
-        int hidden = 0;
-        for (String path : paths) {
-            Znode node = view.znode(path);
-            if (node != null && !viewer.mayRead(node.acl())) {
-                hidden++;
-            } else if (node != null) {
-                if (ZnodePath.name(path).toLowerCase(Locale.ROOT).contains(text)) {
-                    found.add(path);
-                }
-                node.forEachChild(name -> unseen.add(ZnodePath.child(path, name)));
-            }
-        }
-        return new Step(found, unseen, hidden);
+    /** {@return a finished search} It stops early when nobody waits for it any more. */
+    CompletableFuture<Search> find(Viewer viewer, Query query, int maxPaths) {
+        Search search = new Search(viewer, query, maxPaths);
+        return queries.run(search, query.isWanted()).thenApply(done -> search);
     }
 }

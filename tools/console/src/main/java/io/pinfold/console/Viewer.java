@@ -3,6 +3,7 @@ package io.pinfold.console;
 import io.pinfold.Acl;
 import io.pinfold.AuthId;
 import io.pinfold.NoNodeException;
+import io.pinfold.console.monitor.Visibility;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.Authorizer;
 import io.pinfold.server.tree.Znode;
@@ -37,6 +38,11 @@ record Viewer(
         return may(Acl.READ, acl);
     }
 
+    /** {@return whether the viewer may be told a path that it did not name itself} */
+    boolean maySee(Visibility visibility) {
+        return visibility.allows(this::mayRead);
+    }
+
     boolean may(int permission, List<Acl> acl) {
         return authorizer.permits(acl, permission, identities);
     }
@@ -52,7 +58,7 @@ record Viewer(
     Znode read(EngineView view, String path) throws NoNodeException {
         Znode node = find(view, path);
         if (node == null) {
-            throw new NoNodeException(path, "there is no znode that you may read");
+            throw new NoNodeException(path, "the znode does not exist, or you may not read it");
         }
         return node;
     }

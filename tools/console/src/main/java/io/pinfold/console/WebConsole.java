@@ -89,19 +89,18 @@ final class WebConsole implements ConsoleProvider.Console {
         Subtree subtree = new Subtree(queries);
         this.changes = new ChangeRequests(queries, clients, host.people(), console);
         Diagnoses diagnoses = new Diagnoses(host.info());
-        SessionWaits waits = new SessionWaits(queries, updates.index());
         Map<String, View> byName = Map.ofEntries(
                 Map.entry("overview", new OverviewView(host.info(), queries, recorder)),
                 Map.entry("history", new HistoryView(recorder.history())),
                 Map.entry("locks", new RecipesView(updates.index(), diagnoses, false)),
                 Map.entry("queues", new RecipesView(updates.index(), diagnoses, true)),
-                Map.entry("why", new DiagnosisView(updates.index(), waits, clients, diagnoses)),
+                Map.entry("why", new DiagnosisView(queries, updates.index(), clients, diagnoses)),
                 Map.entry("items", new ItemsView(queries)),
                 Map.entry(
                         "ensemble",
-                        new EnsembleView(host.info(), queries, new PeerProbe(blocking), recorder.history())),
+                        new EnsembleView(host.info(), queries, new PeerProbe(blocking, diagnoses), recorder.history())),
                 Map.entry("sessions", new SessionsView(host.info(), queries, updates.index(), clients)),
-                Map.entry("session", new SessionView(queries, waits, diagnoses)),
+                Map.entry("session", new SessionView(queries, updates.index(), diagnoses)),
                 Map.entry("children", new ChildrenView(queries)),
                 Map.entry("znode", new ZnodeView(queries)),
                 Map.entry("find", new FindView(subtree)),
@@ -259,7 +258,7 @@ final class WebConsole implements ConsoleProvider.Console {
             default -> {
                 Viewer viewer = find(asked, authorizer);
                 String refusal = !host.isWritable()
-                        ? "this console only reads; set pinfold.console=write to change that"
+                        ? "this console is read-only; set pinfold.console=write to allow changes"
                         : viewer.isLoggedIn() ? "" : refusal(asked, "change something");
                 return changes.carryOut(viewer, query, refusal).thenApply(changed -> json(HttpResponseStatus.OK, "{}"));
             }

@@ -78,7 +78,7 @@ class ChangedRulesTest {
 
             ada.setAcl("/diary", Acl.CREATOR_ALL);
 
-            LoginTest.eventually(() -> page.shows("no znode that you may read"));
+            LoginTest.eventually(() -> page.shows("or you may not read it"));
         }
     }
 }

@@ -359,6 +359,47 @@ class ConsoleTest {
     }
 
     @Test
+    void sessionWithoutZnodesIsEndedOnlyByItsUserOrAnAdministrator() throws Exception {
+        try (PinfoldServer own = LoginTest.start(LoginTest.config());
+                PinfoldClient root = PinfoldClient.connect(own.connectString());
+                PinfoldClient ada = PinfoldClient.connect(own.connectString());
+                PinfoldClient bob = PinfoldClient.connect(own.connectString())) {
+            root.addAuth("digest", "root:secret".getBytes(UTF_8));
+            root.setAcl("/", Acl.CREATOR_ALL);
+            ada.addAuth("digest", "ada:secret".getBytes(UTF_8));
+            bob.sync("/");
+
+            assertEquals(400, endSession(own, "eve", ada));
+            assertEquals(400, endSession(own, "ada", bob));
+            assertEquals(200, endSession(own, "ada", ada));
+            assertEquals(200, endSession(own, "root", bob));
+        }
+    }
+
+    private static int endSession(PinfoldServer at, String user, PinfoldClient owner) throws IOException {
+        Person person = Person.at(at.adminAddress(), "127.0.0.1").login(user);
+        return person.post("end-session", "id=" + Json.hex(owner.session().id()))
+                .status();
+    }
+
+    @Test
+    void queueShowsItsConsumersAndTheReasonOfADeadLetterToThoseWhoLoggedIn() throws Exception {
+        try (WorkQueue<String> queue = WorkQueue.at(client, "/queues/explained", Codec.TEXT)) {
+            queue.put("letter");
+            queue.take().reject("no such address");
+            queue.put("parcel");
+            queue.take();
+            String consumer = queue.inspect().claims().get(0).consumer();
+
+            eventually(() -> json("queues?filter=explained").contains("\"consumers\":[{\"name\":\"" + consumer + "\""));
+            String items = json("items?path=/queues/explained", login("eve", "secret"));
+            assertTrue(items.contains("\"reason\":\"no such address\""), items);
+            assertTrue(items.contains("\"watchers\":[\""), items);
+            assertFalse(json("items?path=/queues/explained").contains("no such address"));
+        }
+    }
+
+    @Test
     void deadLetterThatIsDoneIsNoItemOfItsQueue() throws Exception {
         try (WorkQueue<String> queue = WorkQueue.at(client, "/queues/counted", Codec.TEXT);
                 WorkQueue<String> dead = queue.deadLetters()) {

@@ -117,7 +117,7 @@ class EditorBrowserTest {
         click("Edit");
         type(0, 3, "mine");
         client.set("/contested", "theirs".getBytes(UTF_8));
-        browser.await("document.querySelector('aside .alarm')?.textContent.includes('Somebody changed the value')");
+        browser.await("document.querySelector('aside .alarm')?.textContent.includes('The value was changed')");
         click("Save");
 
         browser.await("document.querySelector('aside .alarm')?.textContent.includes('nothing was saved')");

@@ -9,11 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
 import io.pinfold.CreateMode;
+import io.pinfold.PinfoldException;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.net.FourLetterClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.queue.PutOptions;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.server.ConfigException;
 import io.pinfold.server.PinfoldServer;
@@ -166,7 +168,7 @@ class MonitorTest {
         String load = FourLetterClient.say(
                 "load", new InetSocketAddress(InetAddress.getLoopbackAddress(), server.clientPort()), 30_000);
         for (String text : List.of(metrics, load, get("/alarms"), get("/status"))) {
-            assertTrue(text.contains("not everybody may read"), text);
+            assertTrue(text.contains("not readable by everyone"), text);
             assertFalse(text.contains("secret-") || text.contains("app-0"), text);
         }
     }
@@ -250,6 +252,33 @@ class MonitorTest {
     }
 
     @Test
+    void backlogCountsFromTheItemThatWasDueFirst() throws Exception {
+        start("pinfold.console=read\n");
+        try (WorkQueue<byte[]> queue = WorkQueue.at(client, "/mail", Codec.BYTES)) {
+            queue.put(new byte[1], PutOptions.DEFAULT.withDelay(Duration.ofSeconds(2)));
+            queue.put(new byte[1]);
+            long afterPuts = System.currentTimeMillis();
+
+            String row = awaitAnswer("/console/api/queues", "\"waiting\":2", "\"name\":\"backlog\"");
+
+            assertTrue(Long.parseLong(row.replaceAll(".*\"dueSince\":(\\d+).*", "$1")) <= afterPuts, row);
+        }
+    }
+
+    @Test
+    void alarmIsRaisedWellBeforeTheDataLimitAndAgainWhenWritesAreRejected() throws Exception {
+        start("pinfold.dataLimit=16777216\n");
+        IntStream.range(0, 140).forEach(i -> client.create("/" + i, new byte[100_000]));
+
+        assertFalse(awaitAnswer("/alarms", "! data-nearly-full ensemble").contains("limit-reached"));
+
+        assertThrows(
+                PinfoldException.class,
+                () -> IntStream.range(140, 170).forEach(i -> client.create("/" + i, new byte[100_000])));
+        awaitAnswer("/alarms", "! limit-reached member 1", "at the limit data (");
+    }
+
+    @Test
     @Tag("long")
     void theNameOfAHolderCannotAddLines() throws Exception {
         start("");
@@ -287,8 +316,8 @@ class MonitorTest {
         for (String view : List.of("locks", "why?path=/lock", session)) {
             awaitAnswer(
                     "/console/api/" + view,
-                    "app holds a place here and waits for another one",
-                    "/lock/lock-0000000007 is named like a place, but belongs to no session");
+                    "app both holds and waits at this path",
+                    "/lock/lock-0000000007 is named like a lock node but is persistent");
         }
     }
 

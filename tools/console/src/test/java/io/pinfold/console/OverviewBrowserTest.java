@@ -104,12 +104,17 @@ class OverviewBrowserTest {
                 PinfoldClient holder = PinfoldClient.connect(server.connectString());
                 PinfoldClient waiter = PinfoldClient.connect(server.connectString())) {
             visit(server, "");
-            awaitText(".health h1", "Healthy The server is up, and there is no alarm.");
+            awaitText(".health h1", "Healthy The server is up, and there are no alarms.");
             awaitText(".events", "Member 1 leads");
-            awaitText(".chart.short:nth-child(14) .peak", entries == 0 ? "peak 2" : "peak 777");
+            awaitText(".chart.short[data-row=sessions] .peak", entries == 0 ? "peak 2" : "peak 777");
             String stretches =
-                    "document.querySelector('.chart.short:nth-child(14) .line').getAttribute('d').split('M').length - 1";
+                    "document.querySelector('.chart.short[data-row=sessions] .line').getAttribute('d').split('M').length - 1";
             browser.await(stretches + " === " + (entries == 0 ? 1 : 2)); // with a gap while the server did not run
+            awaitText(".spans.short a", entries == 0 ? "Last 5 min" : entries == 10 ? "Last 15 min" : "Last hour");
+            for (String measure : List.of("heap", "data", "disk")) {
+                browser.await(
+                        "/^\\d/.test(document.querySelector('[data-measure=" + measure + "] .value').textContent)");
+            }
             assertEquals(Math.min(entries, 99), count(".events .mark.critical"));
 
             holder.create("/wanted", new byte[0]);
@@ -163,7 +168,9 @@ class OverviewBrowserTest {
             assertEquals(
                     browser.evaluate("document.querySelector('.subject a').href"),
                     browser.evaluate("document.querySelector('.health h1 a').href"));
+            awaitText(".events", "Alarm raised: dead-letters");
             browser.evaluate("document.querySelector('.subject a').click()");
+            awaitText("tbody .badge", "dead letters");
             awaitText("aside", "Dead letters");
             awaitText("aside", "put them back");
         }

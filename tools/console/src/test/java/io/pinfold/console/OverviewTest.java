@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -84,6 +85,18 @@ class OverviewTest {
                     "Member " + last + " leads after a failure: the connection to member " + second + " was lost";
             awaitAnswer(ensemble.server(third), "history?span=week", failure + ".*" + planned);
             awaitAnswer(ensemble.server(third), "ensemble", "\"cause\":\"failure\".*\"cause\":\"hand-over\"");
+        }
+    }
+
+    @Test
+    void ensemblePageShowsMembersThatDoNotAnswerAtTheirClientPorts() throws Exception {
+        try (Ensemble ensemble = Ensemble.builder(3)
+                .dataDir(dir)
+                .config(config -> config.withAdminAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                        .withFourLetterWords(Set.of())
+                        .withConsole(ConsoleMode.READ))
+                .start()) {
+            awaitAnswer(ensemble.server(1), "ensemble", "(\"heapMost\".*){3}");
         }
     }
 

@@ -107,7 +107,7 @@ class PagesBrowserTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "everything | locks    | \"\" | Nobody uses a lock, a semaphore or an election now.",
+                "everything | locks    | \"\" | No lock, semaphore or election is in use.",
                 "everything | queues   | \"\" | There is no work queue.",
                 "everything | tree     | \"\" | 1 child",
                 "everything | sessions | \"\" | 0 sessions",
@@ -118,7 +118,7 @@ class PagesBrowserTest {
                 "permission | tree     | \"\" | not readable",
                 "permission | sessions | \"\" | 1 session",
                 "permission | ensemble | \"\" | 1 of 1 member up",
-                "a member   | locks    | \"\" | Nobody uses a lock, a semaphore or an election now.",
+                "a member   | locks    | \"\" | No lock, semaphore or election is in use.",
                 "a member   | queues   | \"\" | There is no work queue.",
                 "a member   | tree     | \"\" | known",
                 "a member   | sessions | \"\" | session",

@@ -297,7 +297,8 @@ public final class EnsembleStatus {
         }
     }
 
-    private String verdict() {
+    /** {@return the first line of the text: a word such as {@code healthy}, a colon, and the reason} */
+    public String verdict() {
         List<String> down = named(State.DOWN);
         List<String> waiting = named(State.WAITING);
         boolean isAnyServing = members.stream().anyMatch(member -> member.state() == State.SERVING);
@@ -363,9 +364,14 @@ public final class EnsembleStatus {
      * @param more writes further fields
      */
     public String toJson(JsonLine.Fields more) throws IOException {
+        return toJson(isHealthy(), verdict(), more);
+    }
+
+    /** As {@link #toJson(JsonLine.Fields)}, with the verdict of a caller that has checked more. */
+    public String toJson(boolean isHealthy, String verdict, JsonLine.Fields more) throws IOException {
         return JsonLine.of(json -> {
-            json.writeBooleanField("healthy", isHealthy());
-            json.writeStringField("verdict", verdict());
+            json.writeBooleanField("healthy", isHealthy);
+            json.writeStringField("verdict", verdict);
             if (sessions() >= 0) {
                 json.writeNumberField("sessions", sessions());
             }

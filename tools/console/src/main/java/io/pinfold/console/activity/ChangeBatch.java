@@ -8,10 +8,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The latest changes, with as much of the tree as it takes to tell what they mean. Made on the node loop, then used once. */
 public final class ChangeBatch {
+    /** Locks that cannot be read in this time on the node loop are described as plain changes of znodes. */
+    private static final long MAX_NANOS = 3_000_000;
+
+    private static final int MIN_ZNODES = 200;
+
     /** The changes of a transaction whose beginning is missing. */
     private final List<Change> partial;
 
@@ -34,11 +40,16 @@ public final class ChangeBatch {
         int wholeFrom = from == 0 ? 0 : endOfTransaction(changes, from - 1);
         ChangeBatch batch =
                 new ChangeBatch(changes.subList(from, wholeFrom), changes.subList(wholeFrom, changes.size()));
-        for (Change change : batch.whole) {
-            Place place = Place.of(change);
+        long endNanos = System.nanoTime() + MAX_NANOS;
+        int[] znodes = {0};
+        // The clock alone would give up on a few changes if the thread happens to be paused.
+        BooleanSupplier hasTime = () -> ++znodes[0] < MIN_ZNODES || System.nanoTime() - endNanos < 0;
+        for (int i = batch.whole.size() - 1; i >= 0; i--) {
+            Change change = batch.whole.get(i);
+            Place place = change.ephemeral() != null && hasTime.getAsBoolean() ? Place.of(change) : null;
             if (place != null) {
                 batch.locks.computeIfAbsent(
-                        LockQueue.Key.of(place), key -> Optional.ofNullable(LockQueue.read(view, key)));
+                        LockQueue.Key.of(place), key -> Optional.ofNullable(LockQueue.read(view, key, hasTime)));
             }
         }
         return batch;

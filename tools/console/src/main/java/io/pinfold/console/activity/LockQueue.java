@@ -2,6 +2,9 @@ package io.pinfold.console.activity;
 
 import io.pinfold.ZnodePath;
 import io.pinfold.console.activity.Place.Kind;
+import io.pinfold.console.diagnosis.RecipeLayout;
+import io.pinfold.console.monitor.ServerTree;
+import io.pinfold.console.monitor.TreeCursor;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.RecentChanges;
 import io.pinfold.server.engine.RecentChanges.Change;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,24 +48,28 @@ final class LockQueue {
     }
 
     /** {@return a queue as it is now; null if it cannot be found out quickly who holds it. On the node loop} */
-    static @Nullable LockQueue read(EngineView view, Key key) {
+    static @Nullable LockQueue read(EngineView view, Key key, BooleanSupplier hasTime) {
         String parent = ZnodePath.parent(key.directory);
         if (key.family == Kind.PERMIT) {
             return new LockQueue(parent, false);
         }
-        if (key.directory.endsWith("/locks") && !parent.equals(ZnodePath.ROOT)) {
+        if (ZnodePath.name(key.directory).equals(RecipeLayout.LOCKS) && !parent.equals(ZnodePath.ROOT)) {
             // Before its first permit, nothing tells a semaphore from a lock with this name.
-            return view.znode(ZnodePath.child(parent, "leases")) == null ? null : new LockQueue(parent, true);
+            return RecipeLayout.isSemaphore(new ServerTree(view), parent) ? new LockQueue(parent, true) : null;
         }
         LockQueue queue = new LockQueue(key.directory, false);
         Znode directory = view.znode(key.directory);
         if (directory == null) {
             return queue;
         }
-        for (Znode child : directory.oldestChildren(MOST_LOOKED_AT)) {
-            Place place = child.ephemeralOwner() == 0
-                    ? null
-                    : Place.of(child.path(), child.acl(), Ephemeral.of(child, false));
+        Znode child = directory.childAfter(null);
+        for (int i = 0;
+                i < MOST_LOOKED_AT && child != null && hasTime.getAsBoolean();
+                i++, child = directory.childAfter(child)) {
+            Place place =
+                    child.ephemeralOwner() == 0 || TreeCursor.nameOf(child).isEmpty()
+                            ? null
+                            : Place.of(child.path(), child.acl(), Ephemeral.of(child, false));
             if (place != null && place.kind().family() == key.family) {
                 queue.places.add(place);
                 if (place.kind() != Kind.READ) {
@@ -69,7 +77,7 @@ final class LockQueue {
                 }
             }
         }
-        return directory.childCount() > MOST_LOOKED_AT ? null : queue;
+        return child == null ? queue : null;
     }
 
     /** Undoes a change; the latest one first. */

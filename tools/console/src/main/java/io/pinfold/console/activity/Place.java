@@ -2,7 +2,7 @@ package io.pinfold.console.activity;
 
 import io.pinfold.Acl;
 import io.pinfold.ZnodePath;
-import io.pinfold.framework.PlaceNames;
+import io.pinfold.console.diagnosis.RecipeLayout;
 import io.pinfold.server.engine.RecentChanges.Change;
 import io.pinfold.server.engine.RecentChanges.Ephemeral;
 import java.util.List;
@@ -19,32 +19,18 @@ import org.jspecify.annotations.Nullable;
 public record Place(String path, List<Acl> acl, Kind kind, Ephemeral owner) {
     /** What a place stands for, and the verbs for it. */
     public enum Kind {
-        LOCK("lock-", "got", "waits for", "released", "lost"),
-        READ(
-                "__READ__",
-                "got the read lock",
-                "waits for the read lock",
-                "released the read lock",
-                "lost the read lock"),
-        WRITE(
-                "__WRIT__",
-                "got the write lock",
-                "waits for the write lock",
-                "released the write lock",
-                "lost the write lock"),
-        CANDIDATE("latch-", "leads", "is a candidate for", "resigned from", "lost the leadership of"),
-        PERMIT("lease-", "got a permit of", "waits for a permit of", "released a permit of", "lost a permit of");
-
-        @SuppressWarnings("ImmutableEnumChecker") // a record of one string
-        private final PlaceNames names;
+        LOCK("got", "waits for", "released", "lost"),
+        READ("got the read lock", "waits for the read lock", "released the read lock", "lost the read lock"),
+        WRITE("got the write lock", "waits for the write lock", "released the write lock", "lost the write lock"),
+        CANDIDATE("leads", "is a candidate for", "resigned from", "lost the leadership of"),
+        PERMIT("got a permit of", "waits for a permit of", "released a permit of", "lost a permit of");
 
         final String got;
         final String waits;
         final String released;
         final String lost;
 
-        Kind(String marker, String got, String waits, String released, String lost) {
-            this.names = new PlaceNames(marker);
+        Kind(String got, String waits, String released, String lost) {
             this.got = got;
             this.waits = waits;
             this.released = released;
@@ -65,20 +51,24 @@ public record Place(String path, List<Acl> acl, Kind kind, Ephemeral owner) {
 
     /** {@return an ephemeral znode as a place; null if it is none} */
     static @Nullable Place of(String path, List<Acl> acl, Ephemeral owner) {
-        String name = ZnodePath.name(path);
-        for (Kind kind : Kind.values()) {
-            if (kind.names.sequence(name).isPresent()) {
-                return kind == Kind.PERMIT && !ZnodePath.parent(path).endsWith("/leases")
-                        ? null
-                        : new Place(path, acl, kind, owner);
-            }
+        RecipeLayout.Marker marker = RecipeLayout.Marker.of(ZnodePath.name(path));
+        if (marker == null) {
+            return null;
         }
-        return null;
+        Kind kind = switch (marker) {
+            case LOCK -> Kind.LOCK;
+            case READ -> Kind.READ;
+            case WRITE -> Kind.WRITE;
+            case CANDIDATE -> Kind.CANDIDATE;
+            case PERMIT -> Kind.PERMIT;
+        };
+        boolean isMisplaced =
+                kind == Kind.PERMIT && !ZnodePath.name(ZnodePath.parent(path)).equals(RecipeLayout.LEASES);
+        return isMisplaced ? null : new Place(path, acl, kind, owner);
     }
 
-    /** {@return what its owner calls itself; the metadata of a candidate follow after a zero} */
+    /** {@return what its owner calls itself} */
     String name() {
-        int end = owner.text().indexOf('\0');
-        return end < 0 ? owner.text() : owner.text().substring(0, end);
+        return RecipeLayout.owner(owner.text());
     }
 }

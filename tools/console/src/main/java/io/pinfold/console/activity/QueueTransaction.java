@@ -1,22 +1,16 @@
 package io.pinfold.console.activity;
 
+import io.pinfold.console.diagnosis.RecipeLayout;
+import io.pinfold.console.diagnosis.RecipeLayout.ItemPath;
 import io.pinfold.server.engine.RecentChanges;
 import io.pinfold.server.engine.RecentChanges.Change;
 import io.pinfold.server.engine.RecentChanges.Ephemeral;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What one transaction did to the items and claims of one work queue and its dead letters. Not thread-safe. */
 final class QueueTransaction {
-    /** The rest of the path of an item, which is called PRIORITY.DUE.KEY.ID.SEQUENCE, or of a claim below it. */
-    private static final Pattern ITEM =
-            Pattern.compile("/items/\\d{10}/\\d{3}\\.[0-9a-f]+\\.[^./]+\\.[0-9a-f-]{36}\\.\\d{10}(/c-[^/]+)?");
-
-    private static final String DEAD = "/dead";
-
     private final String path;
     private final List<Change> changes = new ArrayList<>();
     private String consumer = "";
@@ -34,22 +28,13 @@ final class QueueTransaction {
 
     /** {@return the path of the queue of an item or a claim that was created or deleted; null for other changes} */
     static @Nullable String queueOf(Change change) {
-        Matcher item = item(change);
-        if (item == null) {
-            return null;
-        }
-        String queue = change.path().substring(0, item.start());
-        return queue.endsWith(DEAD) && !queue.equals(DEAD) ? queue.substring(0, queue.length() - DEAD.length()) : queue;
+        ItemPath item = item(change);
+        return item == null ? null : item.queue();
     }
 
-    private static @Nullable Matcher item(Change change) {
+    private static @Nullable ItemPath item(Change change) {
         boolean isThere = change.type() == RecentChanges.Type.CREATED || change.type() == RecentChanges.Type.DELETED;
-        int at = isThere ? change.path().lastIndexOf("/items/") : -1;
-        if (at <= 0) {
-            return null;
-        }
-        Matcher item = ITEM.matcher(change.path()).region(at, change.path().length());
-        return item.matches() ? item : null;
+        return isThere ? ItemPath.parse(change.path()) : null;
     }
 
     /** Adds a change if it is below the queue. {@return whether it is} */
@@ -61,17 +46,18 @@ final class QueueTransaction {
         Ephemeral owner = change.ephemeral();
         if (owner != null) {
             isSessionOver |= owner.isSessionOver();
-            consumer = change.path().startsWith(path + "/claims/") && owner.sessionId() == change.sessionId()
+            consumer = change.path().startsWith(path + "/" + RecipeLayout.CLAIMS + "/")
+                            && owner.sessionId() == change.sessionId()
                     ? owner.text()
                     : consumer;
         }
-        Matcher item = item(change);
+        ItemPath item = item(change);
         if (item != null) {
             int created = change.type() == RecentChanges.Type.CREATED ? 1 : 0;
-            if (item.group(1) != null) {
+            if (item.isClaim()) {
                 claimed += created;
                 unclaimed += 1 - created;
-            } else if (item.start() > path.length()) {
+            } else if (item.isDead()) {
                 buried += created;
                 deadRemoved += 1 - created;
             } else {

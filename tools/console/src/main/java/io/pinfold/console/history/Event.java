@@ -7,7 +7,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the leader, the members or the configuration, as this member saw it. Immutable.
+ * A change of the leader, the members, the configuration or the alarms, as this member saw it. Immutable.
  *
  * @param atMillis when, by the clock of this member
  * @param kind what happened
@@ -21,7 +21,8 @@ public record Event(long atMillis, Kind kind, int member, long epoch, long gapMi
     public enum Lane {
         LEADER,
         MEMBERS,
-        CONFIGURATION
+        CONFIGURATION,
+        ALARMS
     }
 
     /** What happened. */
@@ -41,7 +42,9 @@ public record Event(long atMillis, Kind kind, int member, long epoch, long gapMi
         MEMBER_DOWN('D', Lane.MEMBERS),
         MEMBER_UP('U', Lane.MEMBERS),
         MEMBERSHIP('M', Lane.CONFIGURATION),
-        SETTINGS('C', Lane.CONFIGURATION);
+        SETTINGS('C', Lane.CONFIGURATION),
+        ALARM_RAISED('A', Lane.ALARMS),
+        ALARM_CLEARED('a', Lane.ALARMS);
 
         private final byte code;
         private final Lane lane;
@@ -82,7 +85,9 @@ public record Event(long atMillis, Kind kind, int member, long epoch, long gapMi
             case MEMBER_DOWN -> who + " cannot be reached";
             case MEMBER_UP -> who + " can be reached again";
             case MEMBERSHIP -> "The members changed: " + detail;
-            case SETTINGS -> who + " started with another configuration: " + detail;
+            case SETTINGS -> who + " started with a different configuration: " + detail;
+            case ALARM_RAISED -> "Alarm raised: " + detail;
+            case ALARM_CLEARED -> "Alarm cleared: " + detail;
         };
     }
 

@@ -70,22 +70,26 @@ public final class History {
         }
     }
 
-    private static final int FORMAT = 1;
-    private static final int POINT_BYTES = Integer.BYTES + Long.BYTES + Point.BYTES;
+    /** Format 2 added four measures to each point, and the ring of alarms. */
+    private static final int FORMAT = 2;
+
     private static final int EVENT_BYTES = 256;
+    private static final List<Ring> RINGS = rings(Measure.values().length);
+    private static final List<Ring> FORMAT_1_RINGS = rings(8).subList(0, RINGS.size() - 1);
 
-    private static final Ring HOUR = new Ring(SlotFile.HEADER.end(), Span.HOUR.points, POINT_BYTES);
-    private static final Ring DAY = HOUR.next(Span.DAY.points, POINT_BYTES);
-    private static final Ring WEEK = DAY.next(Span.WEEK.points, POINT_BYTES);
-    private static final Ring LEADERS = WEEK.next(500, EVENT_BYTES);
-    private static final Ring MEMBERS = LEADERS.next(500, EVENT_BYTES);
-    private static final Ring CONFIGURATIONS = MEMBERS.next(100, EVENT_BYTES);
-    private static final Ring SETTINGS_NOTE = CONFIGURATIONS.next(1, 16_384);
-    private static final Ring MEMBERS_NOTE = SETTINGS_NOTE.next(1, 16_384);
-
-    private static final Map<Span, Ring> POINTS = Map.of(Span.HOUR, HOUR, Span.DAY, DAY, Span.WEEK, WEEK);
-    private static final Map<Lane, Ring> EVENTS =
-            Map.of(Lane.LEADER, LEADERS, Lane.MEMBERS, MEMBERS, Lane.CONFIGURATION, CONFIGURATIONS);
+    private static final Map<Span, Ring> POINTS =
+            Map.of(Span.HOUR, RINGS.get(0), Span.DAY, RINGS.get(1), Span.WEEK, RINGS.get(2));
+    private static final Map<Lane, Ring> EVENTS = Map.of(
+            Lane.LEADER,
+            RINGS.get(3),
+            Lane.MEMBERS,
+            RINGS.get(4),
+            Lane.CONFIGURATION,
+            RINGS.get(5),
+            Lane.ALARMS,
+            RINGS.get(8));
+    private static final Ring SETTINGS_NOTE = RINGS.get(6);
+    private static final Ring MEMBERS_NOTE = RINGS.get(7);
 
     private final SlotFile file;
     /** The events of each lane by their number. */
@@ -100,8 +104,41 @@ public final class History {
      * @param writer runs the writes, which may block, one after the other
      */
     public History(@Nullable Path dataDir, Executor writer) {
-        file = new SlotFile(dataDir == null ? null : dataDir.resolve(FILE), FORMAT, MEMBERS_NOTE.end(), writer);
+        file = new SlotFile(
+                dataDir == null ? null : dataDir.resolve(FILE), FORMAT, size(RINGS), size(FORMAT_1_RINGS), writer);
+        file.takePrevious().ifPresent(this::convert);
         EVENTS.forEach((lane, ring) -> events.put(lane, load(file, ring)));
+    }
+
+    /** {@return the rings in the order of the file} */
+    private static List<Ring> rings(int measures) {
+        int pointBytes = Integer.BYTES + Long.BYTES + measures * Point.BYTES_PER_MEASURE;
+        Ring hour = new Ring(SlotFile.HEADER.end(), Span.HOUR.points, pointBytes);
+        Ring day = hour.next(Span.DAY.points, pointBytes);
+        Ring week = day.next(Span.WEEK.points, pointBytes);
+        Ring leaders = week.next(500, EVENT_BYTES);
+        Ring members = leaders.next(500, EVENT_BYTES);
+        Ring configurations = members.next(100, EVENT_BYTES);
+        Ring settingsNote = configurations.next(1, 16_384);
+        Ring membersNote = settingsNote.next(1, 16_384);
+        Ring alarms = membersNote.next(500, 96);
+        return List.of(hour, day, week, leaders, members, configurations, settingsNote, membersNote, alarms);
+    }
+
+    private static int size(List<Ring> rings) {
+        return rings.get(rings.size() - 1).end();
+    }
+
+    /** Copies the slots of format 1. The zeros after each old point mean that the new measures are unknown. */
+    private void convert(SlotFile previous) {
+        for (int ring = 0; ring < FORMAT_1_RINGS.size(); ring++) {
+            for (int i = 0; i < RINGS.get(ring).slots; i++) {
+                ByteBuffer content = previous.read(FORMAT_1_RINGS.get(ring).slot(i));
+                if (content != null) {
+                    file.write(RINGS.get(ring).slot(i), out -> out.put(content));
+                }
+            }
+        }
     }
 
     private static NavigableMap<Long, Event> load(SlotFile file, Ring ring) {

@@ -33,6 +33,7 @@ public final class HistoryRecorder implements AutoCloseable {
     private final History history;
     private final LeaderEvents leaders;
     private final MemberEvents members;
+    private final AlarmEvents alarms;
 
     private @Nullable Reading last;
     private Point present = new Point();
@@ -55,6 +56,7 @@ public final class HistoryRecorder implements AutoCloseable {
         this.history = new History(info.dataDir(), writer);
         this.leaders = new LeaderEvents(history);
         this.members = new MemberEvents(history, info.memberId());
+        this.alarms = new AlarmEvents(history);
     }
 
     /** Begins to record, until the console's thread ends. */
@@ -94,9 +96,12 @@ public final class HistoryRecorder implements AutoCloseable {
         if (info.followed() == null) { // otherwise the leader and the members are those of ZooKeeper
             recordEnsemble(reading, runningNanos < STARTING_NANOS, point);
         }
+        Health health = Health.of(info);
+        alarms.update(health, reading.millis(), point);
+        recordResources(point);
         if (reading.isUpToDate()) {
-            point.add(Measure.SESSIONS, reading.sessions());
-            RecipeTotals totals = Health.of(info).totals();
+            point.add(Measure.SESSIONS, reading.sessions()).add(Measure.DATA, reading.dataPercent());
+            RecipeTotals totals = health.totals();
             if (totals != null) {
                 point.add(Measure.WAITERS, (double) totals.waiters()).add(Measure.ITEMS, (double) totals.items());
             }
@@ -108,6 +113,17 @@ public final class HistoryRecorder implements AutoCloseable {
             savedEvents = history.eventsAdded();
             savedNanos = presentNanos;
             var unused = history.save();
+        }
+    }
+
+    private void recordResources(Point point) {
+        Runtime runtime = Runtime.getRuntime();
+        point.add(
+                Measure.HEAP,
+                100.0 * (double) (runtime.totalMemory() - runtime.freeMemory()) / (double) runtime.maxMemory());
+        long freeBytes = info.directory().get().freeBytes();
+        if (freeBytes >= 0) {
+            point.add(Measure.DISK, (double) (freeBytes >> 20));
         }
     }
 

@@ -10,7 +10,7 @@ public final class Point {
     private record Value(float number, int readings) {}
 
     private static final Measure[] MEASURES = Measure.values();
-    static final int BYTES = MEASURES.length * (Float.BYTES + Integer.BYTES);
+    static final int BYTES_PER_MEASURE = Float.BYTES + Integer.BYTES;
 
     private final Map<Measure, Value> values = new EnumMap<>(Measure.class);
 

@@ -13,6 +13,7 @@ import org.HdrHistogram.Histogram;
  * @param nanos the time on the engine's clock
  * @param millis the same by the clock of the machine
  * @param linked the members that this one is connected to
+ * @param dataPercent the share of the data limit that is in use
  * @param transactions how many were applied since the start
  * @param reads how many requests were answered since the start, without writes
  * @param writeMicros the latencies of all writes since the start
@@ -26,6 +27,7 @@ record Reading(
         List<ClusterMember> members,
         List<Integer> linked,
         int sessions,
+        double dataPercent,
         long transactions,
         long reads,
         Histogram writeMicros) {
@@ -41,6 +43,7 @@ record Reading(
                 members,
                 members.stream().map(ClusterMember::id).filter(view::isLinked).toList(),
                 view.sessions().size(),
+                100.0 * (double) view.dataSize() / (double) Math.max(1, view.dataLimit()),
                 view.latencies().committed(),
                 view.latencies().times(Latencies.Timer.READ).getTotalCount(),
                 view.latencies().times(Latencies.Timer.UPDATE).copy());

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -42,6 +43,7 @@ final class SlotFile {
     private final Map<Integer, byte[]> unsaved = new TreeMap<>();
 
     private @Nullable Path file;
+    private @Nullable SlotFile previous;
     /** Completes with the reason for which the latest write failed, or with an empty text. */
     private CompletableFuture<String> saving = CompletableFuture.completedFuture("");
 
@@ -52,33 +54,47 @@ final class SlotFile {
      * Reads what is there. Blocks on the disk.
      *
      * @param file null to keep everything in memory
+     * @param previousSize the size of a file in the previous format, which identifies one whose first slot is damaged
      * @param writer runs the writes, which may block, one after the other
      */
-    SlotFile(@Nullable Path file, int format, int size, Executor writer) {
+    SlotFile(@Nullable Path file, int format, int size, int previousSize, Executor writer) {
         this.file = file;
         this.image = new byte[size];
         this.writer = writer;
         if (file != null && Files.exists(file)) {
-            load(file, format);
+            load(file, format, previousSize);
         }
         write(HEADER, header -> header.putInt(format));
     }
 
-    private void load(Path from, int format) {
+    private void load(Path from, int format, int previousSize) {
         if (!Files.isRegularFile(from)) { // to open a pipe would block
             leaveAlone("it is not a regular file");
             return;
         }
+        int length;
         try (InputStream in = Files.newInputStream(from)) {
-            in.readNBytes(image, 0, image.length);
+            length = in.readNBytes(image, 0, image.length);
         } catch (IOException e) {
             leaveAlone("it cannot be read (" + e.getMessage() + ")");
             return;
         }
         ByteBuffer header = read(HEADER);
-        if (header != null && header.getInt(0) != format) {
+        if (header == null ? length == previousSize : header.getInt(0) == format - 1) {
+            SlotFile copy = new SlotFile(null, format - 1, image.length, 0, writer);
+            System.arraycopy(image, 0, copy.image, 0, image.length);
+            Arrays.fill(image, (byte) 0);
+            previous = copy;
+        } else if (header != null && header.getInt(0) != format) {
             leaveAlone("another version wrote it, in format " + header.getInt(0));
         }
+    }
+
+    /** {@return the content of the file, once, if it had the previous format} The next save replaces that file. */
+    Optional<SlotFile> takePrevious() {
+        Optional<SlotFile> found = Optional.ofNullable(previous);
+        previous = null;
+        return found;
     }
 
     private void leaveAlone(String reason) {

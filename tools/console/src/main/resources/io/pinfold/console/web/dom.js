@@ -168,3 +168,6 @@ export function confirmed(title, text, action, run, typed) {
   document.body.append(dialog);
   dialog.showModal();
 }
+
+// The problems of a lock or a queue, each with its explanation as a tooltip.
+export const badges = row => (row.problems ?? []).flatMap(({ name, text }) => [' ', el('span', { class: 'badge ' + (name === 'deadlock' ? 'critical' : 'degraded'), title: text }, name)]);

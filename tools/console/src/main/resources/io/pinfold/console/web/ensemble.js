@@ -47,16 +47,16 @@ export default {
     const members = table([
       { title: 'Member', cell: member => member.id + (member.isOwn ? ' (this one)' : '') },
       { title: 'Role', cell: member => el('span', { class: !member.isUp || member.role === 'no leader' ? 'alarm' : member.role === 'leader' ? 'accent' : '' }, member.role) },
-      { title: 'Clients connect to', cell: member => member.address, class: 'wide' },
-      { title: 'Behind', cell: member => lag(member, newest), class: 'num', still: true },
+      { title: 'Client address', cell: member => member.address, class: 'wide' },
+      { title: 'Lag', cell: member => lag(member, newest), class: 'num', still: true },
       { title: 'Connections', cell: member => said(member, member.connections), class: 'num wide', still: true },
-      { title: 'Requests waiting', cell: member => said(member, member.outstanding), class: 'num widest', still: true },
-      { title: 'Disk, p99', cell: member => said(member, member.disk && member.disk + ' ms'), class: 'num', still: true },
+      { title: 'Outstanding requests', cell: member => said(member, member.outstanding), class: 'num widest', still: true },
+      { title: 'Fsync p99', cell: member => said(member, member.disk && member.disk + ' ms'), class: 'num', still: true },
       { title: 'Heap', cell: megabytes, class: 'num wide', still: true }
     ], member => member.id);
     const leaders = table([
       { title: 'Since', cell: term => when(term.at), still: true },
-      { title: 'Leader', cell: term => term.leader ? 'member ' + term.leader : el('span', { class: 'alarm' }, 'nobody'), class: 'short' },
+      { title: 'Leader', cell: term => term.leader ? 'member ' + term.leader : el('span', { class: 'alarm' }, 'none'), class: 'short' },
       { title: 'Gap before', cell: term => term.gapMillis === undefined ? '' : term.gapMillis.toLocaleString('en') + ' ms', class: 'num wide' },
       { title: 'Cause', cell: cause }
     ], term => term.at + ' ' + term.leader);
@@ -65,7 +65,7 @@ export default {
       { title: '', cell: row => el('p', { class: row[2] && 'alarm' }, row[1]), still: true }
     ], row => row[0] + (row[0] === 'Different' || row[0] === 'Blocking' ? row[1] : ''));
     followed.hidden = true;
-    const history = el('div', {}, el('h2', {}, 'Who led, as this member saw it'), leaders);
+    const history = el('div', {}, el('h2', {}, 'Leader history, as seen by this member'), leaders);
     section.append(el('div', { class: 'bar' }, summary), problems, followed, members, history);
     return {
       update(view, data) {

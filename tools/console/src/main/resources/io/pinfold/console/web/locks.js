@@ -1,5 +1,5 @@
 import { amend, link, panel } from './page.js';
-import { arrows, count, el, label, since, table, time } from './dom.js';
+import { arrows, badges, count, el, label, since, table, time } from './dom.js';
 
 const name = 'locks';
 let chosen = {};
@@ -7,8 +7,6 @@ let chosen = {};
 const who = row => row.holders
   ? el('span', {}, label(row.holder ?? 'not readable'), row.holders > 1 && ' and ' + count(row.holders - 1, 'other', 'others'))
   : el('span', { class: 'quiet' }, 'free');
-
-const badges = row => (row.problems ?? []).flatMap(({ name, text }) => [' ', el('span', { class: 'badge ' + (name === 'deadlock' ? 'critical' : 'degraded'), title: text }, name)]);
 
 export default {
   name,
@@ -52,10 +50,10 @@ export default {
         rows = data.rows;
         list.update(rows, chosen.path);
         list.hidden = !rows.length;
-        sum.textContent = !data.total && data.complete ? '' : (rows.length < data.total ? rows.length + ' of ' : '') + count(data.total, 'lock', 'locks') + ', somebody waits for ' + (data.contended || 'none');
+        sum.textContent = !data.total && data.complete ? '' : (rows.length < data.total ? rows.length + ' of ' : '') + count(data.total, 'lock', 'locks') + ', ' + (data.contended || 'none') + ' with waiters';
         empty.textContent = rows.length || !data.complete ? '' : chosen.filter
           ? 'Nothing matches this filter.'
-          : 'Nobody uses a lock, a semaphore or an election now. They appear here as soon as somebody does.';
+          : 'No lock, semaphore or election is in use. They appear here as soon as a client uses one.';
       }
     };
   }
@@ -67,15 +65,15 @@ function detail(path) {
   const problems = el('div');
   const seats = table([
     { title: 'Role', cell: seat => seat.role, class: 'short quiet' },
-    { title: 'Who', cell: seat => el('span', {}, label(seat.who || '?'), seat.note && el('p', { class: 'quiet' }, seat.note)) },
+    { title: 'Owner', cell: seat => el('span', {}, label(seat.who || '?'), seat.note && el('p', { class: 'quiet' }, seat.note)) },
     { title: 'Session', cell: seat => label(seat.session, link('sessions', { id: seat.session })), class: 'mono' },
-    { title: 'For', cell: seat => since(Date.parse(seat.since)), class: 'num' }
+    { title: 'Duration', cell: seat => since(Date.parse(seat.since)), class: 'num' }
   ], seat => seat.path);
   const token = el('dd', { class: 'mono' });
   const more = el('div', {}, el('dl', {}, el('dt', {}, 'Fencing token'), token));
   const history = table([
-    { title: 'At', cell: each => time(each.at), class: 'short' },
-    { title: 'Taken by', cell: each => label(each.holder || '?') },
+    { title: 'Time', cell: each => time(each.at), class: 'short' },
+    { title: 'Acquired by', cell: each => label(each.holder || '?') },
     { title: 'Token', cell: each => label(each.token), class: 'mono' }
   ], each => each.token);
   const past = el('div', {}, el('h2', {}, 'Hand-overs since the console was opened'), history);

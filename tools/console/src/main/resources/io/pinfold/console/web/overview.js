@@ -20,7 +20,7 @@ function health({ state, unchecked, members }, [worst, ...others]) {
   }
   if (state === 'pending') return ['Not healthy', 'Member ' + members.find(member => !member.isUp).id + ' cannot be reached; no alarm yet.'];
   if (state === 'unknown') return ['Health unknown', unchecked[0] ?? 'This member does not know the latest changes.'];
-  return ['Healthy', (members.length > 1 ? 'All ' + members.length + ' members are up' : 'The server is up') + ', and there is no alarm.'];
+  return ['Healthy', (members.length > 1 ? 'All ' + members.length + ' members are up' : 'The server is up') + ', and there are no alarms.'];
 }
 
 const entry = alarm => el('li', { class: alarm.isPending ? 'pending' : alarm.severity === 'critical' ? 'critical' : 'degraded' },

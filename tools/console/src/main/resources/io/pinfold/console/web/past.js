@@ -3,21 +3,33 @@ import { link } from './page.js';
 import { count, el, when } from './dom.js';
 
 const MOST_OPEN = 6; // events; the others unfold
-const HOUR = 3_600_000;
+const MINUTE = 60_000;
+const HOUR = 60 * MINUTE;
+const DAY = 24 * HOUR;
+// The parts of each span that a chart may show: the length, the distance between ticks, and the title.
+const windows = {
+  hour: [[5 * MINUTE, MINUTE, '5 min'], [15 * MINUTE, 5 * MINUTE, '15 min'], [30 * MINUTE, 10 * MINUTE, '30 min'], [HOUR, 15 * MINUTE, 'hour']],
+  day: [[3 * HOUR, HOUR, '3 hours'], [6 * HOUR, 2 * HOUR, '6 hours'], [12 * HOUR, 3 * HOUR, '12 hours'], [DAY, 6 * HOUR, 'day']],
+  week: [[2 * DAY, DAY, '2 days'], [4 * DAY, DAY, '4 days'], [7 * DAY, DAY, 'week']]
+};
 
 const measures = [
   ['writes', 'Writes', '/s', 'Transactions of the whole ensemble'],
-  ['reads', 'Reads here', '/s', 'Other requests that this member answers'],
-  ['latency', 'Write latency', 'ms', 'This member answers 99 of 100 writes in this time'],
+  ['reads', 'Reads', '/s', 'Requests other than writes that this member answers'],
+  ['latency', 'Write latency', 'ms', 'The 99th percentile on this member'],
   ['sessions', 'Sessions', '', 'Of the whole ensemble'],
   ['waiters', 'Waiters', '', 'For all locks and semaphores'],
-  ['items', 'Queued items', '', 'In all queues']
+  ['items', 'Queued items', '', 'In all queues'],
+  ['data', 'Data limit', '%', 'The share of the data limit that is in use; at the limit, writes that grow the data are rejected'],
+  ['heap', 'Heap', '%', 'The share of the maximum heap of this member that is in use, including garbage'],
+  ['disk', 'Free disk', 'GB', 'On the volume of the data directory of this member']
 ];
-const lanes = [['leader', 'Leader'], ['members', 'Members'], ['configuration', 'Configuration']];
-const tones = { 'failure': 'critical', 'no-leader': 'critical', 'member-down': 'critical', 'hand-over': 'planned', 'member-up': 'planned', 'membership': 'planned', 'settings': 'planned' };
+const lanes = [['alarms', 'Alarms'], ['leader', 'Leader'], ['members', 'Members'], ['configuration', 'Configuration']];
+const tones = { 'alarm-raised': 'critical', 'alarm-cleared': 'planned', 'failure': 'critical', 'no-leader': 'critical', 'member-down': 'critical', 'hand-over': 'planned', 'member-up': 'planned', 'membership': 'planned', 'settings': 'planned' };
 
 const number = value => value.toLocaleString('en', { maximumFractionDigits: value < 10 ? 1 : 0 });
-const withUnit = (value, unit) => number(value) + (unit === 'ms' ? ' ms' : unit);
+const withUnit = (value, unit) => number(value) + (unit === '/s' || !unit ? unit : ' ' + unit);
+const scaled = (key, value) => key === 'disk' && value !== null ? value / 1024 : value;
 
 function svg(tag, attributes, ...children) {
   const element = document.createElementNS('http://www.w3.org/2000/svg', tag);
@@ -55,14 +67,26 @@ function line(values, peak, events) {
     svg('path', { class: 'line', d: parts.map(({ path }) => 'M' + path).join('') }));
 }
 
+// Keeps the shortest window that has all the data, so that the first minutes of a server fill the chart.
+function crop(data) {
+  const all = data.series.writes.length;
+  const first = Math.min(all, ...Object.values(data.series).map(values => values.findIndex(value => value !== null)).filter(i => i >= 0),
+    ...data.events.map(event => Math.floor((event.at - data.from) / data.step)));
+  const [length, tick, title] = windows[data.span].find(([length]) => length / data.step >= all - first) ?? windows[data.span].at(-1);
+  const skipped = all - length / data.step;
+  const series = Object.entries(data.series).map(([key, values]) => [key, values.slice(skipped).map(value => scaled(key, value))]);
+  return { ...data, from: data.from + skipped * data.step, series: Object.fromEntries(series), tick, title };
+}
+
 // Round times of the reader's clock.
-function ticks({ span, from }, length) {
+function ticks({ span, from, tick }, length) {
   const clock = date => date.toLocaleTimeString(undefined, { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
   const found = [];
-  for (let time = Math.ceil(from / (HOUR / 4)) * HOUR / 4; time < from + length; time += HOUR / 4) {
+  const step = Math.min(tick, HOUR / 4);
+  for (let time = Math.ceil(from / step) * step; time < from + length; time += step) {
     const date = new Date(time);
     const fraction = (time - from) / length;
-    const isRound = span === 'hour' || !date.getMinutes() && !(date.getHours() % (span === 'day' ? 6 : 24));
+    const isRound = !((date.getHours() * HOUR + date.getMinutes() * MINUTE) % tick);
     if (isRound && fraction > 0.04 && fraction < 0.91) found.push(at(el('span', { class: fraction > 0.84 && 'wide' }, span === 'week' ? date.toLocaleDateString('en', { weekday: 'short' }) : clock(date)), fraction));
   }
   return [...found, el('span', { class: 'now' }, 'now')];
@@ -71,6 +95,7 @@ function ticks({ span, from }, length) {
 function bands(lane, series) {
   const band = (values, text, tone) => runs(values, value => value).map(({ from, to, key }) =>
     at(el('span', { class: 'band ' + tone(key), title: text(key) }, el('span', {}, text(key))), from / values.length, to / values.length));
+  if (lane === 'alarms') return band(series.alarms, raised => raised ? count(raised, 'alarm', 'alarms') : 'no alarms', raised => raised ? 'critical leaderless' : 'leaderless');
   if (lane === 'leader') return band(series.leader, id => id ? 'member ' + id : 'no leader', id => id ? 'leader' : 'critical leaderless');
   return lane === 'members' ? band(series.unreachable, down => down ? down + ' down' : 'all up', down => down ? 'critical' : '') : [];
 }
@@ -80,9 +105,9 @@ function column(name, ...titles) {
   const moment = el('span', { class: 'moment' });
   const head = el('div', { class: 'spans ' + name }, ...titles, moment);
   const axis = el('div', { class: 'axis ' + name });
-  const cell = kind => el('div', { class: kind + ' ' + name, onpointermove: follow, onpointerdown: follow, onpointerleave: () => point() });
-  const charts = measures.map(() => cell('chart'));
-  const strips = lanes.map(() => cell('strip'));
+  const cell = (kind, key) => el('div', { class: kind + ' ' + name, 'data-row': key, onpointermove: follow, onpointerdown: follow, onpointerleave: () => point() });
+  const charts = measures.map(([key]) => cell('chart', key));
+  const strips = lanes.map(([key]) => cell('strip', key));
   let data;
   let pointed;
 
@@ -100,7 +125,7 @@ function column(name, ...titles) {
       const known = data.series[key].filter(value => value !== null);
       const value = data.series[key][i];
       charts[row].querySelector('.peak').textContent = fraction !== undefined ? value === null ? 'no data' : withUnit(value, unit)
-        : known.length ? 'peak ' + withUnit(Math.max(...known), unit) : 'no data';
+        : !known.length ? 'no data' : key === 'disk' ? 'low ' + withUnit(Math.min(...known), unit) : 'peak ' + withUnit(Math.max(...known), unit);
     });
     for (const each of [...charts, ...strips]) {
       each.classList.toggle('pointed', fraction !== undefined);
@@ -114,7 +139,7 @@ function column(name, ...titles) {
     const fraction = event => Math.min(1, (event.at - data.from) / length);
     const failures = data.events.filter(event => event.lane === 'leader' && tones[event.kind] === 'critical').map(fraction);
     axis.replaceChildren(...ticks(data, length));
-    measures.forEach(([key], row) => charts[row].replaceChildren(line(data.series[key], Math.max(...data.series[key]), failures), el('span', { class: 'peak' })));
+    measures.forEach(([key, , unit], row) => charts[row].replaceChildren(line(data.series[key], Math.max(unit === '%' ? 100 : 0, ...data.series[key]), failures), el('span', { class: 'peak' })));
     lanes.forEach(([lane], row) => strips[row].replaceChildren(...bands(lane, data.series), ...data.events.filter(event => event.lane === lane)
       .map(event => at(el('span', { class: 'mark ' + (tones[event.kind] ?? ''), title: when(event.at) + ' ' + event.text }), fraction(event)))));
     point(pointed);
@@ -125,7 +150,7 @@ function column(name, ...titles) {
 const entry = event => el('li', {}, el('span', { class: 'quiet' }, when(event.at)), el('span', { class: 'mark ' + (tones[event.kind] ?? '') }), el('p', {}, event.text));
 
 export function past() {
-  const choice = span => el('a', { href: link('overview', { span }), 'data-span': span }, 'Last ' + span);
+  const choice = span => el('a', { href: link('overview', { span }), 'data-span': span }, el('span', { class: 'last' }, 'Last '), span);
   const short = column('short', choice('hour'), choice('day'), choice('week'));
   const long = column('long', choice('hour'), choice('day'), choice('week'));
   const values = measures.map(() => el('span', { class: 'value' }));
@@ -141,7 +166,7 @@ export function past() {
   let listed;
 
   function list({ span, events, omitted }) {
-    heading.textContent = (events.length ? 'What changed' : 'Nothing changed') + ' in the last ' + span + ', as this member saw it';
+    heading.textContent = (events.length ? 'What changed' : 'Nothing changed') + ' in the last ' + span + ', as seen by this member';
     if (listed === JSON.stringify(events)) return;
     listed = JSON.stringify(events);
     first.replaceChildren(...events.slice(0, MOST_OPEN).map(entry));
@@ -154,11 +179,13 @@ export function past() {
     element: el('div', { class: 'card' }, grid, heading, first, folded),
     choose: span => { grid.dataset.span = ['day', 'week'].includes(span) ? span : 'hour'; },
     present: now => measures.forEach(([key, , unit], row) => values[row].replaceChildren(...typeof now[key] === 'number'
-      ? [number(now[key]), el('small', {}, unit)]
+      ? [number(scaled(key, now[key])), el('small', {}, unit)]
       : [el('small', { class: 'none' }, key === 'latency' && typeof now.reads === 'number' ? 'no writes' : 'unknown')])),
     update(data) {
-      if (data.span === 'hour') return short.update(data);
-      long.update(data);
+      const shown = crop(data);
+      grid.querySelectorAll('a[data-span=' + data.span + ']').forEach(each => { each.firstChild.nextSibling.textContent = shown.title; });
+      if (data.span === 'hour') return short.update(shown);
+      long.update(shown);
       list(data);
     }
   };

@@ -1,9 +1,10 @@
 import { amend, link, panel, post, session as me } from './page.js';
-import { arrows, count, el, label, since, table } from './dom.js';
+import { arrows, badges, count, el, label, since, table } from './dom.js';
 
 const name = 'queues';
 let chosen = {};
 const number = value => value ? value.toLocaleString('en') : '';
+const active = ({ consumers: [first, ...others] }) => first ? el('span', {}, label(first.name || first.session), others.length > 0 && ' and ' + count(others.length, 'other', 'others')) : '';
 
 export default {
   name,
@@ -12,15 +13,16 @@ export default {
 
   open(section, parameters) {
     const sum = el('span', { class: 'sum' });
-    const filter = el('input', { type: 'search', placeholder: 'Path', 'aria-label': 'Filter', value: parameters.filter, oninput: () => amend(name, { ...chosen, filter: filter.value }) });
+    const filter = el('input', { type: 'search', placeholder: 'Path or consumer', 'aria-label': 'Filter', value: parameters.filter, oninput: () => amend(name, { ...chosen, filter: filter.value }) });
     const list = table([
-      { title: 'Path', cell: row => label(row.path, link(name, { ...chosen, path: row.path })), still: true },
+      { title: 'Path', cell: row => el('span', {}, label(row.path, link(name, { ...chosen, path: row.path })), ...badges(row), row.isPaused && ' ', row.isPaused && el('span', { class: 'badge' }, 'paused')), still: true },
+      { title: 'Active consumers', cell: active, class: 'wide', still: true },
       { title: 'Waiting', cell: row => number(row.waiting), class: 'num' },
-      { title: 'In work', cell: row => number(row.claimed), class: 'num' },
+      { title: 'Claimed', cell: row => number(row.claimed), class: 'num' },
       { title: 'Delayed', cell: row => number(row.delayed), class: 'num wide' },
       { title: 'Dead', cell: row => row.dead ? el('span', { class: 'alarm' }, number(row.dead)) : '', class: 'num' },
       { title: 'Oldest item', cell: row => row.oldest ? since(row.oldest) : '', class: 'num lasting' },
-      { title: 'Done per minute', cell: row => number(row.perMinute), class: 'num wide', still: true }
+      { title: 'Removed per minute', cell: row => number(row.perMinute), class: 'num wide', still: true }
     ], row => row.path, row => location.hash = link(name, { ...chosen, path: row.path }));
     const empty = el('p', { class: 'empty' });
     section.append(el('div', { class: 'bar' }, filter, sum), list, empty);
@@ -36,9 +38,10 @@ export default {
           showDetail = shown ? detail(shown) : panel();
         }
         list.update(rows, shown);
+        showDetail?.row(rows.find(row => row.path === shown));
       },
       update(view, data) {
-        if (view === 'items') return showDetail?.(data);
+        if (view === 'items') return showDetail?.items(data);
         if (data.error) {
           rows = [];
           list.update(rows);
@@ -47,9 +50,10 @@ export default {
         }
         rows = data.rows;
         list.update(rows, shown);
+        showDetail?.row(rows.find(row => row.path === shown));
         list.hidden = !rows.length;
         sum.textContent = (rows.length < data.total ? rows.length + ' of ' : '') + count(data.total, 'queue', 'queues');
-        empty.textContent = rows.length || !data.complete ? '' : chosen.filter ? 'Nothing matches this filter.' : 'There is no work queue. One appears here with its first item.';
+        empty.textContent = rows.length || !data.complete ? '' : chosen.filter ? 'Nothing matches this filter.' : 'There are no work queues. A queue appears here when its first item is put.';
       }
     };
   }
@@ -60,30 +64,43 @@ function detail(path) {
   const columns = [
     { title: 'Item', cell: item => label(item.id), class: 'mono' },
     { title: 'Priority', cell: item => item.priority, class: 'num' },
-    { title: 'Since', cell: item => since(item.since), class: 'num' }
+    { title: 'Age', cell: item => since(item.since), class: 'num' }
   ];
   const items = table([...columns, { title: 'State', cell: item => item.consumer ? el('span', { class: 'accent' }, label(item.consumer)) : item.isDelayed ? 'delayed' : 'waiting' }], item => item.id);
-  const dead = table(columns, item => item.id);
+  const dead = table([columns[0], columns[2], { title: 'Reason', cell: item => el('p', {}, item.reason ?? ''), still: true }], item => item.id);
+  const problems = el('div');
+  const consumers = table([
+    { title: 'Consumer', cell: each => label(each.name || '?') },
+    { title: 'Session', cell: each => label(each.session, link('sessions', { id: each.session })), class: 'mono' },
+    { title: 'Claims', cell: each => each.claims, class: 'num' }
+  ], each => each.session);
+  const watchers = el('p', { class: 'quiet' });
   const problem = el('span', { class: 'alarm' });
   const more = el('p', { class: 'quiet' });
   let first;
-  const retry = el('button', { onclick: () => post('retry', { path, item: first }).then(() => { problem.textContent = ''; }, failure => { problem.textContent = failure.message; }) }, 'Put the first one back');
-  const given = el('div', {}, el('h2', {}, 'Dead letters: given up after too many attempts, or rejected'),
-    el('p', { class: 'quiet' }, 'This page does not show why: see queue-handler-failed in the logs of the consumers, or reason() of the items in deadLetters().'),
-    el('p', {}, ...!me().writable ? ['To put them back here, set pinfold.console=write.'] : me().user ? [retry, ' ', problem] : ['Log in to put them back.']), more, dead);
-  panel(path, link(name, { ...chosen, path: undefined }), note, items, given);
-  return data => {
+  const retry = el('button', { onclick: () => post('retry', { path, item: first }).then(() => { problem.textContent = ''; }, failure => { problem.textContent = failure.message; }) }, 'Retry the first one');
+  const given = el('div', {}, el('h2', {}, 'Dead letters'),
+    el('p', {}, ...!me().writable ? [(me().user ? '' : 'Log in to see the reasons. ') + 'To put them back from here, set pinfold.console=write.'] : me().user ? [retry, ' ', problem] : ['Log in to see the reasons and to put them back.']), more, dead);
+  panel(path, link(name, { ...chosen, path: undefined }), problems, consumers, watchers, given, el('h2', {}, 'Items'), note, items);
+  const showRow = row => {
+    problems.replaceChildren(...(row?.problems ?? []).map(({ text }) => el('p', { class: 'alarm' }, text)));
+    consumers.update(row?.consumers ?? []);
+    consumers.hidden = !row?.consumers.length;
+  };
+  const showItems = data => {
     note.className = data.error ? 'alarm' : 'quiet';
-    note.textContent = data.error ?? (data.isPaused ? 'Paused: nobody takes items until somebody resumes it.' : data.total ? '' : 'No item is waiting or in work.')
+    note.textContent = data.error ?? (data.isPaused ? 'The queue is paused: consumers receive no items until it is resumed. ' : data.total ? '' : 'The queue is empty.')
       + (data.items.length < data.total ? (data.items.length ? 'The first ' + data.items.length + ' that you may read, of ' : 'You may not read its ') + count(data.total, 'item', 'items') : '');
     items.hidden = given.hidden = Boolean(data.error);
     if (data.error) return;
+    watchers.replaceChildren(...data.watchers.length ? ['Consumers connected to this member: ', ...data.watchers.flatMap((each, i) => [i ? ', ' : '', label(each)])] : ['No consumer is connected to this member.']);
     items.update(data.items);
     items.hidden = !data.items.length;
     dead.update(data.dead);
     first = data.dead[0]?.id;
-    more.textContent = data.dead.length < data.deadTotal ? 'Here are ' + data.dead.length + ' of ' + count(data.deadTotal, 'dead letter', 'dead letters') : '';
+    more.textContent = data.dead.length < data.deadTotal ? 'Showing ' + data.dead.length + ' of ' + count(data.deadTotal, 'dead letter', 'dead letters') : '';
     given.hidden = !data.deadTotal;
     retry.disabled = !data.dead.length;
   };
+  return { row: showRow, items: showItems };
 }

@@ -19,8 +19,8 @@ export default {
     const rates = new Map();
     const list = table([
       { title: 'Session', cell: row => label(row.id, link(name, { ...chosen, id: row.id })), class: 'mono', still: true },
-      { title: 'Client', cell: row => row.client || el('span', { class: 'quiet' }, 'not connected here'), class: 'short wide' },
-      { title: 'Known as', cell: row => row.name ? label(row.name) : el('span', { class: 'instead' }, row.client) },
+      { title: 'Client', cell: row => row.client || el('span', { class: 'quiet' }, 'not connected to this member'), class: 'short wide' },
+      { title: 'Name', cell: row => row.name ? label(row.name) : el('span', { class: 'instead' }, row.client) },
       { title: 'Blocks', cell: marks },
       { title: 'User', cell: row => row.user, class: 'widest' },
       { title: 'Time left', cell: row => row.silent < 0 ? '' : duration(row.timeout - row.silent), class: 'num widest', still: true },
@@ -58,7 +58,7 @@ export default {
           rates.set(row.id, { at: now, requests: row.requests });
         }
         list.update(rows, shown);
-        sum.textContent = (rows.length < data.total ? rows.length + ' of ' : '') + count(data.total, 'session', 'sessions') + (data.marked ? '' : '; still finding out which ones block others');
+        sum.textContent = (rows.length < data.total ? rows.length + ' of ' : '') + count(data.total, 'session', 'sessions') + (data.marked ? '' : '; not all sessions that block others are marked yet');
       }
     };
   }
@@ -69,22 +69,22 @@ function detail(id) {
     { title: 'Path', cell: each => label(each.path, link(!each.kind ? 'tree' : each.kind === 'queue' ? 'queues' : 'locks', { path: each.path })) },
     { title: 'Kind', cell: each => each.kind },
     { title: '', cell: each => each.kind ? el('span', { class: each.waits ? 'accent' : '' }, each.waits ? 'waits' : 'holds') : '', class: 'short' },
-    { title: 'For', cell: each => since(each.since), class: 'num' }
+    { title: 'Duration', cell: each => since(each.since), class: 'num' }
   ], each => each.znode);
   const chain = el('div');
   const nothing = el('p', { class: 'quiet' });
-  const end = el('button', { class: 'danger', onclick: () => confirmed('End this session?', 'The client loses its locks, its leadership and its ephemeral znodes at once. If it cannot be reached, it may act as their holder for up to its session timeout, beside the next one: stop its process first.', 'End the session', () => post('end-session', { id })) }, 'End this session…');
+  const end = el('button', { class: 'danger', onclick: () => confirmed('End this session?', 'The client loses its locks, its leadership and its ephemeral znodes at once. If it is unreachable, it may keep acting as the holder for up to its session timeout, at the same time as the next holder. Stop its process first.', 'End the session', () => post('end-session', { id })) }, 'End this session…');
   panel(id, link(name, { ...chosen, id: undefined }), nothing, owned, chain, me().writable && me().user && el('p', {}, end));
   return data => {
     owned.update(data.owned ?? []);
     owned.hidden = !data.owned?.length;
     nothing.textContent = '';
     if (data.error) return chain.replaceChildren(el('p', { class: 'alarm' }, data.error));
-    nothing.textContent = (!data.total ? 'It owns no ephemeral znode: it holds nothing and waits for nothing.'
-      : data.owned.length < data.total ? data.owned.length + ' of ' + count(data.total, 'ephemeral znode', 'ephemeral znodes') + ' shown.' : '') + (data.partial ? ' What it holds and waits for is not all known: ' + data.partial + '.' : '');
+    nothing.textContent = (!data.total ? 'This session owns no ephemeral znodes, so it holds no locks and waits for none.'
+      : data.owned.length < data.total ? data.owned.length + ' of ' + count(data.total, 'ephemeral znode', 'ephemeral znodes') + ' shown.' : '') + (data.partial ? ' This list may be incomplete: ' + data.partial + '.' : '');
     const problems = new Map(data.owned.flatMap(each => (each.problems ?? []).map(problem => [problem.text, each.path])));
     chain.replaceChildren(...[...problems].map(([text, path]) => el('p', { class: 'alarm' }, path + ': ' + text)),
-      ...data.chain.length ? [el('h2', {}, data.cycle ? 'A cycle: they wait for each other for ever' : 'Whom it waits for')] : [],
+      ...data.chain.length ? [el('h2', {}, data.cycle ? 'Deadlock: these sessions wait for each other' : 'What it waits for')] : [],
       ...data.chain.map(wait => el('p', { class: data.cycle ? 'alarm' : '' }, wait.waiter === data.id ? 'It' : wait.waiter, ' waits for ', label(wait.path, link('locks', { path: wait.path }), ','), ' which ',
         label(wait.holder || wait.session, link(name, { id: wait.session })), ' holds')));
   };

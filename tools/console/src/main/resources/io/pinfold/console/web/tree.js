@@ -21,12 +21,12 @@ export default {
   open(section) {
     const where = el('span', { class: 'path' });
     const sum = el('span', { class: 'sum' });
-    const find = el('input', { type: 'search', placeholder: 'Find below this path', 'aria-label': 'Find below this path', onkeydown: event => event.key === 'Enter' && search(), oninput: () => find.value || stop() });
+    const find = el('input', { type: 'search', placeholder: 'Search below this path', 'aria-label': 'Search below this path', onkeydown: event => event.key === 'Enter' && search(), oninput: () => find.value || stop() });
     const list = table([
       { title: 'Name', cell: row => row.name ? row.children ? label(row.name + '/', link(name, { path: child(path, row.name) })) : label(row.name, link(name, { path, node: child(path, row.name) })) : el('span', { class: 'quiet' }, 'not readable') },
       { title: 'Children', cell: row => row.children ? row.children.toLocaleString('en') : '', class: 'num' },
       { title: 'Bytes', cell: row => row.bytes ? row.bytes.toLocaleString('en') : '', class: 'num wide' },
-      { title: 'Changed', cell: row => row.modified ? since(row.modified) : '', class: 'num' }
+      { title: 'Modified', cell: row => row.modified ? since(row.modified) : '', class: 'num' }
     ], row => row.name || 'hidden ' + row.number, row => row.name && open(row));
     const before = el('div');
     const after = el('div');
@@ -58,10 +58,10 @@ export default {
       stop();
       abort = new AbortController();
       scroll.hidden = true;
-      found.replaceChildren(el('p', { class: 'quiet' }, 'Looking through everything below ' + path + ' … ', el('button', { onclick: stop }, 'Stop')));
+      found.replaceChildren(el('p', { class: 'quiet' }, 'Searching below ' + path + ' … ', el('button', { onclick: stop }, 'Stop')));
       try {
         const { paths, partial } = await get('find?' + new URLSearchParams({ path, text: find.value }), abort.signal);
-        found.replaceChildren(el('p', { class: 'quiet' }, count(paths.length, 'znode', 'znodes') + ' with this in the name' + (partial ? '. Not all: ' + partial : '')), ...paths.map(each => el('p', { class: 'path', onclick: event => event.target.closest('a') && stop() }, label(each, link(name, { path: each })))));
+        found.replaceChildren(el('p', { class: 'quiet' }, count(paths.length, 'znode', 'znodes') + ' found' + (partial ? '. The list is incomplete: ' + partial : '')), ...paths.map(each => el('p', { class: 'path', onclick: event => event.target.closest('a') && stop() }, label(each, link(name, { path: each })))));
       } catch (failure) {
         if (failure.name !== 'AbortError') found.replaceChildren(el('p', { class: 'alarm' }, failure.message));
       }
@@ -96,7 +96,7 @@ export default {
         data.rows.forEach((row, i) => { row.number = data.from + i; });
         list.update(data.rows, parts(shown).at(-1));
         list.hidden = !data.rows.length;
-        sum.textContent = data.total ? count(data.total, 'child', 'children') : 'no children';
+        sum.textContent = data.total ? count(data.total, 'child', 'children') + (data.order === 'creation' ? ', oldest first' : '') : 'no children';
       }
     };
   }
@@ -122,7 +122,7 @@ function detail(path, directory) {
 
   const show = data => {
     if (data.text === undefined && data.hex === undefined) {
-      value.replaceChildren(el('p', { class: 'quiet' }, data.bytes ? count(data.bytes, 'byte', 'bytes') + '. Log in to see values.' : 'It has no value.'));
+      value.replaceChildren(el('p', { class: 'quiet' }, data.bytes ? count(data.bytes, 'byte', 'bytes') + '. Log in to see values.' : 'The znode has no value.'));
       return;
     }
     const text = data.text ?? data.hex;
@@ -162,7 +162,7 @@ function detail(path, directory) {
   const change = el('button', { onclick: edit }, 'Edit');
   // Only text that is shown as a whole can be edited.
   const allow = () => {
-    const obstacle = last.text === undefined ? 'It is no text.' : last.isWhole ? '' : 'It is too long to be edited here.';
+    const obstacle = last.text === undefined ? 'The value is not text.' : last.isWhole ? '' : 'The value is too long to edit here.';
     change.disabled = isEdited || obstacle !== '';
     change.title = obstacle;
   };
@@ -186,7 +186,7 @@ function detail(path, directory) {
       return;
     }
     const isFirst = !last;
-    if (isEdited && data.mzxid !== last.mzxid) warning.textContent = 'Somebody changed the value meanwhile, so yours cannot be saved. Copy it, cancel, and edit the new one.';
+    if (isEdited && data.mzxid !== last.mzxid) warning.textContent = 'The value was changed in the meantime, so yours cannot be saved. Copy it, cancel, and edit the new one.';
     last = data;
     if (!isEdited) show(data);
     if (isFirst && me().writable && me().user && path !== '/') {
@@ -194,9 +194,9 @@ function detail(path, directory) {
     }
     allow();
     const rows = {
-      Version: data.version, Size: count(data.bytes, 'byte', 'bytes'), Created: data.created ? new Date(data.created).toLocaleString() : 'with the server', Changed: data.modified ? new Date(data.modified).toLocaleString() : '',
-      'Access list': data.acl.join(', '), Session: data.session && el('a', { href: link('sessions', { id: data.session }), class: 'mono' }, data.session),
-      'Watched by': data.watchers.join(', ') + (data.hasMoreWatchers ? ' and others' : ''), 'Created by': data.czxid, 'Changed by': data.mzxid, 'Children changed by': data.pzxid
+      Version: data.version, Size: count(data.bytes, 'byte', 'bytes'), Created: data.created ? new Date(data.created).toLocaleString() : 'with the server', Modified: data.modified ? new Date(data.modified).toLocaleString() : '',
+      ACL: data.acl.join(', '), Session: data.session && el('a', { href: link('sessions', { id: data.session }), class: 'mono' }, data.session),
+      'Watched by': data.watchers.join(', ') + (data.hasMoreWatchers ? ' and others' : ''), czxid: data.czxid, mzxid: data.mzxid, pzxid: data.pzxid
     };
     facts.replaceChildren(...Object.entries(rows).filter(([, fact]) => fact !== '').flatMap(([title, fact]) => [el('dt', {}, title), el('dd', {}, fact instanceof Node ? fact : String(fact))]));
   };

@@ -8,6 +8,7 @@ import io.pinfold.console.history.Event.Kind;
 import io.pinfold.console.history.Event.Lane;
 import io.pinfold.console.history.History.Span;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,8 +16,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.Random;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the file keeps, and what its faults cost. */
 class HistoryTest {
@@ -122,7 +126,7 @@ class HistoryTest {
         history.save().join();
 
         assertEquals(size, Files.size(file()));
-        assertTrue(size < 400_000, () -> size + " bytes");
+        assertTrue(size < 480_000, () -> size + " bytes");
         assertEquals(history.events(Lane.MEMBERS), open().events(Lane.MEMBERS));
         assertEquals(NOON + 9_999, open().events(Lane.MEMBERS).get(0).atMillis());
         assertEquals(List.of(FAILURE), open().events(Lane.LEADER));
@@ -165,7 +169,7 @@ class HistoryTest {
 
         assertEquals(bytes.length, Files.size(file()));
         assertEquals(
-                131, known(open(), Span.HOUR, Measure.SESSIONS, NOON + HOUR - 1).size());
+                93, known(open(), Span.HOUR, Measure.SESSIONS, NOON + HOUR - 1).size());
     }
 
     @Test
@@ -182,9 +186,35 @@ class HistoryTest {
         assertEquals(List.of(FAILURE), open().events(Lane.LEADER));
     }
 
+    /** Version 0.2.0 wrote the file, with the content of {@link #saveAnHour} and a change of the settings. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void fileOfFormat1IsConverted(boolean isHeaderDamaged) throws IOException {
+        try (InputStream in = new GZIPInputStream(HistoryTest.class.getResourceAsStream("format-1.gz"))) {
+            byte[] bytes = in.readAllBytes();
+            bytes[5] = (byte) (isHeaderDamaged ? 1 : 0);
+            Files.write(file(), bytes);
+        }
+        History converted = open();
+        converted.add(NOON + HOUR - 1, new Point().add(Measure.HEAP, 42));
+        converted.save().join();
+
+        History history = open();
+
+        assertEquals("", history.problem());
+        assertEquals(
+                360,
+                known(history, Span.HOUR, Measure.UNREACHABLE, NOON + HOUR - 1).size());
+        assertEquals(List.of(179.0, 359.0), known(history, Span.WEEK, Measure.SESSIONS, NOON + HOUR));
+        assertEquals(List.of(42.0), known(history, Span.HOUR, Measure.HEAP, NOON + HOUR - 1));
+        assertEquals(List.of(FAILURE), history.events(Lane.LEADER));
+        assertEquals(
+                "tickTime changed", history.events(Lane.CONFIGURATION).get(0).detail());
+    }
+
     @Test
     void fileOfAnotherFormatIsLeftAlone() throws IOException {
-        new SlotFile(file(), 2, 1_000, Runnable::run).save().join();
+        new SlotFile(file(), 3, 1_000, 0, Runnable::run).save().join();
         byte[] before = Files.readAllBytes(file());
 
         History history = open();
@@ -192,7 +222,7 @@ class HistoryTest {
         history.save().join();
 
         assertArrayEquals(before, Files.readAllBytes(file()));
-        assertTrue(history.problem().contains("format 2"), history.problem());
+        assertTrue(history.problem().contains("format 3"), history.problem());
         assertEquals(List.of(FAILURE), history.events(Lane.LEADER));
     }
 

@@ -4,15 +4,23 @@ import static io.pinfold.server.consensus.ReplicaStatus.Succession.ELECTION;
 import static io.pinfold.server.consensus.ReplicaStatus.Succession.HAND_OVER;
 import static io.pinfold.server.consensus.ReplicaStatus.Succession.UNKNOWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.console.history.Event.Lane;
+import io.pinfold.console.monitor.Alarm;
+import io.pinfold.console.monitor.AlarmKind;
+import io.pinfold.console.monitor.Health;
+import io.pinfold.console.monitor.RecipeTotals;
+import io.pinfold.console.monitor.Visibility;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ReplicaStatus.Succession;
 import io.pinfold.server.engine.LeaderPeriod;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
@@ -41,6 +49,24 @@ class RecordedEventsTest {
         history.events(lane).forEach(event -> sentences.add(event.sentence()));
         Collections.reverse(sentences);
         return sentences;
+    }
+
+    @Test
+    void alarmsAreRecordedWithoutPathsAndNotClearedByAMemberThatHasNotChecked() {
+        RecipeTotals totals = new RecipeTotals(0, 0, 0, 0, 0, 0, 0, 0);
+        Alarm deadlock =
+                new Alarm(AlarmKind.DEADLOCK, "/secret", Instant.EPOCH, "A.", "B.", Set.of(), Visibility.PUBLIC);
+        Health degraded = new Health(List.of(deadlock), List.of(), List.of(), totals);
+        new AlarmEvents(history).update(degraded, 1, new Point());
+
+        AlarmEvents restarted = new AlarmEvents(history);
+        Point unknown = new Point();
+        restarted.update(Health.unknown("It has just started."), 2, unknown);
+        restarted.update(degraded, 3, new Point());
+        restarted.update(new Health(List.of(), List.of(), List.of(), totals), 4, new Point());
+
+        assertEquals(List.of("Alarm raised: deadlock", "Alarm cleared: deadlock"), sentences(Lane.ALARMS));
+        assertTrue(unknown.get(Measure.ALARMS).isEmpty());
     }
 
     @Test
@@ -91,7 +117,7 @@ class RecordedEventsTest {
 
         assertEquals(
                 List.of(
-                        "Member 1 started with another configuration: version 1.1 instead of 1.0, new added, old removed,"
+                        "Member 1 started with a different configuration: version 1.1 instead of 1.0, new added, old removed,"
                                 + " tickTime changed"),
                 sentences(Lane.CONFIGURATION));
     }
@@ -100,7 +126,7 @@ class RecordedEventsTest {
         List<ClusterMember> all = Arrays.stream(members)
                 .mapToObj(id -> new ClusterMember(id, 0, false, "host-" + id, 1, 2, ""))
                 .toList();
-        return new Reading(0, 0, true, 1, List.of(), all, linked, 0, 0, 0, new Histogram(1));
+        return new Reading(0, 0, true, 1, List.of(), all, linked, 0, 0, 0, 0, new Histogram(1));
     }
 
     @Test

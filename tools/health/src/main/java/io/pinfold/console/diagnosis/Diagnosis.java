@@ -7,10 +7,13 @@ import io.pinfold.evidence.Verdict;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What was found at a path. Immutable.
@@ -31,6 +34,8 @@ public record Diagnosis(
         List<Participant> seats,
         List<String> faults,
         List<String> gaps) {
+    static final String OLDEST_ITEM = "oldest since";
+
     /** {@return good only if everything was found out, and nothing is wrong} */
     public Verdict judgement() {
         String check = "the path";
@@ -62,21 +67,40 @@ public record Diagnosis(
     /** {@return the same with what is wrong, or unknown, because holders wait at other paths} */
     public Diagnosis with(WaitGraph graph) {
         WaitGraph.Chain chain = graph.follow(wait -> wait.path().equals(path));
-        List<String> allFaults = new ArrayList<>(faults);
-        List<String> allGaps = new ArrayList<>(gaps);
-        if (chain.isCycle()) {
-            allFaults.add(chain.problem().text());
-        } else {
-            graph.gaps().forEach(gap -> allGaps.add("a deadlock with other locks cannot be ruled out: " + gap));
-        }
-        return new Diagnosis(path, kind, verdict, facts, seats, allFaults, allGaps);
+        return chain.isCycle()
+                ? with(List.of(chain.problem().text()), List.of())
+                : with(
+                        List.of(),
+                        graph.gaps().stream()
+                                .map(gap -> "a deadlock with other locks cannot be ruled out: " + gap)
+                                .toList());
     }
 
-    /** {@return the same with more that is wrong} */
-    public Diagnosis withFaults(List<String> more) {
-        List<String> allFaults = new ArrayList<>(faults);
-        allFaults.addAll(more);
-        return new Diagnosis(path, kind, verdict, facts, seats, allFaults, gaps);
+    /** {@return a copy with further faults and gaps} */
+    public Diagnosis with(List<String> moreFaults, List<String> moreGaps) {
+        return new Diagnosis(
+                path,
+                kind,
+                verdict,
+                facts,
+                seats,
+                Stream.concat(faults.stream(), moreFaults.stream()).toList(),
+                Stream.concat(gaps.stream(), moreGaps.stream()).toList());
+    }
+
+    /** {@return whether a deadlock is among the faults} */
+    public boolean hasDeadlock() {
+        return faults.stream().anyMatch(fault -> fault.startsWith(WaitGraph.Chain.DEADLOCK));
+    }
+
+    /** {@return when the first waiter arrived, or the oldest item was put; empty if nothing waits here} */
+    public Optional<Instant> waitingSince() {
+        return Optional.ofNullable(facts.get(OLDEST_ITEM))
+                .map(Instant::parse)
+                .or(() -> seats.stream()
+                        .filter(Participant::waits)
+                        .map(Participant::since)
+                        .min(Comparator.naturalOrder()));
     }
 
     /** {@return the same with another fact} */

@@ -27,7 +27,7 @@ public record Participant(String role, String who, long token, Instant since, lo
                 place.since(),
                 place.sessionId(),
                 place.path(),
-                place.revocationRequested() ? "was asked to give it back" : program(place.name()));
+                place.revocationRequested() ? "revocation requested" : program(place.name()));
     }
 
     static Participant of(String role, String who, Place place, String note) {

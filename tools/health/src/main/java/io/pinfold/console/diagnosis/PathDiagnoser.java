@@ -6,6 +6,7 @@ import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.Children;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.console.diagnosis.RecipeLayout.Marker;
 import io.pinfold.framework.Place;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.locks.DistributedReadWriteLock;
@@ -59,7 +60,8 @@ public final class PathDiagnoser {
     public static Diagnosis examineAlone(PinfoldClient client, String path) {
         Optional<Stat> there = client.exists(path);
         boolean place = there.isPresent() && there.get().ephemeralOwner() != 0;
-        return new PathDiagnoser(client, place ? ZnodePath.parent(path) : path).examine();
+        String recipe = RecipeLayout.recipeOf(new ClientTree(client), place ? ZnodePath.parent(path) : path);
+        return new PathDiagnoser(client, recipe).examine();
     }
 
     private Diagnosis examine() {
@@ -68,26 +70,26 @@ public final class PathDiagnoser {
             while (!"/".equals(there) && client.exists(there).isEmpty()) {
                 there = ZnodePath.parent(there);
             }
-            faults.add("there is no such path; " + there + " is there");
+            faults.add("the path does not exist; its nearest existing ancestor is " + there);
             return answer("nothing", "nobody holds or waits");
         }
         Children children = client.childrenWithStat(path);
         Set<String> names = new TreeSet<>(children.names());
-        Set<RecipeKind> kinds = RecipeKind.of(names);
-        if (kinds.contains(RecipeKind.SEMAPHORE)) {
-            return semaphore();
+        Set<RecipeKind> kinds = RecipeLayout.kindsOf(names);
+        ClientTree tree = new ClientTree(client);
+        boolean isQueue = names.contains(RecipeLayout.ITEMS) && RecipeLayout.isQueue(tree, path);
+        boolean isSemaphore = names.contains(RecipeLayout.LEASES) && RecipeLayout.isSemaphore(tree, path);
+        if (kinds.size() + (isQueue ? 1 : 0) + (isSemaphore ? 1 : 0) > 1) {
+            faults.add("different recipes use this path, and they do not exclude each other");
         }
-        if (kinds.contains(RecipeKind.QUEUE)) {
-            return queue();
+        if (isQueue || isSemaphore) {
+            return isQueue ? queue() : semaphore();
         }
         return kinds.isEmpty() ? others(names) : places(kinds, names);
     }
 
     /** A lock, a read-write lock, an election, or several of them by mistake. */
     private Diagnosis places(Set<RecipeKind> kinds, Set<String> names) {
-        if (kinds.size() > 1) {
-            faults.add("different recipes use this path; they do not keep each other out");
-        }
         String verdict = "";
         for (RecipeKind kind : kinds) {
             verdict = switch (kind) {
@@ -108,7 +110,7 @@ public final class PathDiagnoser {
         long kazoos =
                 seats.stream().filter(seat -> seat.path().contains(KAZOOS_LOCK)).count();
         if (kazoos > 0 && kazoos < seats.size()) {
-            gaps.add("a program with kazoo may hold the lock, too: its Lock waits for other clients only with"
+            gaps.add("a kazoo client may also hold the lock, because kazoo's Lock waits for other clients only with"
                     + " extra_lock_patterns=[\"lock-\"]");
         }
         return view.isFree() ? "free" : "held, " + counted(view.waiters().size(), "waiter", "waiters");
@@ -132,7 +134,7 @@ public final class PathDiagnoser {
 
     private String election() {
         List<Place> places =
-                Place.readAll(client, path, RecipeKind.ELECTION.places().get(0)).join();
+                Place.readAll(client, path, Marker.CANDIDATE.names()).join();
         for (int i = 0; i < places.size(); i++) {
             String[] says = places.get(i).text().split("\0", -1);
             String metadata = says.length == 3 ? says[2] : "";
@@ -150,11 +152,10 @@ public final class PathDiagnoser {
         int given = view.permits().size();
         if (view.size() == 0) {
             faults.add(
-                    "nobody stored how many permits there are: processes may count on different numbers, as those with"
-                            + " Curator's semaphore do");
+                    "the number of permits is not stored, so processes may assume different sizes, as Curator's semaphore allows");
         } else if (view.free() < 0) {
-            faults.add(given + " permits are out of " + view.size() + ": the semaphore was made smaller, or processes"
-                    + " count on different numbers");
+            faults.add(given + " permits are held, but the size is " + view.size()
+                    + ": the semaphore was shrunk, or processes assume different sizes");
         }
         facts.put("size", String.valueOf(view.size()));
         return answer(
@@ -189,13 +190,14 @@ public final class PathDiagnoser {
             gaps.add(
                     "nothing was examined: name the path of a lock, an election, a semaphore, a queue or a group, such as "
                             + ZnodePath.child(path, names.iterator().next()));
-            return answer("znode", "no recipe's, as far as its children tell");
+            return answer("znode", "not used by a known recipe");
         }
         if (seats.isEmpty()) {
             return answer("znode", "nobody is here");
         }
         if (orphans > 0) {
-            faults.add(counted(orphans, "znode here belongs", "znodes here belong") + " to no session, and will stay");
+            faults.add(counted(orphans, "znode here belongs", "znodes here belong")
+                    + " to no session and will never expire");
         }
         return answer("group", counted(seats.size(), "member", "members"));
     }
@@ -205,7 +207,8 @@ public final class PathDiagnoser {
         boolean isFirst = true;
         for (String name : names) {
             String znode = ZnodePath.child(path, name);
-            if (kinds.stream().noneMatch(kind -> kind.isPlace(name))) {
+            Marker marker = Marker.of(name);
+            if (marker == null || !kinds.contains(marker.kind())) {
                 strangers.add(name);
             } else if (isNoPlace(znode)) {
                 strangers.add(name);
@@ -216,7 +219,7 @@ public final class PathDiagnoser {
             }
         }
         if (!strangers.isEmpty()) {
-            faults.add(counted(strangers.size(), "child is", "children are") + " nobody's place, and ignored: "
+            faults.add(counted(strangers.size(), "child is", "children are") + " not part of the recipe and ignored: "
                     + String.join(", ", strangers.subList(0, Math.min(strangers.size(), STRANGERS_NAMED))));
         }
     }
@@ -233,13 +236,14 @@ public final class PathDiagnoser {
         for (Participant participant : seats) {
             if (participant.isOrphan()) {
                 faults.add("orphan: " + participant.path()
-                        + " belongs to no session, and keeps its place until it is deleted");
+                        + " belongs to no session, so it keeps its position until it is deleted");
             }
         }
         return new Diagnosis(path, kind, verdict, facts, seats, faults, gaps);
     }
 
-    static String counted(int count, String one, String many) {
+    /** {@return a number with its noun, such as {@code no waiters} or {@code 1 waiter}} */
+    public static String counted(int count, String one, String many) {
         return count == 0 ? "no " + many : count + " " + (count == 1 ? one : many);
     }
 }

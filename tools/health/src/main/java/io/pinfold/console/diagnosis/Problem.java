@@ -17,8 +17,8 @@ public record Problem(String name, String cause, String remedy) {
     public static Problem persistentPlace(String znode) {
         return new Problem(
                 "persistent znode",
-                znode + " is named like a place, but belongs to no session: Pinfold's clients ignore it, and those of"
-                        + " Curator wait behind it for ever",
+                znode + " is named like a lock node but is persistent: Pinfold clients ignore it, and Curator clients"
+                        + " wait behind it forever",
                 "delete it, unless it is the path of another recipe");
     }
 
@@ -27,8 +27,8 @@ public record Problem(String name, String cause, String remedy) {
         return new Problem(
                 "may wait for itself",
                 (waiter.who().isEmpty() ? "session " + waiter.sessionText() : waiter.who())
-                        + " holds a place here and waits for another one; a thread that does both waits for itself for ever",
-                "let it release the first one, or use asJavaLock(), which is reentrant");
+                        + " both holds and waits at this path; a thread that does both blocks itself forever",
+                "release the first lease before acquiring another, or use asJavaLock(), which is reentrant");
     }
 
     /** {@return the problem of a holder whose client has not been heard for more than half of its session timeout} */
@@ -36,7 +36,7 @@ public record Problem(String name, String cause, String remedy) {
         return new Problem(
                 "holder silent",
                 "the holder " + holder.title() + " has been silent for " + silentMillis / 1000
-                        + " s: its process is paused, has crashed, or is cut off",
+                        + " s: its process is paused, has crashed, or is disconnected",
                 "resume that process; if it is gone, end its session in the console, or wait until the session expires");
     }
 

@@ -28,20 +28,19 @@ record QueueDiagnoser(
                         claim.fencingToken(),
                         claim.since(),
                         claim.sessionId(),
-                        path + "/claims/" + claim.itemId(),
+                        path + "/" + RecipeLayout.CLAIMS + "/" + claim.itemId(),
                         claim.itemId())));
         facts.put("items", String.valueOf(view.size()));
         facts.put("delayed", String.valueOf(view.delayed()));
         facts.put("dead letters", String.valueOf(view.deadLetters()));
-        view.oldest().ifPresent(oldest -> facts.put("oldest since", String.valueOf(oldest)));
+        view.oldest().ifPresent(oldest -> facts.put(Diagnosis.OLDEST_ITEM, String.valueOf(oldest)));
         if (view.isPaused()) {
-            faults.add("it is paused: nobody takes items until somebody resumes it");
+            faults.add("the queue is paused: consumers receive no items until it is resumed");
         } else if (view.size() > view.delayed() && view.claims().isEmpty()) {
-            faults.add("items are due and nobody has claimed one: no consumer runs, or none has come to it yet");
+            faults.add("items are due but none is claimed: no consumer is running, or none has claimed one yet");
         }
         if (view.deadLetters() > 0) {
-            faults.add(PathDiagnoser.counted(view.deadLetters(), "item was", "items were")
-                    + " given up, see its dead letters");
+            faults.add(PathDiagnoser.counted(view.deadLetters(), "item is", "items are") + " in the dead-letter queue");
         }
         return new Diagnosis(
                 path,

@@ -52,11 +52,13 @@ public final class WaitGraph {
      * @param isCycle whether they may wait for each other for ever
      */
     public record Chain(List<Link> links, boolean isCycle) {
+        static final String DEADLOCK = "deadlock, if the same threads hold and wait: ";
+
         private static final int MOST_NAMED = 10;
 
         /** {@return the cycle, and what to do about it} */
         public Problem problem() {
-            StringBuilder text = new StringBuilder("deadlock, if the same threads hold and wait: ");
+            StringBuilder text = new StringBuilder(DEADLOCK);
             for (Link link : links.subList(0, Math.min(links.size(), MOST_NAMED))) {
                 text.append(link.waiting.waiter.title())
                         .append(" waits for ")
@@ -149,6 +151,16 @@ public final class WaitGraph {
             }
         }
         return cycles;
+    }
+
+    /** {@return the waits that cannot end; a deadlock through a semaphore consists of more than one chain of them} */
+    List<Wait> blocked() {
+        List<Wait> blocked = new ArrayList<>();
+        for (Function<Participant, Object> identity : IDENTITIES) {
+            Set<Object> stuck = stuck(byWaiter(identity), identity);
+            waits.stream().filter(wait -> wait.needs(stuck, identity)).forEach(blocked::add);
+        }
+        return blocked;
     }
 
     private Map<Object, List<Wait>> byWaiter(Function<Participant, Object> identity) {

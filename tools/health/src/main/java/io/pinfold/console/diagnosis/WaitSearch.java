@@ -6,6 +6,7 @@ import io.pinfold.ZnodePath;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.Children;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.console.diagnosis.RecipeLayout.Marker;
 import io.pinfold.console.diagnosis.WaitGraph.Chain;
 import io.pinfold.console.diagnosis.WaitGraph.Wait;
 import io.pinfold.framework.Failures;
@@ -17,15 +18,16 @@ import io.pinfold.locks.ReadWritePlace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 
 /**
  * Finds out who waits for whom with the rights of a client, which has to look at the whole tree. Sends many requests at once, and stops
@@ -34,15 +36,15 @@ import java.util.concurrent.ExecutionException;
 final class WaitSearch {
     private static final int PAGE = 1_000;
     private static final int MOST_ATTEMPTS = 3;
-    /** In these, somebody who waits does nothing else. */
-    private static final Set<RecipeKind> BLOCKING =
-            EnumSet.of(RecipeKind.LOCK, RecipeKind.READ_WRITE_LOCK, RecipeKind.SEMAPHORE);
+
+    private record Contended(String path, RecipeKind kind) {}
 
     private final PinfoldClient client;
     private final int mostRead;
     private final WaitGraph graph = new WaitGraph();
     private final Deque<String> unseen = new ArrayDeque<>();
     private int read;
+    private boolean isCutShort;
     private int hidden;
     private String firstHidden = "";
 
@@ -65,11 +67,9 @@ final class WaitSearch {
                 return search.graph;
             }
             WaitSearch again = new WaitSearch(client, mostRead);
-            Map<String, RecipeKind> kinds = new HashMap<>();
-            chain.links()
-                    .forEach(link ->
-                            kinds.put(link.waiting().path(), link.waiting().kind()));
-            again.readWaits(kinds);
+            again.readWaits(search.graph.blocked().stream()
+                    .map(wait -> new Contended(wait.path(), wait.kind()))
+                    .collect(Collectors.toSet()));
             if (again.graph.follow(wait -> wait.path().equals(path)).isCycle()) {
                 return again.graph;
             }
@@ -88,12 +88,12 @@ final class WaitSearch {
                 listings.put(path, client.async().children(path, null));
             }
             read += listings.size();
-            Map<String, RecipeKind> contended = new LinkedHashMap<>();
+            Set<Contended> contended = new LinkedHashSet<>();
             listings.forEach((path, listing) ->
                     answer(path, listing).ifPresent(children -> visit(path, children.names(), contended)));
             readWaits(contended);
         }
-        if (!unseen.isEmpty()) {
+        if (isCutShort || !unseen.isEmpty()) {
             graph.addGap("the tree has more than the " + mostRead + " znodes that are searched");
         }
         if (hidden > 0) {
@@ -101,26 +101,37 @@ final class WaitSearch {
         }
     }
 
-    private void visit(String path, List<String> names, Map<String, RecipeKind> contended) {
-        Set<RecipeKind> kinds = RecipeKind.of(names);
-        for (RecipeKind kind : kinds) {
-            if (BLOCKING.contains(kind)
-                    && (kind == RecipeKind.SEMAPHORE
-                            || names.stream().filter(kind::isPlace).count() > 1)) {
-                contended.put(path, kind);
+    private void visit(String path, List<String> names, Set<Contended> contended) {
+        List<Marker> markers =
+                names.stream().map(Marker::of).filter(Objects::nonNull).toList();
+        String recipe = markers.contains(Marker.LOCK) ? RecipeLayout.recipeOf(new ClientTree(client), path) : path;
+        if (!recipe.equals(path)) {
+            contended.add(new Contended(recipe, RecipeKind.SEMAPHORE));
+        } else {
+            for (RecipeKind kind : RecipeLayout.kindsOf(names)) {
+                if (kind.isBlocking()
+                        && markers.stream()
+                                        .filter(marker -> marker.kind() == kind)
+                                        .count()
+                                > 1) {
+                    contended.add(new Contended(path, kind));
+                }
             }
         }
-        if (!kinds.contains(RecipeKind.SEMAPHORE) && !kinds.contains(RecipeKind.QUEUE)) {
-            names.stream()
-                    .filter(name -> kinds.stream().noneMatch(kind -> kind.isPlace(name)))
-                    .forEach(name -> unseen.add(ZnodePath.child(path, name)));
+        for (String name : names) {
+            if (!RecipeLayout.isGenerated(name)) {
+                isCutShort |= unseen.size() >= mostRead;
+                if (unseen.size() < mostRead) {
+                    unseen.add(ZnodePath.child(path, name));
+                }
+            }
         }
     }
 
-    private void readWaits(Map<String, RecipeKind> recipes) {
-        Map<String, CompletableFuture<List<Wait>>> answers = new LinkedHashMap<>();
-        recipes.forEach((path, kind) -> answers.put(path, waits(path, kind)));
-        answers.forEach((path, answer) -> answer(path, answer).ifPresent(waits -> {
+    private void readWaits(Set<Contended> recipes) {
+        Map<Contended, CompletableFuture<List<Wait>>> answers = new LinkedHashMap<>();
+        recipes.forEach(recipe -> answers.put(recipe, waits(recipe.path, recipe.kind)));
+        answers.forEach((recipe, answer) -> answer(recipe.path, answer).ifPresent(waits -> {
             read += waits.size();
             waits.forEach(graph::add);
         }));

@@ -12,12 +12,12 @@ import java.util.function.Predicate;
  * A condition that needs an operator. Immutable.
  *
  * @param kind which condition
- * @param subject a path, or a member such as {@code member 3}; empty for the whole ensemble, and for a path that is hidden
+ * @param subject a path, a member such as {@code member 3}, or {@code ensemble}; empty for a path that is hidden
  * @param since when the condition began or, if nothing records that, when this member first saw it
  * @param cause what is the matter, in whole sentences
  * @param nextStep what to do, in whole sentences
- * @param sessions those that are part of a deadlock, or hold what others wait for
- * @param acls the access control lists of all znodes that it reveals
+ * @param sessions those that are part of a deadlock, or silent
+ * @param visibility who may see its subject and its cause
  */
 public record Alarm(
         AlarmKind kind,
@@ -26,7 +26,7 @@ public record Alarm(
         String cause,
         String nextStep,
         Set<Long> sessions,
-        Set<List<Acl>> acls) {
+        Visibility visibility) {
     static final int LONGEST_SUBJECT = 500;
     /** The subject of the alarm that stands for all those of a kind that are not listed. */
     static final String OTHER_PATHS = "other paths";
@@ -56,7 +56,7 @@ public record Alarm(
 
     /** {@return an alarm that reveals no znode, from two parts of sentences} */
     static Alarm of(AlarmKind kind, String subject, Instant since, String cause, String nextStep) {
-        return new Alarm(kind, subject, since, sentence(cause), sentence(nextStep), Set.of(), Set.of());
+        return new Alarm(kind, subject, since, sentence(cause), sentence(nextStep), Set.of(), Visibility.PUBLIC);
     }
 
     static Alarm of(AlarmKind kind, String path, Instant since, Problem problem) {
@@ -64,7 +64,7 @@ public record Alarm(
     }
 
     private static String sentence(String part) {
-        return Character.toUpperCase(part.charAt(0)) + part.substring(1) + ".";
+        return Character.toUpperCase(part.charAt(0)) + part.substring(1) + (part.endsWith(".") ? "" : ".");
     }
 
     static boolean isWithin(String path, String top) {
@@ -76,23 +76,23 @@ public record Alarm(
         return kind + " " + subject;
     }
 
-    Alarm revealing(Set<Long> ofSessions, Set<List<Acl>> ofZnodes) {
-        return new Alarm(kind, subject, since, cause, nextStep, Set.copyOf(ofSessions), Set.copyOf(ofZnodes));
+    Alarm revealing(Set<Long> ofSessions, Visibility ofZnodes) {
+        return new Alarm(kind, subject, since, cause, nextStep, Set.copyOf(ofSessions), ofZnodes);
     }
 
     Alarm withSince(Instant other) {
-        return new Alarm(kind, subject, other, cause, nextStep, sessions, acls);
+        return new Alarm(kind, subject, other, cause, nextStep, sessions, visibility);
     }
 
     /** {@return this alarm, or only its kind and its time if it reveals a znode that the reader may not read} */
     Alarm visibleTo(Predicate<List<Acl>> mayRead) {
-        return acls.stream().allMatch(mayRead)
+        return visibility.allows(mayRead)
                 ? this
                 : of(
                         kind,
                         "",
                         since,
-                        "it concerns a path that not everybody may read",
-                        "log in to the console as a user who may read it, or search the log of a member for alarm-raised");
+                        "the alarm is for a path that is not readable by everyone",
+                        "log in to the console as a user who may read it, or search a member's log for alarm-raised");
     }
 }

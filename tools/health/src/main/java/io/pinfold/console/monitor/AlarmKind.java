@@ -8,6 +8,8 @@ public enum AlarmKind {
     MEMBER_DOWN,
     MEMBER_BEHIND,
     DISK_NEARLY_FULL,
+    DATA_NEARLY_FULL,
+    LIMIT_REACHED,
     CERTIFICATE_EXPIRES,
     CLOCK_OFF,
     DEADLOCK,
@@ -19,7 +21,7 @@ public enum AlarmKind {
 
     /** {@return whether the clients of a member cannot go on, or will not for long, unless an operator acts} */
     public boolean isCritical() {
-        return this == NO_QUORUM || this == DISK_NEARLY_FULL;
+        return this == NO_QUORUM || this == DISK_NEARLY_FULL || this == DATA_NEARLY_FULL;
     }
 
     /** {@return whether it is about the servers, and not about what applications do with them} */

@@ -1,10 +1,11 @@
 package io.pinfold.console.monitor;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.pinfold.Acl;
-import io.pinfold.ZnodePath;
 import io.pinfold.console.diagnosis.Participant;
+import io.pinfold.console.diagnosis.RecipeLayout;
 import io.pinfold.server.tree.Znode;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 
@@ -19,13 +20,18 @@ import java.util.List;
  * @param acl who may read that
  */
 public record ContenderInfo(String name, String owner, long sessionId, long token, long sinceMillis, List<Acl> acl) {
-    private static final int LONGEST = 200;
+    private static final int MAX_OWNER_BYTES = 200;
+    /** Larger data are not copied on the node loop just to read a name. */
+    private static final int MAX_DATA_BYTES = 1 << 16;
 
+    /** {@return the owner of a lock node or a claim} On the node loop. */
     public static ContenderInfo of(Znode node) {
-        byte[] data = node.data();
+        byte[] data = node.dataLength() > MAX_DATA_BYTES ? null : node.data();
         return new ContenderInfo(
-                ZnodePath.name(node.path()),
-                data == null ? "" : owner(data),
+                TreeCursor.nameOf(node),
+                data == null
+                        ? ""
+                        : RecipeLayout.owner(new String(data, 0, Math.min(data.length, MAX_OWNER_BYTES), UTF_8)),
                 node.ephemeralOwner(),
                 node.czxid(),
                 node.stat().ctime(),
@@ -37,12 +43,7 @@ public record ContenderInfo(String name, String owner, long sessionId, long toke
         return new Participant(role, owner, token, Instant.ofEpochMilli(sinceMillis), sessionId, name, "");
     }
 
-    private static String owner(byte[] data) {
-        int length = 0;
-        while (length < Math.min(data.length, LONGEST)
-                && data[length] != 0) { // behind a candidate's id follow its metadata
-            length++;
-        }
-        return new String(data, 0, length, StandardCharsets.UTF_8);
+    boolean hasOwnerOf(ContenderInfo other) {
+        return sessionId == other.sessionId && owner.equals(other.owner);
     }
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -25,11 +26,39 @@ public record Health(
         List<Alarm> pending,
         List<String> unchecked,
         @Nullable RecipeTotals totals) {
+    /** The verdict that the console and {@code pinfold status} show, the worst first. */
+    public enum State {
+        CRITICAL,
+        DEGRADED,
+        /** Something is wrong, but not for long enough to be an alarm. */
+        PENDING,
+        UNKNOWN,
+        HEALTHY;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * {@return the verdict}
+     *
+     * @param members the state of the members at this moment, which the last check may not have seen yet
+     */
+    public State state(State members) {
+        if (!alarms.isEmpty()) {
+            return alarms.stream().anyMatch(alarm -> alarm.kind().isCritical()) ? State.CRITICAL : State.DEGRADED;
+        }
+        State own = !pending.isEmpty() ? State.PENDING : unchecked.isEmpty() ? State.HEALTHY : State.UNKNOWN;
+        return own.compareTo(members) < 0 ? own : members;
+    }
+
     /** {@return the latest result of a member, with paths that not everybody may read; never blocks} */
     public static Health of(MemberInfo member) {
         return member.monitor().get() instanceof MemberMonitor monitor
                 ? monitor.health()
-                : unknown("Member " + member.memberId() + " checks nothing.");
+                : unknown("Member " + member.memberId() + " runs no health checks.");
     }
 
     /** {@return the result of a member that checked nothing, for a reason in a sentence} */

@@ -3,10 +3,13 @@ package io.pinfold.console.monitor;
 import io.pinfold.server.admin.DataDirectoryInfo;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.engine.EngineView;
+import io.pinfold.server.engine.LimitUse;
+import io.pinfold.server.tree.Limit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -15,6 +18,9 @@ final class MemberChecks {
     private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(21);
     private static final long CLOCK_TOLERANCE_MILLIS = 2_000;
     private static final int MEGABYTE_BITS = 20;
+    private static final int DATA_NOTICE_PERCENT = 80;
+    /** Longer than the pause between two rounds, so that no rejection is missed. */
+    private static final Duration MIN_REJECTION_NOTICE = Duration.ofSeconds(10);
 
     /**
      * What a member knows without asking others. Immutable.
@@ -24,6 +30,8 @@ final class MemberChecks {
      * @param isHindered whether that is its own fault, and not that of missing members
      * @param members none for a single server, and for one that follows a ZooKeeper ensemble
      * @param linked the other members that it is connected to
+     * @param nowNanos the time on the engine's clock
+     * @param figures see {@link MemberReport#figures}
      */
     record Local(
             int leader,
@@ -32,9 +40,13 @@ final class MemberChecks {
             boolean isHindered,
             long appliedZxid,
             List<ClusterMember> members,
-            List<Integer> linked) {
+            List<Integer> linked,
+            List<LimitUse> limits,
+            long nowNanos,
+            Map<String, String> figures) {
         /** Reads it on the node loop. */
-        static Local of(EngineView view) {
+        static Local of(EngineView view, long nowNanos) {
+            Runtime runtime = Runtime.getRuntime();
             List<ClusterMember> members = view.membership().members().stream()
                     .filter(member -> !member.host().isEmpty())
                     .toList();
@@ -48,7 +60,19 @@ final class MemberChecks {
                     members.stream()
                             .map(ClusterMember::id)
                             .filter(view::isLinked)
-                            .toList());
+                            .toList(),
+                    view.limits(),
+                    nowNanos,
+                    Map.of(
+                            "connections", Integer.toString(view.connections().size()),
+                            "outstanding", Integer.toString(view.outstanding()),
+                            "disk",
+                                    String.format(
+                                            Locale.ROOT,
+                                            "%.1f",
+                                            view.latencies().forceMillis(99)),
+                            "heapUsed", Long.toString((runtime.totalMemory() - runtime.freeMemory()) >> MEGABYTE_BITS),
+                            "heapMost", Long.toString(runtime.maxMemory() >> MEGABYTE_BITS)));
         }
     }
 
@@ -80,15 +104,17 @@ final class MemberChecks {
             add(
                     AlarmKind.NO_QUORUM,
                     self,
-                    "has no leader, so its clients can change nothing: " + local.obstacle,
-                    "start the members that are missing; if they run, check the network between them and read their logs");
+                    "has no leader, so its clients cannot write: " + local.obstacle,
+                    "start the missing members; if they are running, check the network between them and read their logs");
         } else if (local.isHindered || local.appliedZxid < earlierZxid) {
             add(
                     AlarmKind.MEMBER_BEHIND,
                     self,
-                    "does not keep up: "
-                            + (local.isHindered ? local.obstacle : "it lacks changes that others had seconds ago"),
-                    "check its disk, its network and its processor, and read its log; stop no other member meanwhile");
+                    "is falling behind: "
+                            + (local.isHindered
+                                    ? local.obstacle
+                                    : "it lacks changes that other members had seconds ago"),
+                    "check its disk, network and CPU, and read its log; do not stop another member in the meantime");
         }
         List<ClusterMember> missing = local.members.stream()
                 .filter(member -> member.id() != self && !local.linked.contains(member.id()))
@@ -97,13 +123,13 @@ final class MemberChecks {
                 local.members.stream().filter(member -> !member.observer()).count();
         long up = voters - missing.stream().filter(member -> !member.observer()).count();
         String margin = up + " of " + voters + " voters " + (up == 1 ? "is" : "are") + " up"
-                + (up == voters / 2 + 1 ? ", and one more loss stops all clients" : "");
+                + (up == voters / 2 + 1 ? ", and one more failure stops all clients" : "");
         for (ClusterMember member : missing) {
             add(
                     AlarmKind.MEMBER_DOWN,
                     member.id(),
                     "on " + member.host() + " cannot be reached; " + margin,
-                    "start it; if it runs, read its log, and check the network to its port " + member.peerPort());
+                    "start it; if it is running, read its log, and check the network to its port " + member.peerPort());
         }
     }
 
@@ -119,7 +145,7 @@ final class MemberChecks {
             add(
                     AlarmKind.MEMBER_BEHIND,
                     self,
-                    "does not get the changes of the ZooKeeper ensemble that it follows",
+                    "does not receive the changes of the ZooKeeper ensemble that it follows",
                     "run pinfold move status, and read its log");
         }
         return follows;
@@ -129,7 +155,7 @@ final class MemberChecks {
         long free = directory.freeBytes() >> MEGABYTE_BITS;
         boolean isLittle = !DataDirectoryInfo.spaceProblem(free).isEmpty();
         if (directory.freeBytes() < 0) {
-            unchecked.add("Member " + self + " cannot find out its free disk space; read its log.");
+            unchecked.add("Member " + self + " cannot determine its free disk space; read its log.");
         } else if (isLittle || directory.freeBytes() < 2 * directory.bytes()) {
             add(
                     AlarmKind.DISK_NEARLY_FULL,
@@ -141,6 +167,54 @@ final class MemberChecks {
         }
     }
 
+    /**
+     * Checks the size of the data, and all limits at which this member rejects requests or clients.
+     *
+     * @param notice for how long a rejection keeps the alarm raised
+     * @param isQuotaIgnored whether a subtree that raises no alarms explains the rejections at quotas
+     */
+    void checkLimits(Local local, Duration notice, boolean isQuotaIgnored) {
+        long noticeNanos = Math.max(notice.toNanos(), MIN_REJECTION_NOTICE.toNanos());
+        List<String> reached = new ArrayList<>();
+        List<String> advice = new ArrayList<>();
+        for (LimitUse use : local.limits) {
+            if (use.limit() == Limit.DATA
+                    && use.maximum() > 0
+                    && use.used() >= use.maximum() / 100 * DATA_NOTICE_PERCENT) {
+                conditions.add(dataNearlyFull(use));
+            }
+            boolean rejects = use.rejections() > 0 && local.nowNanos - use.lastRejectionNanos() < noticeNanos;
+            boolean isFull = use.limit() != Limit.DATA && use.maximum() > 0 && use.used() >= use.maximum();
+            if (isFull || rejects && !(use.limit() == Limit.QUOTA && isQuotaIgnored)) {
+                reached.add(use.limit().label() + " (" + (isFull ? use.used() + " of " + use.maximum() + ", " : "")
+                        + use.rejections() + " rejected since the start)");
+                advice.add(use.limit().advice());
+            }
+        }
+        if (!reached.isEmpty()) {
+            add(
+                    AlarmKind.LIMIT_REACHED,
+                    self,
+                    "rejects requests or clients at " + (reached.size() == 1 ? "the limit " : "the limits ")
+                            + String.join(", ", reached),
+                    String.join(" ", advice));
+        }
+    }
+
+    /** All members have the same data and the same limit, so they raise one alarm together. */
+    private Alarm dataNearlyFull(LimitUse use) {
+        return Alarm.of(
+                AlarmKind.DATA_NEARLY_FULL,
+                "ensemble",
+                now,
+                String.format(
+                        Locale.ROOT,
+                        "the data use %d %% of the data limit of %.1f MB; at the limit, writes that grow the data are rejected",
+                        use.used() * 100 / use.maximum(),
+                        (double) use.maximum() / (1 << MEGABYTE_BITS)),
+                use.limit().advice());
+    }
+
     /** Checks when certificates expire, given by those to whom they are shown. */
     void checkCertificates(Map<String, Instant> ends) {
         ends.entrySet().stream()
@@ -149,9 +223,9 @@ final class MemberChecks {
                 .ifPresent(first -> add(
                         AlarmKind.CERTIFICATE_EXPIRES,
                         self,
-                        "shows " + first.getKey() + " a certificate that "
+                        "presents a certificate to " + first.getKey() + " that "
                                 + (first.getValue().isBefore(now) ? "expired" : "expires") + " at " + first.getValue(),
-                        "replace the file of its key store; the member loads it without a restart"));
+                        "replace its key store file; the member loads it without a restart"));
     }
 
     /**
@@ -174,8 +248,8 @@ final class MemberChecks {
                         "has a clock that is about "
                                 + HealthText.duration(Math.round((double) Math.abs(off) / 1000) * 1000)
                                 + (off > 0 ? " ahead of" : " behind")
-                                + " the others; whenever it is the leader, the times of znodes are wrong",
-                        "synchronise the clock of its machine, for example with NTP");
+                                + " the others; znodes get wrong timestamps while it is the leader",
+                        "synchronize the clock of its machine, for example with NTP");
             }
         });
     }

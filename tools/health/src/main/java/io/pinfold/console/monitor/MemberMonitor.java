@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -35,9 +36,10 @@ final class MemberMonitor implements MonitorProvider.Monitor {
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int ROUNDS_PER_DELAY = 12;
     /** A survey takes the node loop for one slice, and then rests: 2 % of its time at most. */
-    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long REST_NANOS = 49 * Scan.SLICE_NANOS;
+    /** A survey that began earlier says too little about the present. */
+    private static final int MAX_SURVEY_MINUTES = 5;
 
-    private static final long REST_NANOS = 49 * SLICE_NANOS;
     private static final int PATIENCE_SECONDS = 5;
     private static final int OUTDATED_SECONDS = 30;
 
@@ -46,28 +48,38 @@ final class MemberMonitor implements MonitorProvider.Monitor {
      *
      * @param survey the latest survey of the tree; null before the first
      */
-    private record Round(long endNanos, Health health, long appliedZxid, TreeSurvey.@Nullable Result survey) {}
+    private record Round(
+            long endNanos,
+            Health health,
+            long appliedZxid,
+            Map<String, String> figures,
+            TreeSurvey.@Nullable Result survey) {}
 
     private final MemberInfo info;
     private final MonitorProvider.Host host;
     private final Limits limits;
+    private final RecipeRules rules;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
     private final long startNanos = System.nanoTime();
     private volatile Predicate<List<Acl>> isPublic = acl -> false;
     private volatile Round latest;
+    private volatile PeerReports peers = new PeerReports();
+    private volatile long leaderAheadMillis;
 
     // Confined to the thread.
     private final AlarmTracker tracker;
-    private PeerReports peers = new PeerReports();
     private @Nullable TreeSurvey underWay;
+    /** Whether this member has been behind since the latest survey began. */
+    private boolean hasBeenBehind;
 
     MemberMonitor(MonitorProvider.Host host) {
         this.host = host;
         this.info = host.info();
         this.limits = host.limits();
+        this.rules = new RecipeRules(limits);
         this.tracker = new AlarmTracker(limits.delay());
-        this.latest = new Round(startNanos, Health.unknown(about("has not checked anything yet")), 0, null);
+        this.latest = new Round(startNanos, Health.unknown(about("has not checked anything yet")), 0, Map.of(), null);
         this.thread = new Thread(this::run, "pinfold-" + info.memberId() + "-monitor");
         thread.setDaemon(true);
     }
@@ -118,14 +130,15 @@ final class MemberMonitor implements MonitorProvider.Monitor {
     private void fail(String predicate) {
         underWay = null; // the node loop may still work on it
         Round last = latest;
-        latest = new Round(System.nanoTime(), last.health.outdated(about(predicate)), last.appliedZxid, last.survey);
+        latest = new Round(
+                System.nanoTime(), last.health.outdated(about(predicate)), last.appliedZxid, last.figures, last.survey);
     }
 
     private Round round(long endNanos) throws InterruptedException, ExecutionException, TimeoutException {
         MemberChecks.Local local = ask((view, nowNanos) -> {
             Authorizer authorizer = view.authorizer();
             isPublic = acl -> host.servesAnybody() && authorizer.permits(acl, Acl.READ, List.of());
-            return MemberChecks.Local.of(view);
+            return MemberChecks.Local.of(view, nowNanos);
         });
         MemberChecks checks = new MemberChecks(info.memberId(), Instant.now());
         boolean isUpToDate = checkMembers(local, checks);
@@ -133,22 +146,47 @@ final class MemberMonitor implements MonitorProvider.Monitor {
         if (isUpToDate) {
             TreeSurvey.Result finished = survey(local.leader(), endNanos);
             survey = finished == null ? survey : finished;
+            hasBeenBehind &= finished == null;
+        } else {
+            underWay = null;
+            hasBeenBehind = true;
         }
         if (survey != null) { // also an outdated one: not knowing clears no alarm
             checks.conditions.addAll(survey.conditions());
             checks.unchecked.addAll(survey.unchecked());
         }
-        if (!isUpToDate) {
-            checks.unchecked.add(about("lacks the latest changes, so it cannot check " + TREE));
-        } else if (survey == null) {
-            checks.unchecked.add(about("has not looked at all " + TREE + " yet"));
+        checks.checkLimits(local, limits.delay(), survey != null && survey.hasIgnoredFullQuota());
+        String obstacle = obstacle(isUpToDate, survey);
+        if (!obstacle.isEmpty()) {
+            checks.unchecked.add(about(obstacle));
         }
         List<Health> elsewhere = new ArrayList<>(peers.health());
         elsewhere.add(new Health(List.of(), List.of(), checks.unchecked, null));
         Health found = tracker.update(checks.conditions, elsewhere, System.nanoTime());
-        RecipeTotals totals = survey != null && isUpToDate ? survey.totals() : null;
+        RecipeTotals totals = survey != null && obstacle.isEmpty() ? survey.totals() : null;
         Health health = new Health(found.alarms(), found.pending(), found.unchecked(), totals);
-        return new Round(System.nanoTime(), health, local.appliedZxid(), survey);
+        return new Round(System.nanoTime(), health, local.appliedZxid(), figures(local), survey);
+    }
+
+    /** {@return why a survey does not describe the present, as a verb and its object; empty if it does} */
+    private String obstacle(boolean isUpToDate, TreeSurvey.@Nullable Result survey) {
+        if (!isUpToDate) {
+            return "lacks the latest changes, so it cannot check " + TREE;
+        }
+        if (survey == null || hasBeenBehind) {
+            return "has not finished checking all " + TREE + " yet";
+        }
+        return System.nanoTime() - survey.startNanos() > TimeUnit.MINUTES.toNanos(MAX_SURVEY_MINUTES)
+                ? "last checked some " + TREE + " more than " + MAX_SURVEY_MINUTES + " minutes ago"
+                : "";
+    }
+
+    private Map<String, String> figures(MemberChecks.Local local) {
+        Map<String, String> figures = new TreeMap<>(local.figures());
+        if (info.dataDir() != null) {
+            figures.put("free", Long.toString(info.directory().get().freeBytes() >> 20));
+        }
+        return figures;
     }
 
     /** {@return whether this member has the latest changes} */
@@ -170,26 +208,16 @@ final class MemberMonitor implements MonitorProvider.Monitor {
     /** {@return the result of the survey; null if it has to go on in the next round} */
     private TreeSurvey.@Nullable Result survey(int leader, long endNanos)
             throws InterruptedException, ExecutionException, TimeoutException {
-        TreeSurvey survey = underWay == null ? new TreeSurvey(limits, isPublic, peers.silentMillis(leader)) : underWay;
+        TreeSurvey survey = underWay == null ? new TreeSurvey(rules, isPublic, peers.silentMillis(leader)) : underWay;
         underWay = survey;
-        long leaderAheadMillis = peers.aheadMillis().getOrDefault(leader, 0L);
-        while (ask((view, nowNanos) -> slice(survey, view, System.currentTimeMillis() + leaderAheadMillis, nowNanos))) {
+        leaderAheadMillis = peers.aheadMillis().getOrDefault(leader, 0L);
+        while (ask((view, nowNanos) -> survey.slice(view, System.currentTimeMillis() + leaderAheadMillis, nowNanos))) {
             if (System.nanoTime() - endNanos > 0 || isClosedAfter(REST_NANOS)) {
                 return null;
             }
         }
         underWay = null;
         return survey.result();
-    }
-
-    /** {@return whether there is more to do} */
-    private static boolean slice(TreeSurvey survey, EngineView view, long leaderMillis, long engineNanos) {
-        long endNanos = System.nanoTime() + SLICE_NANOS;
-        boolean hasMore;
-        do {
-            hasMore = survey.step(view, leaderMillis, engineNanos);
-        } while (hasMore && System.nanoTime() - endNanos < 0);
-        return hasMore;
     }
 
     private <T> T ask(BiFunction<EngineView, Long, T> question)
@@ -202,17 +230,32 @@ final class MemberMonitor implements MonitorProvider.Monitor {
         Round round = latest;
         return System.nanoTime() - round.endNanos < TimeUnit.SECONDS.toNanos(OUTDATED_SECONDS)
                 ? round.health
-                : round.health.outdated(about("has finished no check for " + OUTDATED_SECONDS + " seconds"));
+                : round.health.outdated(about("has not finished a check for " + OUTDATED_SECONDS + " seconds"));
     }
 
     /** {@return the latest result as a reader may see it} */
     MemberReport report(Predicate<List<Acl>> mayRead) {
         Round round = latest;
+        Health health = health();
         return new MemberReport(
-                health().visibleTo(mayRead),
+                health.visibleTo(mayRead),
+                new AlarmedPaths(
+                        round.survey == null ? Map.of() : round.survey.tokens(),
+                        health.totals() != null,
+                        limits.longestWait().toMillis()),
                 round.survey == null ? Map.of() : round.survey.silentMillis(),
                 round.appliedZxid,
-                System.currentTimeMillis());
+                System.currentTimeMillis(),
+                round.figures);
+    }
+
+    Map<String, String> figuresOf(int member) {
+        return peers.figures(member);
+    }
+
+    /** {@return the conditions of a recipe at this moment} */
+    List<RecipeRules.Condition> conditions(Recipe recipe) {
+        return rules.conditions(recipe, System.currentTimeMillis() + leaderAheadMillis);
     }
 
     /** {@return the latest survey of the tree; null before the first} */

@@ -1,10 +1,10 @@
 package io.pinfold.console.monitor;
 
+import io.pinfold.client.PinfoldClient;
 import io.pinfold.console.diagnosis.Diagnosis;
-import io.pinfold.console.diagnosis.Participant;
-import io.pinfold.console.diagnosis.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +17,23 @@ import java.util.stream.Stream;
  * Immutable.
  *
  * @param health without the paths that not everybody may read, and without totals
+ * @param paths the paths with an alarm, as tokens
  * @param silentMillis for how long holders have been silent, by their tokens, which reveal neither a path nor a session
  * @param appliedZxid the last change that the member had at its last check
  * @param clockMillis its clock when it answered
+ * @param figures its load at its last check, by the names of the fields of the console's page Ensemble
  */
-public record MemberReport(Health health, Map<Long, Long> silentMillis, long appliedZxid, long clockMillis) {
+public record MemberReport(
+        Health health,
+        AlarmedPaths paths,
+        Map<Long, Long> silentMillis,
+        long appliedZxid,
+        long clockMillis,
+        Map<String, String> figures) {
+    private static final String PATHS = "Paths ";
+    private static final String TREE_CHECKED = "Tree checked";
+    private static final String WAIT_LIMIT = "Wait limit ms";
+    private static final String FIGURE = "Figure ";
     private static final String ALARM = "Alarm ";
     private static final String PENDING = "Pending ";
     private static final String UNCHECKED = "Unchecked ";
@@ -39,6 +51,10 @@ public record MemberReport(Health health, Map<Long, Long> silentMillis, long app
         health.pending().forEach(alarm -> lines.add(PENDING + lines.size() + ": " + fields(alarm)));
         health.unchecked().forEach(reason -> lines.add(UNCHECKED + lines.size() + ": " + reason));
         silentMillis.forEach((token, millis) -> lines.add(SILENT + token + ": " + millis));
+        paths.tokens().forEach((kind, tokens) -> lines.add(PATHS + kind + ": " + String.join(" ", tokens)));
+        figures.forEach((name, value) -> lines.add(FIGURE + name + ": " + value));
+        lines.add(TREE_CHECKED + ": " + paths.isCurrent());
+        lines.add(WAIT_LIMIT + ": " + paths.waitLimitMillis());
         lines.add(APPLIED + ": " + appliedZxid);
         lines.add(CLOCK + ": " + clockMillis);
         return String.join("\n", lines) + "\n";
@@ -59,6 +75,15 @@ public record MemberReport(Health health, Map<Long, Long> silentMillis, long app
         List<Alarm> pending = new ArrayList<>();
         List<String> unchecked = new ArrayList<>();
         Map<Long, Long> silent = new HashMap<>();
+        Map<String, String> figures = new HashMap<>();
+        Map<AlarmKind, Set<String>> tokens = new EnumMap<>(AlarmKind.class);
+        for (AlarmKind kind : AlarmKind.values()) {
+            if (facts.containsKey(PATHS + kind)) {
+                tokens.put(
+                        kind,
+                        Set.copyOf(List.of(facts.getOrDefault(PATHS + kind, "").split(" "))));
+            }
+        }
         try {
             facts.forEach((name, value) -> {
                 if (name.startsWith(ALARM)) {
@@ -69,13 +94,20 @@ public record MemberReport(Health health, Map<Long, Long> silentMillis, long app
                     unchecked.add(value);
                 } else if (name.startsWith(SILENT)) {
                     silent.put(Long.parseLong(name.substring(SILENT.length())), Long.parseLong(value));
+                } else if (name.startsWith(FIGURE)) {
+                    figures.put(name.substring(FIGURE.length()), value);
                 }
             });
             return Optional.of(new MemberReport(
                     new Health(alarms, pending, unchecked, null),
+                    new AlarmedPaths(
+                            tokens,
+                            Boolean.parseBoolean(facts.getOrDefault(TREE_CHECKED, String.valueOf(unchecked.isEmpty()))),
+                            Long.parseLong(facts.getOrDefault(WAIT_LIMIT, "0"))),
                     silent,
                     Long.parseLong(facts.getOrDefault(APPLIED, "")),
-                    Long.parseLong(facts.getOrDefault(CLOCK, ""))));
+                    Long.parseLong(facts.getOrDefault(CLOCK, "")),
+                    figures));
         } catch (NumberFormatException e) {
             return Optional.empty(); // the caller says that there is no report
         }
@@ -93,37 +125,27 @@ public record MemberReport(Health health, Map<Long, Long> silentMillis, long app
                         fields[3],
                         fields[4],
                         Set.of(),
-                        Set.of()));
+                        Visibility.PUBLIC));
     }
 
     private static String unknown(String line) {
-        return "A member of a later version has an alarm that this one does not know: " + line.replace('\t', ' ');
+        return "A member with a newer version reports an alarm that this version does not know: "
+                + line.replace('\t', ' ');
+    }
+
+    /** {@return whether an answer has the beginning of a report, but not its end} */
+    public static boolean isTruncated(Map<String, String> facts) {
+        return !facts.containsKey(CLOCK)
+                && facts.keySet().stream().anyMatch(name -> name.startsWith(ALARM) || name.startsWith(PENDING));
     }
 
     /**
      * {@return a diagnosis with what only servers know: silent holders, and the alarms of its path}
      *
+     * @param client the client that made the diagnosis
      * @param chroot the znode that the paths of the diagnosis are relative to; empty for the root
      */
-    public Diagnosis addTo(Diagnosis found, String chroot) {
-        List<String> faults = new ArrayList<>();
-        for (Participant holder : found.holders()) {
-            Long silent = silentMillis.get(holder.token());
-            if (silent != null) {
-                faults.add(Problem.silentHolder(holder, silent).text());
-            }
-        }
-        String path = chroot + found.path();
-        for (Alarm alarm : health.alarms()) {
-            boolean isMissing = switch (alarm.kind()) {
-                case LONG_WAIT, QUEUE_BACKLOG, DEAD_LETTERS -> alarm.subject().equals(path);
-                case QUOTA_NEARLY_USED -> !alarm.subject().isEmpty() && Alarm.isWithin(path, alarm.subject());
-                default -> false; // about the members, or in the diagnosis already
-            };
-            if (isMissing) {
-                faults.add("alarm " + alarm.key() + ": " + alarm.cause() + " " + alarm.nextStep());
-            }
-        }
-        return found.withFaults(faults);
+    public Diagnosis addTo(Diagnosis found, PinfoldClient client, String chroot) {
+        return new PathAlarms(this, found, client, chroot).diagnosis();
     }
 }

@@ -19,7 +19,11 @@ final class PeerReports {
     private static final int PATIENCE_MILLIS = 2_000;
     /** Only a member itself finds these out. */
     private static final Set<AlarmKind> OWN = Set.of(
-            AlarmKind.NO_QUORUM, AlarmKind.MEMBER_BEHIND, AlarmKind.DISK_NEARLY_FULL, AlarmKind.CERTIFICATE_EXPIRES);
+            AlarmKind.NO_QUORUM,
+            AlarmKind.MEMBER_BEHIND,
+            AlarmKind.DISK_NEARLY_FULL,
+            AlarmKind.LIMIT_REACHED,
+            AlarmKind.CERTIFICATE_EXPIRES);
 
     private final Map<Integer, MemberReport> reports = new HashMap<>();
     private final Map<Integer, Long> aheadMillis = new HashMap<>();
@@ -33,7 +37,7 @@ final class PeerReports {
             try {
                 next.add(member, ask.apply(member).get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS), askedMillis);
             } catch (TimeoutException | ExecutionException e) {
-                next.notChecked(member, "it does not answer in time");
+                next.notChecked(member, "it did not answer in time");
                 next.keep(member, this);
             }
         }
@@ -44,7 +48,7 @@ final class PeerReports {
         long answeredMillis = System.currentTimeMillis();
         MemberReport report = MemberReport.parse(FourLetterClient.facts(lines)).orElse(null);
         if (report == null) {
-            notChecked(member, "it has no alarms, as an older version");
+            notChecked(member, "it does not report alarms, so it may run an older version");
             return;
         }
         reports.put(member, report);
@@ -102,6 +106,11 @@ final class PeerReports {
                 .mapToLong(MemberReport::appliedZxid)
                 .max()
                 .orElse(0);
+    }
+
+    Map<String, String> figures(int member) {
+        MemberReport report = reports.get(member);
+        return report == null ? Map.of() : report.figures();
     }
 
     /** {@return what a member says about silent holders; nothing if it did not answer} */

@@ -1,11 +1,11 @@
 package io.pinfold.console.monitor;
 
 import io.pinfold.Acl;
+import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import io.pinfold.console.diagnosis.Problem;
 import io.pinfold.console.diagnosis.RecipeKind;
-import io.pinfold.server.engine.EngineView;
-import io.pinfold.server.tree.Znode;
+import io.pinfold.console.diagnosis.RecipeLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  * A lock, election, semaphore or queue in a few numbers, for a list of many. Immutable.
  *
  * @param path its znode
- * @param acl who may know of it
+ * @param stat the metadata of that znode
+ * @param visibility who may see its path
  * @param kind which of them it is
  * @param size how many may hold it at once
  * @param holders how many hold it
  * @param waiters how many wait
- * @param holding who holds it, the longest first, up to {@value #MOST_HOLDERS}
+ * @param holding who holds it, or has claimed an item, the longest first, up to {@value #MAX_HOLDERS}
  * @param waitingSinceMillis since when the first waiter waits, by the clock of the leader; 0 without one
  * @param waiterToken the token that the first waiter will have; all waiters have larger ones, and all holders smaller ones
  * @param waitingHolder a waiter with the session and the name of a holder; null if there is none
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Recipe(
         String path,
-        List<Acl> acl,
+        Stat stat,
+        Visibility visibility,
         RecipeKind kind,
         int size,
         int holders,
@@ -40,7 +42,7 @@ public record Recipe(
         @Nullable ContenderInfo waitingHolder,
         String persistentPlace,
         @Nullable QueueCounts queue) {
-    static final int MOST_HOLDERS = 100;
+    static final int MAX_HOLDERS = 100;
 
     /** {@return who holds it, and longest if several do; null if nobody does} */
     @Nullable
@@ -51,23 +53,45 @@ public record Recipe(
     /** {@return whether the owner of one of its places waits} */
     public boolean isWaiting(String place, long token) {
         return kind == RecipeKind.SEMAPHORE
-                ? ZnodePath.parent(place).equals(path + "/locks")
-                : waiterToken != 0 && token >= waiterToken;
+                ? ZnodePath.parent(place).equals(ZnodePath.child(path, RecipeLayout.LOCKS))
+                : ZnodePath.parent(place).equals(path)
+                        && RecipeLayout.kindsOf(List.of(ZnodePath.name(place))).contains(kind)
+                        && waiterToken != 0
+                        && token >= waiterToken
+                        && holding.stream().noneMatch(holder -> holder.name().equals(ZnodePath.name(place)));
     }
 
-    /**
-     * {@return the recipe that uses a znode; null for none. On the node loop}
-     *
-     * @param before what was there before: a lock that nobody holds has no children that tell what it is
-     */
-    public static @Nullable Recipe read(EngineView view, String path, @Nullable Recipe before, long nowMillis) {
-        return new RecipeReader(view, Integer.MAX_VALUE).read(path, before, nowMillis);
+    /** {@return the path of a holder's lock node or permit} */
+    String pathOf(ContenderInfo holder) {
+        return ZnodePath.child(
+                kind == RecipeKind.SEMAPHORE ? ZnodePath.child(path, RecipeLayout.LEASES) : path, holder.name());
     }
 
-    /** {@return a queue} */
-    static Recipe of(Znode node, QueueCounts counts) {
+    /** {@return who may see its path and its holders} */
+    Visibility withHolders() {
+        Visibility all = visibility;
+        for (ContenderInfo holder : holding) {
+            all = all.and(holder.acl());
+        }
+        return all;
+    }
+
+    /** {@return a copy that nobody may see, until its access control lists are read again} */
+    public Recipe hidden() {
         return new Recipe(
-                node.path(), node.acl(), RecipeKind.QUEUE, 0, counts.claimed(), 0, List.of(), 0, 0, null, "", counts);
+                path,
+                stat,
+                Visibility.UNKNOWN,
+                kind,
+                size,
+                holders,
+                waiters,
+                holding,
+                waitingSinceMillis,
+                waiterToken,
+                waitingHolder,
+                persistentPlace,
+                queue);
     }
 
     /** {@return what its znodes alone show to be wrong, as far as a reader may read their places} */

@@ -1,10 +1,11 @@
 package io.pinfold.console.monitor;
 
 import io.pinfold.Acl;
+import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
+import io.pinfold.console.diagnosis.PathDiagnoser;
 import io.pinfold.console.diagnosis.Problem;
-import io.pinfold.console.diagnosis.RecipeKind;
-import io.pinfold.server.admin.MonitorProvider.Limits;
+import io.pinfold.console.diagnosis.WaitGraph;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.QuotaUse;
 import io.pinfold.server.tree.Znode;
@@ -21,51 +22,71 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One pass through the tree: the metrics of its recipes and quotas, and their conditions. Its memory does not depend on their number.
  * Used by one thread at a time: the node loop during the walk, then the monitor.
  */
-final class TreeSurvey implements TreeWalk.Visitor {
+final class TreeSurvey implements TreeWalk.Visitor, Scan {
     private static final double NEARLY_USED = 0.9;
-    private static final int MOST_OF_A_KIND = 5;
-    private static final int MOST_SILENT = 100;
-    private static final String TOO_LONG = "Locks, queues and quotas with paths of more than " + TreeWalk.LONGEST_PATH
-            + " bytes are not checked; shorten these paths, or add a znode above them to pinfold.alarmIgnoredPaths.";
-    /** A lock that changes hands faster is in no deadlock. */
+    private static final int MAX_LISTED_OF_A_KIND = 5;
+    private static final int MAX_SILENT = 100;
+    /** The search for deadlocks keeps this many holders. */
+    private static final int MAX_STALLED_HOLDERS = 2_000;
+    /** A lock that changes hands faster is not part of a deadlock. */
     private static final long STALLED_MILLIS = 1_000;
+
+    private static final String TOO_LONG =
+            "Locks, queues and quotas with paths of more than " + TreeCursor.MAX_PATH_BYTES
+                    + " bytes are not checked; shorten these paths, or add a znode above them to pinfold.alarmIgnoredPaths.";
+    private static final String DEADLOCKS_UNKNOWN =
+            "Deadlocks cannot be ruled out: too many locks have waiters, or their holders own too many znodes.";
+
+    /** A deadlock, and who may see its locks. Immutable. */
+    record Deadlock(Problem problem, Visibility visibility) {}
 
     /**
      * What a survey found. Immutable.
      *
+     * @param startNanos when it began, by {@link System#nanoTime}
      * @param conditions what may be an alarm
+     * @param tokens see {@link AlarmedPaths}
      * @param deadlocks the deadlock that each lock is part of, by path
      * @param silentMillis for how long holders have been silent, by their tokens
+     * @param hasIgnoredFullQuota whether a subtree that raises no alarms has nearly used its quota
      * @param metrics in the format of Prometheus
      */
     record Result(
+            long startNanos,
             List<Alarm> conditions,
             List<String> unchecked,
-            Map<String, DeadlockSearch.Deadlock> deadlocks,
+            Map<AlarmKind, Set<String>> tokens,
+            Map<String, Deadlock> deadlocks,
             Map<Long, Long> silentMillis,
+            boolean hasIgnoredFullQuota,
             RecipeTotals totals,
             String metrics) {}
 
-    private final Limits limits;
+    private final long startNanos = System.nanoTime();
+    private final RecipeRules rules;
     private final Predicate<List<Acl>> isPublic;
     private final Map<Long, Long> silentAtLeader;
     private final TreeWalk walk = new TreeWalk(this);
     private final RecipeMetrics metrics = new RecipeMetrics();
-    private final DeadlockSearch deadlocks = new DeadlockSearch();
+    private final Map<String, Recipe> stalled = new HashMap<>();
     private final Map<Long, Long> silentMillis = new HashMap<>();
     /** The oldest of each kind; the youngest of them is the first. */
     private final Map<AlarmKind, PriorityQueue<Alarm>> conditions = new EnumMap<>(AlarmKind.class);
 
     private final Map<AlarmKind, Integer> leftOut = new EnumMap<>(AlarmKind.class);
+    private final Map<AlarmKind, Set<String>> tokens = new EnumMap<>(AlarmKind.class);
     private final Set<String> unchecked = new LinkedHashSet<>();
-    private @Nullable SessionPlaces places;
+    private int stalledHolders;
+    private boolean hasIgnoredFullQuota;
+    private @Nullable Znode root;
+    private @Nullable RecipeScan reading;
+    private @Nullable SessionWaits waits;
     private long nowMillis;
     private long nowNanos;
 
@@ -75,212 +96,243 @@ final class TreeSurvey implements TreeWalk.Visitor {
      * @param isPublic whether everybody may read a znode
      * @param silentAtLeader what the leader said last about silent holders: no other member knows when a client was heard
      */
-    TreeSurvey(Limits limits, Predicate<List<Acl>> isPublic, Map<Long, Long> silentAtLeader) {
-        this.limits = limits;
+    TreeSurvey(RecipeRules rules, Predicate<List<Acl>> isPublic, Map<Long, Long> silentAtLeader) {
+        this.rules = rules;
         this.isPublic = isPublic;
         this.silentAtLeader = silentAtLeader;
     }
 
     /**
-     * Takes a short step on the node loop.
+     * Runs a slice on the node loop.
      *
      * @param leaderMillis the time by the clock of the leader
      * @param engineNanos the time on the engine's clock
      * @return whether there is more to do
      */
-    boolean step(EngineView view, long leaderMillis, long engineNanos) {
+    boolean slice(EngineView view, long leaderMillis, long engineNanos) {
         nowMillis = leaderMillis;
         nowNanos = engineNanos;
-        if (!walk.step(view, nowMillis)) {
-            places = SessionPlaces.of(view, deadlocks.holders());
+        Znode now = view.znode(ZnodePath.ROOT);
+        if (root != null && !root.equals(now)) {
+            unchecked.add("Locks, queues and quotas are checked again, because a snapshot replaced the tree.");
+            return false;
         }
-        return places == null;
+        root = now;
+        return slice(view);
     }
 
     @Override
-    public void recipe(EngineView view, Recipe recipe) {
-        Set<List<Acl>> acls = aclsDownTo(view, recipe.path());
-        metrics.add(recipe, acls.stream().allMatch(isPublic), nowMillis);
-        recipe.holding().forEach(holder -> acls.add(holder.acl()));
-        recipe.holding().forEach(holder -> checkSilence(view, recipe, holder, acls));
-        QueueCounts queue = recipe.queue();
-        if (queue != null) {
-            checkQueue(recipe.path(), queue, acls);
-        } else if (recipe.kind() != RecipeKind.ELECTION && hasPassed(recipe.waitingSinceMillis(), STALLED_MILLIS)) {
-            checkWait(recipe, acls);
+    public boolean step(EngineView view) {
+        if (waits != null) {
+            return waits.step(view);
+        }
+        if (reading != null) {
+            if (!reading.step(view)) {
+                Recipe recipe = reading.result();
+                reading = null;
+                if (recipe != null) {
+                    check(view, recipe);
+                }
+            }
+        } else if (!walk.step(view)) {
+            List<Long> holders = stalled.values().stream()
+                    .flatMap(recipe -> recipe.holding().stream())
+                    .map(ContenderInfo::sessionId)
+                    .toList();
+            waits = new SessionWaits(holders, stalled::get, visibility -> true);
+        }
+        return true;
+    }
+
+    @Override
+    public void candidate(EngineView view, String path) {
+        reading = new RecipeScan(view, path, null, nowMillis);
+    }
+
+    private void check(EngineView view, Recipe recipe) {
+        metrics.add(recipe, recipe.visibility().allows(isPublic), nowMillis);
+        boolean isHolderSilent = recipe.queue() == null && checkSilence(view, recipe);
+        if (rules.isIgnored(recipe.path())) {
+            return;
+        }
+        if (recipe.kind().isBlocking()
+                && recipe.waiters() > 0
+                && nowMillis - recipe.waitingSinceMillis() >= STALLED_MILLIS) {
+            stalledHolders += Math.max(1, recipe.holding().size());
+            if (stalledHolders <= MAX_STALLED_HOLDERS && recipe.holding().size() == recipe.holders()) {
+                stalled.put(recipe.path(), recipe);
+            } else {
+                unchecked.add(DEADLOCKS_UNKNOWN);
+            }
+        }
+        for (RecipeRules.Condition condition : rules.conditions(recipe, nowMillis)) {
+            if (condition.kind() != AlarmKind.LONG_WAIT || !isHolderSilent) { // one cause raises one alarm
+                add(recipe.path(), recipe.stat(), alarm(recipe, condition));
+            }
         }
     }
 
-    /** A path reveals the names of all znodes above it. */
-    private static Set<List<Acl>> aclsDownTo(EngineView view, String path) {
-        Set<List<Acl>> acls = new HashSet<>();
-        for (String at = path; ; at = ZnodePath.parent(at)) {
-            Znode node = view.znode(at);
-            if (node != null) {
-                acls.add(node.acl());
-            }
-            if (at.equals(ZnodePath.ROOT)) {
-                return acls;
+    private static Alarm alarm(Recipe recipe, RecipeRules.Condition condition) {
+        Visibility visibility = recipe.queue() == null ? recipe.withHolders() : recipe.visibility();
+        Problem all = condition.problem();
+        for (Problem more : recipe.problems(visibility.acls()::contains)) {
+            all = new Problem(all.name(), all.cause() + "; " + more.cause(), more.remedy());
+        }
+        return Alarm.of(condition.kind(), recipe.path(), Instant.ofEpochMilli(condition.sinceMillis()), all)
+                .revealing(Set.of(), visibility);
+    }
+
+    /** {@return whether others wait for a silent holder} */
+    private boolean checkSilence(EngineView view, Recipe recipe) {
+        boolean isBlocking = false;
+        for (ContenderInfo holder : recipe.holding()) {
+            long silent = silence(view, holder);
+            if (silent > 0 && recipe.waiters() > 0 && !isBlocking && !rules.isIgnored(recipe.path())) {
+                Problem problem = Problem.silentHolder(holder.as("holder"), silent);
+                add(
+                        recipe.path(),
+                        recipe.stat(),
+                        Alarm.of(
+                                        AlarmKind.HOLDER_SILENT,
+                                        recipe.path(),
+                                        Instant.ofEpochMilli(nowMillis - silent),
+                                        problem)
+                                .revealing(Set.of(holder.sessionId()), recipe.withHolders()));
+                isBlocking = true;
             }
         }
+        return isBlocking;
     }
 
-    private boolean hasPassed(long sinceMillis, long millis) {
-        return sinceMillis != 0 && nowMillis - sinceMillis >= millis;
-    }
-
-    private void checkSilence(EngineView view, Recipe recipe, ContenderInfo holder, Set<List<Acl>> acls) {
+    /** Records a holder that has been silent for too long. {@return for how long; 0 if it has not} */
+    private long silence(EngineView view, ContenderInfo holder) {
         long endNanos = view.sessionEndNanos(holder.sessionId());
         Integer timeout = view.sessions().timeoutMillis(holder.sessionId());
         if (timeout == null) {
-            return;
+            return 0;
         }
         long silent = endNanos < 0
                 ? silentAtLeader.getOrDefault(holder.token(), 0L)
                 : timeout - TimeUnit.NANOSECONDS.toMillis(endNanos - nowNanos);
         if (silent <= timeout / 2) { // clients send something three times in each timeout at least
-            return;
+            return 0;
         }
-        if (silentMillis.size() < MOST_SILENT) {
+        if (silentMillis.size() < MAX_SILENT) {
             silentMillis.put(holder.token(), silent);
         }
-        if (recipe.waiters() > 0) {
-            Problem problem = Problem.silentHolder(holder.as("holder"), silent);
-            add(Alarm.of(AlarmKind.HOLDER_SILENT, recipe.path(), Instant.ofEpochMilli(nowMillis - silent), problem)
-                    .revealing(Set.of(holder.sessionId()), acls));
+        if (silentMillis.size() == MAX_SILENT) { // also on a follower, which gets no more than these from the leader
+            unchecked.add("Some silent holders may be missing: at least " + MAX_SILENT + " holders are silent.");
         }
-    }
-
-    private void checkWait(Recipe recipe, Set<List<Acl>> acls) {
-        if (!isIgnored(recipe.path())) {
-            deadlocks.add(recipe, acls);
-        }
-        boolean isExplained = recipe.holding().stream().anyMatch(holder -> silentMillis.containsKey(holder.token()));
-        if (isExplained
-                || !hasPassed(recipe.waitingSinceMillis(), limits.longestWait().toMillis())) {
-            return;
-        }
-        ContenderInfo holder = recipe.first();
-        String cause = counted(recipe.waiters(), "waiter", "waiters") + ", the first for "
-                + HealthText.duration(nowMillis - recipe.waitingSinceMillis()) + ", behind "
-                + (holder == null ? "no holder" : holder.as("holder").title());
-        String remedy = "find out what the holder is doing, for example with a thread dump, and restart it if it hangs;"
-                + " if such waits are normal here, add the path to pinfold.alarmIgnoredPaths";
-        for (Problem problem : recipe.problems(acls::contains)) {
-            cause += "; " + problem.cause();
-            remedy = problem.remedy();
-        }
-        Set<Long> sessions =
-                recipe.holding().stream().map(ContenderInfo::sessionId).collect(Collectors.toSet());
-        add(Alarm.of(
-                        AlarmKind.LONG_WAIT,
-                        recipe.path(),
-                        Instant.ofEpochMilli(recipe.waitingSinceMillis()),
-                        cause,
-                        remedy)
-                .revealing(sessions, acls));
-    }
-
-    private void checkQueue(String path, QueueCounts queue, Set<List<Acl>> acls) {
-        int waiting = queue.items() - queue.claimed() - queue.delayed();
-        if (waiting > 0
-                && hasPassed(queue.dueSinceMillis(), limits.longestWait().toMillis())) {
-            String cause = counted(waiting, "item waits", "items wait") + ", the oldest for "
-                    + HealthText.duration(nowMillis - queue.dueSinceMillis()) + ", and ";
-            String remedy;
-            if (queue.isPaused()) {
-                cause += "the queue is paused";
-                remedy = "resume the queue";
-            } else if (queue.claimed() == 0) {
-                cause += "no consumer has claimed one";
-                remedy = "start the consumers, or read their logs";
-            } else {
-                cause += "consumers work on " + queue.claimed();
-                remedy = "add consumers, or find out why they are slow";
-            }
-            add(Alarm.of(AlarmKind.QUEUE_BACKLOG, path, Instant.ofEpochMilli(queue.dueSinceMillis()), cause, remedy)
-                    .revealing(Set.of(), acls));
-        }
-        if (queue.dead() > 0) {
-            add(Alarm.of(
-                            AlarmKind.DEAD_LETTERS,
-                            path,
-                            Instant.ofEpochMilli(nowMillis),
-                            counted(queue.dead(), "item was", "items were") + " given up",
-                            "look for queue-handler-failed in the logs of the consumers and remove the cause; then retry"
-                                    + " the items on the console's page Queues, or take them from deadLetters()")
-                    .revealing(Set.of(), acls));
-        }
+        return silent;
     }
 
     @Override
     public void quota(EngineView view, String path, QuotaUse use) {
-        Set<List<Acl>> acls = aclsDownTo(view, path);
-        acls.addAll(aclsDownTo(view, "/zookeeper/quota" + path + "/zookeeper_limits"));
-        metrics.add(path, acls.stream().allMatch(isPublic), use);
+        Znode limits = view.znode(TreeWalk.QUOTAS + path + "/" + TreeWalk.QUOTA_LIMITS);
+        // The subtree of a quota may be missing; its path then reveals the ancestors that exist.
+        Znode nearest = view.znode(path);
+        for (String at = path; nearest == null; nearest = view.znode(at)) {
+            at = ZnodePath.parent(at);
+        }
+        Visibility visibility = Visibility.of(nearest).and(Visibility.of(Objects.requireNonNull(limits)));
+        metrics.add(path, visibility.allows(isPublic), use);
         double znodes = RecipeMetrics.ratio(use.count(), use.countLimit());
         double bytes = RecipeMetrics.ratio(use.bytes(), use.bytesLimit());
-        if (Math.max(znodes, bytes) >= NEARLY_USED) {
+        boolean isNearlyUsed = Math.max(znodes, bytes) >= NEARLY_USED;
+        if (rules.isIgnored(path)) {
+            hasIgnoredFullQuota |= isNearlyUsed;
+        } else if (isNearlyUsed) {
             String used = znodes >= bytes
                     ? use.count() + " of the " + use.countLimit() + " znodes"
                     : use.bytes() + " of the " + use.bytesLimit() + " bytes";
-            add(Alarm.of(
-                            AlarmKind.QUOTA_NEARLY_USED,
-                            path,
-                            Instant.ofEpochMilli(nowMillis),
-                            "the subtree uses " + used + " that its quota allows",
-                            "delete what is not needed, or raise the limit with setquota")
-                    .revealing(Set.of(), acls));
+            add(
+                    path,
+                    nearest.stat(),
+                    Alarm.of(
+                                    AlarmKind.QUOTA_NEARLY_USED,
+                                    path,
+                                    Instant.ofEpochMilli(nowMillis),
+                                    "the subtree uses " + used + " that its quota allows",
+                                    "delete what is not needed, or raise the limit with setquota")
+                            .revealing(Set.of(), visibility));
         }
     }
 
     @Override
     public void tooLong(String parent) {
-        if (!isIgnored(parent)) {
+        if (!rules.isIgnored(parent)) {
             unchecked.add(TOO_LONG);
         }
     }
 
-    private static String counted(int count, String one, String many) {
-        return count + " " + (count == 1 ? one : many);
+    private void add(String path, Stat stat, Alarm condition) {
+        addToken(condition.kind(), path, stat);
+        list(condition);
     }
 
-    private boolean isIgnored(String path) {
-        return limits.ignoredPaths().stream().anyMatch(top -> Alarm.isWithin(path, top));
-    }
-
-    private void add(Alarm condition) {
-        if (isIgnored(condition.subject())) {
-            return;
-        }
+    private void list(Alarm condition) {
         PriorityQueue<Alarm> oldest =
                 conditions.computeIfAbsent(condition.kind(), kind -> new PriorityQueue<>(Alarm.ORDER.reversed()));
         oldest.add(condition);
-        if (oldest.size() > MOST_OF_A_KIND) {
+        if (oldest.size() > MAX_LISTED_OF_A_KIND) {
             oldest.remove();
             leftOut.merge(condition.kind(), 1, Integer::sum);
         }
     }
 
-    /** {@return what was found, after the last step. Beside the node loop} */
+    private void addToken(AlarmKind kind, String path, Stat stat) {
+        Set<String> known = tokens.computeIfAbsent(kind, any -> new HashSet<>());
+        known.add(known.size() < AlarmedPaths.MAX_TOKENS ? AlarmedPaths.token(path, stat) : AlarmedPaths.MORE);
+    }
+
+    private Map<String, Deadlock> findDeadlocks(SessionWaits found) {
+        Map<String, Deadlock> byPath = new HashMap<>();
+        for (WaitGraph.Chain cycle : found.graph().cycles()) {
+            Set<Long> sessions = new HashSet<>();
+            Visibility visibility = Visibility.PUBLIC;
+            for (WaitGraph.Link link : cycle.links()) {
+                sessions.add(link.holder().session());
+                visibility = visibility.and(found.visibilityOf(link.waiting()));
+            }
+            Deadlock deadlock = new Deadlock(cycle.problem(), visibility);
+            for (WaitGraph.Link link : cycle.links()) {
+                Recipe lock = Objects.requireNonNull(stalled.get(link.waiting().path()));
+                byPath.put(lock.path(), deadlock);
+                addToken(AlarmKind.DEADLOCK, lock.path(), lock.stat());
+                tokens.getOrDefault(AlarmKind.LONG_WAIT, new HashSet<>())
+                        .remove(AlarmedPaths.token(lock.path(), lock.stat()));
+            }
+            list(Alarm.of(AlarmKind.DEADLOCK, cycle.links().get(0).waiting().path(), cycle.since(), cycle.problem())
+                    .revealing(sessions, visibility));
+        }
+        if (!found.graph().gaps().isEmpty()) {
+            unchecked.add(DEADLOCKS_UNKNOWN);
+        }
+        return byPath;
+    }
+
+    /** {@return what was found, after the last step} Not on the node loop. */
     Result result() {
-        DeadlockSearch.Result cycles = deadlocks.find(Objects.requireNonNull(places));
-        cycles.alarms().forEach(this::add);
+        Map<String, Deadlock> deadlocks = waits == null ? Map.of() : findDeadlocks(waits);
         List<Alarm> all = new ArrayList<>();
         conditions.values().forEach(all::addAll);
         // One cause raises one alarm.
-        all.removeIf(
-                alarm -> alarm.kind() == AlarmKind.LONG_WAIT && cycles.byPath().containsKey(alarm.subject()));
+        all.removeIf(alarm -> alarm.kind() == AlarmKind.LONG_WAIT && deadlocks.containsKey(alarm.subject()));
         leftOut.forEach((kind, count) -> all.add(Alarm.of(
                 kind,
                 Alarm.OTHER_PATHS,
                 Instant.ofEpochMilli(nowMillis),
-                "the same is true of " + counted(count, "more path", "more paths"),
-                "deal with those that are listed; the next ones then take their places")));
-        if (!cycles.isComplete()) {
-            unchecked.add(
-                    "Deadlocks cannot be ruled out: too many locks have waiters, or their holders have too many znodes.");
-        }
-        return new Result(all, List.copyOf(unchecked), cycles.byPath(), silentMillis, metrics.totals(), metrics.text());
+                "the same is true of " + PathDiagnoser.counted(count, "more path", "more paths"),
+                "resolve the listed alarms, and the next ones will be listed")));
+        return new Result(
+                startNanos,
+                all,
+                List.copyOf(unchecked),
+                tokens,
+                deadlocks,
+                silentMillis,
+                hasIgnoredFullQuota,
+                metrics.totals(),
+                metrics.text());
     }
 }

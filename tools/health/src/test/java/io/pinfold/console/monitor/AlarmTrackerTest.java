@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -68,7 +69,9 @@ class AlarmTrackerTest {
     @Test
     void aMemberWhoseChecksHaveStoppedIsUncheckedForTheOthers() throws Exception {
         String stopped = "Member 3 has finished no check for 30 seconds.";
-        String lines = new MemberReport(at(0).outdated(stopped), Map.of(), 5, 6).toLines();
+        String lines = new MemberReport(
+                        at(0).outdated(stopped), new AlarmedPaths(Map.of(), false, 0), Map.of(), 5, 6, Map.of())
+                .toLines();
 
         PeerReports peers = new PeerReports().askAgain(List.of(3), member -> CompletableFuture.completedFuture(lines));
 
@@ -78,7 +81,13 @@ class AlarmTrackerTest {
     @Test
     void aReportThatWasCutOffIsNoReport() {
         Health health = at(0, AlarmKind.DISK_NEARLY_FULL, AlarmKind.MEMBER_DOWN);
-        MemberReport report = new MemberReport(health, Map.of(7L, 8L), 5, 6);
+        MemberReport report = new MemberReport(
+                health,
+                new AlarmedPaths(Map.of(AlarmKind.LONG_WAIT, Set.of("1f", "2e")), true, 9),
+                Map.of(7L, 8L),
+                5,
+                6,
+                Map.of("heapUsed", "4"));
         String lines = report.toLines();
 
         assertEquals(Optional.of(report), MemberReport.parse(FourLetterClient.facts(lines)));

@@ -1,0 +1,216 @@
+package io.pinfold.console.monitor;
+
+import io.pinfold.ZnodePath;
+import io.pinfold.console.diagnosis.RecipeKind;
+import io.pinfold.console.diagnosis.RecipeLayout;
+import io.pinfold.console.diagnosis.RecipeLayout.Marker;
+import io.pinfold.server.engine.EngineView;
+import io.pinfold.server.tree.Znode;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one {@link Recipe}, a znode per step. Its memory does not depend on the number of waiters or items. */
+public final class RecipeScan implements Scan {
+    /** The holders and waiters of one recipe, added in the order of their creation. */
+    private static final class Contenders {
+        final List<ContenderInfo> holding = new ArrayList<>();
+        int holders;
+        int waiters;
+        boolean isExclusive;
+        long waitingSinceMillis;
+        long waiterToken;
+
+        @Nullable
+        ContenderInfo waitingHolder;
+
+        void add(Znode node, Marker marker) {
+            if (waiters == 0 && (holders == 0 || marker.isShared() && !isExclusive)) {
+                isExclusive = !marker.isShared();
+                addHolder(node);
+            } else {
+                addWaiter(node);
+            }
+        }
+
+        void addHolder(Znode node) {
+            if (holders++ < Recipe.MAX_HOLDERS) {
+                holding.add(ContenderInfo.of(node));
+            }
+        }
+
+        void addWaiter(Znode node) {
+            if (waiters++ == 0) {
+                waitingSinceMillis = node.stat().ctime();
+                waiterToken = node.czxid();
+            }
+            if (waitingHolder == null
+                    && holding.stream().anyMatch(holder -> holder.sessionId() == node.ephemeralOwner())) {
+                ContenderInfo waiter = ContenderInfo.of(node);
+                waitingHolder = holding.stream().anyMatch(waiter::hasOwnerOf) ? waiter : null;
+            }
+        }
+    }
+
+    /**
+     * A directory that remains to be read.
+     *
+     * @param hasBuckets whether the znodes of interest are in its buckets
+     */
+    private record Directory(TreeCursor cursor, boolean hasBuckets, Consumer<Znode> reader) {}
+
+    private final String path;
+    private final long nowMillis;
+    private final Deque<Directory> directories = new ArrayDeque<>();
+    private final Map<RecipeKind, Contenders> byKind = new EnumMap<>(RecipeKind.class);
+    private @Nullable QueueCounts queue;
+    private int size = 1;
+    private String persistentPlace = "";
+    private @Nullable Znode top;
+    private @Nullable Recipe result;
+
+    /**
+     * Prepares to read the recipe at a path. On the node loop.
+     *
+     * @param before the recipe that was there before: a free lock has no children that identify it
+     * @param nowMillis the time by the leader's clock
+     */
+    public RecipeScan(EngineView view, String path, @Nullable Recipe before, long nowMillis) {
+        this.path = path;
+        this.nowMillis = nowMillis;
+        ServerTree tree = new ServerTree(view);
+        Znode node = view.znode(path);
+        if (node == null
+                || node.ephemeralOwner() != 0
+                || !RecipeLayout.recipeOf(tree, path).equals(path)
+                || ZnodePath.name(path).equals(RecipeLayout.DEAD)
+                        && RecipeLayout.isQueue(tree, ZnodePath.parent(path))) {
+            return;
+        }
+        top = node;
+        if (RecipeLayout.isQueue(tree, path)) {
+            planQueue(view);
+        } else if (RecipeLayout.isSemaphore(tree, path)) {
+            size = RecipeLayout.size(tree.data(path));
+            Contenders all = contenders(RecipeKind.SEMAPHORE);
+            plan(view, RecipeLayout.LEASES, false, child -> ifMarked(child, Marker.PERMIT, all::addHolder));
+            plan(view, RecipeLayout.LOCKS, false, child -> ifMarked(child, Marker.LOCK, all::addWaiter));
+        } else if (node.childCount() > 0) {
+            directories.add(new Directory(new TreeCursor(node), false, this::addContender));
+        } else if (before != null && before.queue() == null) {
+            size = before.size();
+            contenders(before.kind());
+        }
+    }
+
+    private void planQueue(EngineView view) {
+        size = 0;
+        Contenders consumers = contenders(RecipeKind.QUEUE);
+        boolean isPaused = view.znode(ZnodePath.child(path, RecipeLayout.CLAIMS + "/" + RecipeLayout.PAUSED)) != null;
+        queue = new QueueCounts(0, 0, 0, 0, 0, 0, isPaused);
+        plan(view, RecipeLayout.CLAIMS, false, claim -> {
+            if (claim.ephemeralOwner() != 0) {
+                consumers.addHolder(claim);
+            }
+        });
+        plan(
+                view,
+                RecipeLayout.ITEMS,
+                true,
+                item -> queue = Objects.requireNonNull(queue).withItem(item, nowMillis));
+        plan(
+                view,
+                RecipeLayout.DEAD + "/" + RecipeLayout.ITEMS,
+                false,
+                bucket -> queue = Objects.requireNonNull(queue).withDead(bucket.childCount()));
+    }
+
+    private void plan(EngineView view, String child, boolean hasBuckets, Consumer<Znode> reader) {
+        directories.add(new Directory(new TreeCursor(view.znode(ZnodePath.child(path, child))), hasBuckets, reader));
+    }
+
+    private Contenders contenders(RecipeKind kind) {
+        return byKind.computeIfAbsent(kind, any -> new Contenders());
+    }
+
+    private void addContender(Znode child) {
+        Marker marker = Marker.of(TreeCursor.nameOf(child));
+        if (marker != null && marker != Marker.PERMIT) {
+            Contenders all = contenders(marker.kind());
+            if (hasSession(child)) {
+                all.add(child, marker);
+            }
+        }
+    }
+
+    private void ifMarked(Znode child, Marker marker, Consumer<Znode> action) {
+        if (Marker.of(TreeCursor.nameOf(child)) == marker && hasSession(child)) {
+            action.accept(child);
+        }
+    }
+
+    /** The recipes ignore a persistent znode that is only named like a lock node. */
+    private boolean hasSession(Znode child) {
+        if (child.ephemeralOwner() == 0 && persistentPlace.isEmpty()) {
+            persistentPlace = child.path();
+        }
+        return child.ephemeralOwner() != 0;
+    }
+
+    @Override
+    public boolean step(EngineView view) {
+        Directory directory = directories.peek();
+        if (directory == null) {
+            result = top == null ? null : finish(top);
+            return false;
+        }
+        Znode node = directory.cursor.next();
+        if (node == null) {
+            directories.remove();
+        } else if (!directory.hasBuckets || directory.cursor.depth() > 1) {
+            directory.reader.accept(node);
+        } else if (RecipeLayout.isBucket(TreeCursor.nameOf(node))) {
+            directory.cursor.enter(Integer.MAX_VALUE);
+        }
+        return true;
+    }
+
+    /** Of recipes that share a path by mistake, the result is the one in which waiters have been blocked longest. */
+    private @Nullable Recipe finish(Znode node) {
+        RecipeKind kind = byKind.keySet().stream()
+                .min(Comparator.comparingLong(each -> each.isBlocking() && contenders(each).waiters > 0
+                        ? contenders(each).waiterToken
+                        : Long.MAX_VALUE))
+                .orElse(null);
+        if (kind == null) {
+            return null;
+        }
+        Contenders all = contenders(kind);
+        return new Recipe(
+                path,
+                node.stat(),
+                Visibility.of(node),
+                kind,
+                size,
+                all.holders,
+                all.waiters,
+                List.copyOf(all.holding),
+                all.waitingSinceMillis,
+                all.waiterToken,
+                kind.isBlocking() ? all.waitingHolder : null,
+                persistentPlace,
+                queue);
+    }
+
+    /** {@return the recipe, after the last step; null if there is none at the path} */
+    public @Nullable Recipe result() {
+        return result;
+    }
+}
