@@ -32,6 +32,10 @@ final class SessionDirectory {
 
     /** Creates the directory if it is missing. Whoever may write there could end the sessions of others. */
     void prepare() throws IOException {
+        String system = System.getProperty("os.name");
+        if (!system.equals("Linux")) {
+            throw new IOException("the watchdog needs Linux, but this system is " + system);
+        }
         if (!Files.isDirectory(path)) {
             Path parent = path.getParent();
             if (parent != null) {
