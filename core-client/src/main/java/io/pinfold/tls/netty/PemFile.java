@@ -54,9 +54,9 @@ final class PemFile {
     List<X509Certificate> certificates() throws GeneralSecurityException {
         CertificateFactory factory = CertificateFactory.getInstance("X.509");
         List<X509Certificate> certificates = new ArrayList<>();
-        for (Block block : blocks("CERTIFICATE", "certificate")) {
+        for (Block block : blocks(".*CERTIFICATE|PKCS7", "certificate")) {
             InputStream in = new ByteArrayInputStream(block.bytes());
-            if (block.label.isEmpty()) {
+            if (!block.label.endsWith("CERTIFICATE")) {
                 factory.generateCertificates(in).forEach(each -> certificates.add((X509Certificate) each));
             } else { // ignores what follows a TRUSTED CERTIFICATE
                 certificates.add((X509Certificate) factory.generateCertificate(in));
@@ -69,7 +69,7 @@ final class PemFile {
     List<X509CRL> revocationLists() throws GeneralSecurityException {
         CertificateFactory factory = CertificateFactory.getInstance("X.509");
         List<X509CRL> lists = new ArrayList<>();
-        for (Block block : blocks("CRL", "revocation list")) {
+        for (Block block : blocks("X509 CRL", "revocation list")) {
             factory.generateCRLs(new ByteArrayInputStream(block.bytes())).forEach(each -> lists.add((X509CRL) each));
         }
         return lists;
@@ -77,7 +77,7 @@ final class PemFile {
 
     /** {@return the first private key} */
     PrivateKey key(String password) throws GeneralSecurityException {
-        Block block = blocks("PRIVATE KEY", "private key").get(0);
+        Block block = blocks(".*PRIVATE KEY", "private key").get(0);
         try {
             if (block.base64.contains("Proc-Type:")) {
                 throw new GeneralSecurityException("it uses OpenSSL's legacy encryption");
@@ -91,9 +91,9 @@ final class PemFile {
         }
     }
 
-    private List<Block> blocks(String label, String what) throws GeneralSecurityException {
+    private List<Block> blocks(String labels, String what) throws GeneralSecurityException {
         List<Block> found = blocks.stream()
-                .filter(block -> block.label.isEmpty() || block.label.endsWith(label))
+                .filter(block -> block.label.isEmpty() || block.label.matches(labels))
                 .toList();
         if (found.isEmpty()) {
             throw new GeneralSecurityException("there is no " + what + " in " + file);

@@ -13,9 +13,11 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Base64;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
@@ -95,6 +97,16 @@ class UnusableFilesTest {
                 directory.resolve("key.der"), PemFile.read(RSA).key("").getEncoded());
 
         accept(TlsConfig.defaults().withIdentity(RSA, key));
+    }
+
+    @Test
+    void authoritiesInPkcs7FormAreRead() throws Exception {
+        byte[] bundle = CertificateFactory.getInstance("X.509")
+                .generateCertPath(PemFile.read(AUTHORITY).certificates())
+                .getEncoded("PKCS7");
+        String text = "-----BEGIN PKCS7-----\n" + Base64.getMimeEncoder().encodeToString(bundle) + "\n-----END PKCS7-----\n";
+
+        accept(SERVER.withTrust(Files.writeString(directory.resolve("ca.p7b"), text)));
     }
 
     @Test

@@ -30,10 +30,12 @@ public abstract sealed class MemberProof {
     private static final int HALF_BYTES = 32;
 
     final byte[] own = new byte[HALF_BYTES];
+    private final Executor threads;
     private byte[] secret = {};
     private String host = "";
 
-    private MemberProof() {
+    private MemberProof(Executor threads) {
+        this.threads = threads;
         new SecureRandom().nextBytes(own);
     }
 
@@ -43,7 +45,20 @@ public abstract sealed class MemberProof {
      * @param received what the other end sent; empty for the first step of the one that calls
      * @return completes with what to send, perhaps nothing; or fails if the other end is nobody to talk to
      */
-    public abstract CompletableFuture<List<byte[]>> step(byte[] received);
+    public final CompletableFuture<List<byte[]>> step(byte[] received) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return respond(received);
+                    } catch (GSSException | LoginException | PrivilegedActionException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                threads);
+    }
+
+    /** {@return what to send} May block. */
+    abstract List<byte[]> respond(byte[] received) throws GSSException, LoginException, PrivilegedActionException;
 
     /** {@return what both ends know now; empty before the end} */
     public byte[] secret() {
@@ -86,24 +101,14 @@ public abstract sealed class MemberProof {
 
         /** @param serviceName gives the principal of the other end; may block */
         Caller(KerberosTickets tickets, Supplier<String> serviceName) {
+            super(tickets::execute); // closed tickets drop the step, and the link is closed with them
             this.tickets = tickets;
             this.serviceName = serviceName;
         }
 
         @Override
-        public CompletableFuture<List<byte[]>> step(byte[] received) {
-            CompletableFuture<List<byte[]>> answer = new CompletableFuture<>();
-            boolean runs = tickets.execute(() -> {
-                try {
-                    answer.complete(context == null ? begin() : goOn(context, received));
-                } catch (GSSException | LoginException | PrivilegedActionException | RuntimeException e) {
-                    answer.completeExceptionally(e);
-                }
-            });
-            if (!runs) {
-                answer.completeExceptionally(new IllegalStateException("this member is closed"));
-            }
-            return answer;
+        List<byte[]> respond(byte[] received) throws GSSException, LoginException, PrivilegedActionException {
+            return context == null ? begin() : goOn(context, received);
         }
 
         private List<byte[]> begin() throws LoginException, PrivilegedActionException {
@@ -133,29 +138,19 @@ public abstract sealed class MemberProof {
     /** The end that is called. */
     static final class Called extends MemberProof {
         private final Subject subject;
-        private final Executor threads;
         private final UnaryOperator<String> hosts;
         private @Nullable GSSContext context;
 
         /** @param hosts the host of a principal; empty for one of no member */
         Called(Subject subject, Executor threads, UnaryOperator<String> hosts) {
+            super(threads);
             this.subject = subject;
-            this.threads = threads;
             this.hosts = hosts;
         }
 
         @Override
-        public CompletableFuture<List<byte[]>> step(byte[] received) {
-            return CompletableFuture.supplyAsync(
-                    () -> {
-                        try {
-                            return Subject.doAs(
-                                    subject, (PrivilegedExceptionAction<List<byte[]>>) () -> answer(received));
-                        } catch (PrivilegedActionException e) {
-                            throw new CompletionException(e);
-                        }
-                    },
-                    threads);
+        List<byte[]> respond(byte[] received) throws PrivilegedActionException {
+            return Subject.doAs(subject, (PrivilegedExceptionAction<List<byte[]>>) () -> answer(received));
         }
 
         private List<byte[]> answer(byte[] received) throws GSSException {
