@@ -104,7 +104,8 @@ class UnusableFilesTest {
         byte[] bundle = CertificateFactory.getInstance("X.509")
                 .generateCertPath(PemFile.read(AUTHORITY).certificates())
                 .getEncoded("PKCS7");
-        String text = "-----BEGIN PKCS7-----\n" + Base64.getMimeEncoder().encodeToString(bundle) + "\n-----END PKCS7-----\n";
+        String text =
+                "-----BEGIN PKCS7-----\n" + Base64.getMimeEncoder().encodeToString(bundle) + "\n-----END PKCS7-----\n";
 
         accept(SERVER.withTrust(Files.writeString(directory.resolve("ca.p7b"), text)));
     }
