@@ -161,7 +161,7 @@ record AsyncCalls(
 
     @Override
     public CompletableFuture<Integer> countDescendants(String path) {
-        return send(path, at -> read(path, new Request.GetAllChildrenNumber(at), ReplyBodyCodec::readCount));
+        return send(path, at -> read(path, new Request.GetAllChildrenNumber(at), JuteReader::readInt));
     }
 
     @Override
@@ -255,10 +255,18 @@ record AsyncCalls(
     public CompletableFuture<Subscription> watch(String path, WatchMode mode, Watcher watcher) {
         requireNonNull(mode, "mode");
         requireNonNull(watcher, "watcher");
+        WatchRequest.Kind kind =
+                mode == WatchMode.PERSISTENT ? WatchRequest.Kind.PERSISTENT : WatchRequest.Kind.RECURSIVE;
         return send(path, at -> {
-            PersistentWatch watch = new PersistentWatch(this, at, mode, watcher);
-            return this.<Subscription>read(path, new Request.AddWatch(at, mode.flag()), body -> watch)
-                    .watching(watch.request());
+            WatcherAdapter adapter = new WatcherAdapter(this, watcher);
+            // A target of its own, which equals no other: two subscriptions with one watcher both get each event.
+            WatchRequest request = new WatchRequest(kind, at, adapter::onEvent);
+            Subscription watch = () -> {
+                adapter.close();
+                core.submit(() -> core.forget(core.session().removePersistent(request)));
+            };
+            return read(path, new Request.AddWatch(at, mode.flag()), body -> watch)
+                    .watching(request);
         });
     }
 

@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
  * completion would wait for ever. Waiting therefore fails there, with an explanation. Thread-safe.
  */
 class CallbackFuture<T> extends CompletableFuture<T> {
+    private static final String SELF_WAIT =
+            "A callback must not wait for another asynchronous call of the same client: callbacks run one after"
+                    + " another, so this call cannot complete before the callback returns. Use thenCompose(...), or the"
+                    + " blocking call of PinfoldClient";
+
     /** Whether the call has completed or a timeout will complete it; shared by its future and all dependent stages. */
     private static final class Source {
         final CallbackExecutor callbacks;
@@ -71,16 +76,10 @@ class CallbackFuture<T> extends CompletableFuture<T> {
         return source != null && !isDone() && !source.completed && source.callbacks.isCurrent();
     }
 
-    private static String reason() {
-        return "A callback must not wait for another asynchronous call of the same client: callbacks run one after"
-                + " another, so this call cannot complete before the callback returns. Use thenCompose(...), or the"
-                + " blocking call of PinfoldClient";
-    }
-
     @Override
     public T join() {
         if (wouldNeverComplete()) {
-            throw new IllegalStateException(reason());
+            throw new IllegalStateException(SELF_WAIT);
         }
         return super.join();
     }
@@ -88,7 +87,7 @@ class CallbackFuture<T> extends CompletableFuture<T> {
     @Override
     public T get() throws InterruptedException, ExecutionException {
         if (wouldNeverComplete()) {
-            throw new IllegalStateException(reason());
+            throw new IllegalStateException(SELF_WAIT);
         }
         return super.get();
     }
@@ -96,7 +95,7 @@ class CallbackFuture<T> extends CompletableFuture<T> {
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
         if (timeout > 0 && wouldNeverComplete()) {
-            throw new TimeoutException(reason());
+            throw new TimeoutException(SELF_WAIT);
         }
         return super.get(timeout, unit);
     }

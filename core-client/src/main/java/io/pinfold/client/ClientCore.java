@@ -71,7 +71,7 @@ final class ClientCore {
 
     private boolean blockReported;
     private @Nullable ServerConnection serverConnection;
-    private ClientEnvironment.@Nullable Cancellable timer;
+    private ClientEnvironment.Cancellable timer = () -> {};
     private long timerNanos = NOT_ARMED;
     /** The connection that is opened when the login is prepared; 0 for none. */
     private int preparing;
@@ -257,8 +257,8 @@ final class ClientCore {
             if (!active.has(which) || left <= 0) {
                 return !active.has(which);
             }
-            new BoundedWait(environment::nanoTime, Blocking::get)
-                    .until(active.ended(which), Math.min(left, CLOSE_GRACE.toNanos()));
+            long nanos = Math.min(left, CLOSE_GRACE.toNanos());
+            BoundedWait.until(environment::nanoTime, Blocking::get, active.ended(which), nanos);
         }
     }
 
@@ -333,16 +333,14 @@ final class ClientCore {
         if (nanos == NOT_ARMED || timerNanos != NOT_ARMED && timerNanos - nanos <= 0) {
             return;
         }
-        if (timer != null) {
-            timer.cancel();
-        }
+        timer.cancel();
         timerNanos = nanos;
         timer = environment.schedule(nanos - environment.nanoTime(), this::onTimer);
     }
 
     private void onTimer() {
         timerNanos = NOT_ARMED;
-        timer = null;
+        timer = () -> {};
         guarded(() -> session.tick(environment.nanoTime()));
         reportBlockedCallback();
         runtime.leaseTracker().report(environment.nanoTime());
@@ -380,9 +378,7 @@ final class ClientCore {
             return;
         }
         closed = true;
-        if (timer != null) {
-            timer.cancel();
-        }
+        timer.cancel();
         runSubmitted();
         runDroppedCallbacks();
         if (login != null) {

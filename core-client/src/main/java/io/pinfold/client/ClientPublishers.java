@@ -7,14 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.Flow;
 
 /** Creates the publishers of a client's events and session states. Stateless but for the client; thread-safe. */
-final class ClientPublishers {
-    private final ClientCore core;
-    private final Chroot chroot;
-
-    ClientPublishers(ClientCore core, Chroot chroot) {
-        this.core = core;
-        this.chroot = chroot;
-    }
+record ClientPublishers(ClientCore core, Chroot chroot) {
 
     Flow.Publisher<SessionChange> sessionStates() {
         return subscriber -> {

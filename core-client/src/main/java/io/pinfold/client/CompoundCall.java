@@ -6,7 +6,7 @@ import io.pinfold.ZnodePath;
 import io.pinfold.client.PendingCall.Decoder;
 import io.pinfold.client.session.Call.Loss;
 import io.pinfold.wire.OpCode;
-import io.pinfold.wire.ReplyBodyCodec;
+import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
 import java.util.List;
 import java.util.Optional;
@@ -148,7 +148,7 @@ abstract class CompoundCall<T> {
         String parent = ZnodePath.parent(prefix);
         String name = ZnodePath.name(prefix);
         Request list = new Request.GetChildren(calls.chroot().toServer(parent), false);
-        return read(request(parent, list, ReplyBodyCodec::readNames).ifMissing(List.of()))
+        return read(request(parent, list, ReplyFieldCodec::readStrings).ifMissing(List.of()))
                 .thenCompose(names -> names.stream()
                         .filter(child -> child.startsWith(name))
                         .findAny()

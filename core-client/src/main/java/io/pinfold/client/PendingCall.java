@@ -4,7 +4,7 @@ import io.pinfold.BadArgumentsException;
 import io.pinfold.ErrorCode;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
-import io.pinfold.client.FlightEvents.CallEvent;
+import io.pinfold.client.FlightRecorderObserver.CallEvent;
 import io.pinfold.client.session.Call;
 import io.pinfold.client.session.WatchRequest;
 import io.pinfold.wire.FrameLimits;
@@ -47,7 +47,7 @@ final class PendingCall<T> extends CallbackFuture<T> implements Call, Runnable {
     private final long startNanos;
     private final String kind;
     private final OpCode op;
-    private final @Nullable CallEvent flight = FlightEvents.beginCall();
+    private final @Nullable CallEvent flight = FlightRecorderObserver.beginCall();
     private long deadlineNanos;
     private RetryPolicy retry;
     private boolean repeatable;

@@ -76,13 +76,10 @@ final class QuotaLookup {
 
     /** {@return the path on the server of the change that a quota refused; null for any other failure} */
     private static @Nullable String refusedPath(PinfoldException failure, OpCode op, byte[] frame) {
-        int index = failure instanceof TransactionFailedException failed ? failed.failedOp() : -1;
-        ErrorCode code = failure instanceof TransactionFailedException failed
-                ? failed.codes().get(index)
-                : failure.code();
-        if (code != ErrorCode.QUOTA_EXCEEDED) {
+        if (failure.code() != ErrorCode.QUOTA_EXCEEDED) {
             return null;
         }
+        int index = failure instanceof TransactionFailedException failed ? failed.failedOp() : -1;
         try {
             Request request = RequestCodec.read(op, new JuteReader(frame, HEADER_BYTES, frame.length));
             Request change = request instanceof Request.Multi multi && index >= 0

@@ -48,7 +48,7 @@ public final class BackgroundWork {
     private boolean closed;
     private ClientRuntime.@Nullable Cancellable pause;
     /** Ends the pause with the client: the timers of a process stop soon after its last client. */
-    private @Nullable Subscription sessions;
+    private Subscription sessions = () -> {};
 
     /**
      * Creates work that has not failed.
@@ -177,9 +177,7 @@ public final class BackgroundWork {
             pause.cancel();
             pause = null;
         }
-        if (sessions != null) {
-            sessions.close();
-            sessions = null;
-        }
+        sessions.close();
+        sessions = () -> {};
     }
 }

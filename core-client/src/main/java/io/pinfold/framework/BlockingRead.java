@@ -20,7 +20,7 @@ public final class BlockingRead {
      * @throws OperationTimeoutException also if the thread is interrupted; its flag is set again
      */
     public static <T> T await(Supplier<CompletableFuture<T>> read, String path) {
-        return forReply(Blocking.begin(path, read), path);
+        return await(Blocking.begin(path, read), path);
     }
 
     /**
@@ -34,10 +34,6 @@ public final class BlockingRead {
      */
     @Deprecated
     public static <T> T await(CompletableFuture<T> read, String path) {
-        return forReply(read, path);
-    }
-
-    private static <T> T forReply(CompletableFuture<T> read, String path) {
         return Waiting.forAnswer(read, () -> new OperationTimeoutException(path, "Interrupted while reading " + path));
     }
 }

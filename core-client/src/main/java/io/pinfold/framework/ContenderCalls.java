@@ -62,7 +62,7 @@ final class ContenderCalls implements ContenderActions {
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
     private volatile Consumer<PinfoldException> onRefused = cause -> {};
-    private @Nullable Subscription listening;
+    private Subscription listening = () -> {};
     private @Nullable HeldLease lease;
     private byte @Nullable [] unseenData;
 
@@ -221,14 +221,12 @@ final class ContenderCalls implements ContenderActions {
 
     @Override
     public void watchPredecessor(String name) {
-        Watcher watcher = predecessorWatcher;
-        if (watcher == null || !name.equals(predecessor)) {
-            watcher = event -> inputs.execute(() -> onPredecessorEvent(name, event));
+        if (!name.equals(predecessor)) {
             predecessor = name;
-            predecessorWatcher = watcher;
+            predecessorWatcher = event -> inputs.execute(() -> onPredecessorEvent(name, event));
             predecessorPlace = places.find(name);
         }
-        async.get(path(name), watcher)
+        async.get(path(name), predecessorWatcher)
                 .whenComplete((node, failure) -> inputs.execute(() -> onPredecessorRead(name, node, failure)));
     }
 
@@ -245,13 +243,11 @@ final class ContenderCalls implements ContenderActions {
 
     @Override
     public void watchOwn(String name) {
-        Watcher watcher = ownWatcher;
-        if (watcher == null || !name.equals(own)) {
-            watcher = event -> inputs.execute(() -> onOwnEvent(name, event));
+        if (!name.equals(own)) {
             own = name;
-            ownWatcher = watcher;
+            ownWatcher = event -> inputs.execute(() -> onOwnEvent(name, event));
         }
-        async.get(path(name), watcher)
+        async.get(path(name), ownWatcher)
                 .whenComplete((node, failure) -> inputs.execute(() -> onOwnRead(name, node, failure)));
     }
 
@@ -321,9 +317,7 @@ final class ContenderCalls implements ContenderActions {
     public void done() {
         own = null;
         forgetPlace();
-        if (listening != null) {
-            listening.close();
-        }
+        listening.close();
         deletion.whenComplete((nothing, failure) -> inputs.execute(() -> gone.complete(null)));
     }
 

@@ -165,11 +165,6 @@ public final class Contention {
         pending.withdraw();
     }
 
-    /** Withdraws for a caller that accepts no answer any more, not even one that has just arrived. */
-    void abandon() {
-        pending.abandon();
-    }
-
     /**
      * Runs an action when the server has answered that other contenders come first, for recipes that combine several
      * attempts.

@@ -21,6 +21,7 @@ import io.pinfold.client.Subscription;
 import io.pinfold.client.Watcher;
 import io.pinfold.internal.Backoff;
 import io.pinfold.internal.SyncedRead;
+import io.pinfold.internal.Timers;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -42,27 +43,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class EphemeralNodeMaintainer {
 
-    /** The results. */
-    interface Outcome {
-        void there(Stat stat);
-
-        void absent();
-
-        void occupied();
-
-        /** The znode contains the latest data. */
-        void written();
-
-        /** The server accepts the znode, but refuses the data of an update. */
-        void refused(byte @Nullable [] data, PinfoldException cause);
-
-        /** No further attempts follow. */
-        void ended(PinfoldException cause);
-
-        /** No znode of ours is left. */
-        void gone();
-    }
-
     private final RecipeClient client;
     private final AsyncClient async;
     private final SerialExecutor executor;
@@ -70,7 +50,7 @@ final class EphemeralNodeMaintainer {
     private final String path;
     private final CreateOptions options;
     private final boolean waits;
-    private final Outcome outcome;
+    private final OwnedNode.Outcome outcome;
     private final Watcher watcher = this::onEvent;
     private final Set<Long> earlierSessions = new HashSet<>();
     /** Stands for this object in {@link CreatedZnodes}. */
@@ -103,7 +83,7 @@ final class EphemeralNodeMaintainer {
     private volatile @Nullable CompletableFuture<Void> begunDeletion;
 
     private boolean watched;
-    private @Nullable Subscription sessions;
+    private Subscription sessions = () -> {};
 
     EphemeralNodeMaintainer(
             RecipeClient client,
@@ -112,7 +92,7 @@ final class EphemeralNodeMaintainer {
             byte @Nullable [] data,
             CreateOptions options,
             boolean waits,
-            Outcome outcome) {
+            OwnedNode.Outcome outcome) {
         this.client = client;
         this.async = client.async(executor);
         this.work = new BackgroundWork(client, path, executor);
@@ -414,14 +394,11 @@ final class EphemeralNodeMaintainer {
 
     private void later(Runnable step) {
         int asked = round;
-        client.runtime()
-                .schedule(
-                        backoff.next(),
-                        () -> executor.execute(() -> {
-                            if (asked == round) {
-                                step.run();
-                            }
-                        }));
+        Timers.schedule(client.runtime(), backoff.next(), executor, () -> {
+            if (asked == round) {
+                step.run();
+            }
+        });
     }
 
     // The end.
@@ -505,9 +482,7 @@ final class EphemeralNodeMaintainer {
         disown();
         maybeThere = false;
         round++;
-        if (sessions != null) {
-            sessions.close();
-        }
+        sessions.close();
         outcome.gone();
     }
 }

@@ -4,9 +4,8 @@ import io.pinfold.ClientClosedException;
 import io.pinfold.ErrorCode;
 import io.pinfold.PinfoldException;
 import io.pinfold.QuotaExceededException;
+import io.pinfold.internal.Futures;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,12 +37,7 @@ public final class Failures {
      * @param failure the exception with which a future completed, or that it threw
      */
     public static Throwable innermost(Throwable failure) {
-        Throwable cause = failure;
-        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-                && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
+        return Futures.unwrap(failure);
     }
 
     /**
@@ -114,13 +108,7 @@ public final class Failures {
      */
     public static <T> CompletableFuture<T> unwrapped(CompletableFuture<T> future) {
         CompletableFuture<T> plain = new CompletableFuture<>();
-        future.whenComplete((result, failure) -> {
-            if (failure == null) {
-                plain.complete(result);
-            } else {
-                plain.completeExceptionally(innermost(failure));
-            }
-        });
+        future.whenComplete((result, failure) -> Futures.complete(plain, result, failure));
         return plain;
     }
 }

@@ -3,6 +3,7 @@ package io.pinfold.framework;
 import io.pinfold.Op;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.ClientObserver;
+import io.pinfold.client.ClientObserver.HoldEnd;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
@@ -30,24 +31,6 @@ final class HeldLease implements Lease {
     /** How long the server may take to confirm the session after a jump of the wall clock. */
     private static final Duration LONGEST_DOUBT = Duration.ofSeconds(1);
 
-    /** The end of the lease; without a reason the holder released it. */
-    private record End(@Nullable Reason reason) {
-        LeaseState state() {
-            return reason == null ? LeaseState.RELEASED : LeaseState.LOST;
-        }
-
-        ClientObserver.HoldEnd told() {
-            return reason == null
-                    ? ClientObserver.HoldEnd.RELEASED
-                    : switch (reason) {
-                        case TIME_RAN_OUT -> ClientObserver.HoldEnd.TIME_RAN_OUT;
-                        case SESSION_EXPIRED -> ClientObserver.HoldEnd.SESSION_EXPIRED;
-                        case NODE_DELETED -> ClientObserver.HoldEnd.NODE_DELETED;
-                        case CLIENT_CLOSED -> ClientObserver.HoldEnd.CLIENT_CLOSED;
-                    };
-        }
-    }
-
     private final String path;
     private final long czxid;
     private final Session session;
@@ -62,13 +45,15 @@ final class HeldLease implements Lease {
     /** Completes when the znode is deleted or its session has ended. */
     private final CompletableFuture<Void> gone;
 
-    private final AtomicReference<@Nullable End> end = new AtomicReference<>();
+    /** Why the lease has ended; null while it has not. */
+    private final AtomicReference<@Nullable HoldEnd> end = new AtomicReference<>();
+
     private final SharedFuture<LeaseLost> lost = new SharedFuture<>();
     /**
      * Set by any thread that starts the timer, cancelled by any thread that ends the lease; a timer that is missed does
      * no harm.
      */
-    private volatile ClientRuntime.@Nullable Cancellable timer;
+    private volatile ClientRuntime.Cancellable timer = () -> {};
     /** When the holder's own time is up, by the clock of the runtime; null for never. */
     private volatile @Nullable Long endsNanos;
     /** Since when the session is in doubt, as far as this lease was asked; null if it is not. */
@@ -101,7 +86,7 @@ final class HeldLease implements Lease {
         LeaseState state = find();
         if (state == LeaseState.HELD || state == LeaseState.UNCERTAIN) {
             Duration left = left();
-            cancelTimer();
+            timer.cancel();
             timer = runtime.schedule(left.compareTo(SHORTEST_TIMER) < 0 ? SHORTEST_TIMER : left, this::watchClock);
         }
     }
@@ -163,9 +148,8 @@ final class HeldLease implements Lease {
     }
 
     private LeaseState find() {
-        End ended = end.get();
-        if (ended != null) {
-            return ended.state();
+        if (end.get() != null) {
+            return finalState();
         }
         // Read the time before the state: a session that ends in between is then noticed by the second read.
         boolean timeLeft = !left().isZero();
@@ -223,7 +207,7 @@ final class HeldLease implements Lease {
     @Override
     public void close() {
         state(); // a lost lease stays lost
-        end(new End(null));
+        end(HoldEnd.RELEASED);
         giveBack();
     }
 
@@ -239,7 +223,7 @@ final class HeldLease implements Lease {
     }
 
     private LeaseState lose(Reason reason) {
-        if (end(new End(reason))) {
+        if (end(holdEnd(reason))) {
             LeaseLost why = new LeaseLost(path, czxid, reason);
             if (reason == Reason.TIME_RAN_OUT) {
                 callbacks.execute(this::giveBackWhenTheMarginIsOver);
@@ -248,8 +232,20 @@ final class HeldLease implements Lease {
             }
             callbacks.execute(() -> lost.settle(why));
         }
-        End ended = end.get();
-        return ended == null ? LeaseState.LOST : ended.state();
+        return finalState();
+    }
+
+    private LeaseState finalState() {
+        return end.get() == HoldEnd.RELEASED ? LeaseState.RELEASED : LeaseState.LOST;
+    }
+
+    private static HoldEnd holdEnd(Reason reason) {
+        return switch (reason) {
+            case TIME_RAN_OUT -> HoldEnd.TIME_RAN_OUT;
+            case SESSION_EXPIRED -> HoldEnd.SESSION_EXPIRED;
+            case NODE_DELETED -> HoldEnd.NODE_DELETED;
+            case CLIENT_CLOSED -> HoldEnd.CLIENT_CLOSED;
+        };
     }
 
     /** The margin is at most half of the timeout: by then the server could have expired the session itself. */
@@ -264,20 +260,13 @@ final class HeldLease implements Lease {
         }
     }
 
-    private boolean end(End ending) {
+    private boolean end(HoldEnd ending) {
         if (!end.compareAndSet(null, ending)) {
             return false;
         }
         Duration took = Duration.ofNanos(runtime.nanoTime() - begunNanos);
-        observer.leaseEnded(new ClientObserver.Hold(path, czxid, took, ending.told()));
-        cancelTimer();
+        observer.leaseEnded(new ClientObserver.Hold(path, czxid, took, ending));
+        timer.cancel();
         return true;
-    }
-
-    private void cancelTimer() {
-        ClientRuntime.Cancellable armed = timer;
-        if (armed != null) {
-            armed.cancel();
-        }
     }
 }

@@ -63,7 +63,7 @@ public final class OwnedNode implements AutoCloseable {
         CreateOptions options =
                 CreateOptions.of(CreateMode.EPHEMERAL).withAcl(builder.acl).withParents();
         this.maintainer = new EphemeralNodeMaintainer(
-                client, executor, path, builder.data, options, builder.waits, new MaintainerOutcome());
+                client, executor, path, builder.data, options, builder.waits, new Outcome());
     }
 
     /**
@@ -175,51 +175,48 @@ public final class OwnedNode implements AutoCloseable {
     private record Update(byte @Nullable [] data, CompletableFuture<Void> done) {}
 
     /** Receives the results of the maintainer. Confined to the executor. */
-    private final class MaintainerOutcome implements EphemeralNodeMaintainer.Outcome {
-        @Override
-        public void there(Stat stat) {
+    final class Outcome {
+        void there(Stat stat) {
             own = stat;
             become(Presence.PRESENT);
             answers.execute(() -> created.complete(stat));
         }
 
-        @Override
-        public void absent() {
+        void absent() {
             own = null;
             become(Presence.ABSENT);
         }
 
-        @Override
-        public void occupied() {
+        void occupied() {
             own = null;
             become(Presence.OCCUPIED);
         }
 
-        @Override
-        public void written() {
+        /** The znode contains the latest data. */
+        void written() {
             List<Update> done = List.copyOf(updates);
             updates.clear();
             done.forEach(update -> answers.execute(() -> update.done.complete(null)));
         }
 
-        @Override
-        public void refused(byte @Nullable [] data, PinfoldException cause) {
+        /** The server accepts the znode, but refuses the data of an update. */
+        void refused(byte @Nullable [] data, PinfoldException cause) {
             List<Update> refused =
                     updates.stream().filter(update -> update.data == data).toList();
             updates.removeAll(refused);
             refused.forEach(update -> answers.execute(() -> update.done.completeExceptionally(cause)));
         }
 
-        @Override
-        public void ended(PinfoldException cause) {
+        /** No further attempts follow. */
+        void ended(PinfoldException cause) {
             become(Presence.CLOSED);
             List<Update> open = List.copyOf(updates);
             answers.execute(() -> created.completeExceptionally(cause));
             open.forEach(update -> answers.execute(() -> update.done.completeExceptionally(cause)));
         }
 
-        @Override
-        public void gone() {
+        /** No znode of ours is left. */
+        void gone() {
             answers.execute(() -> gone.complete(null));
         }
 

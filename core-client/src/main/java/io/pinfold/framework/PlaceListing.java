@@ -20,19 +20,19 @@ import org.jspecify.annotations.Nullable;
  * each needs only constant time, whatever their number. Thread-safe.
  */
 final class PlaceListing extends AbstractCollection<String> {
-    private final Positions names;
+    private final IndexedList names;
     private final Map<PlaceNames, List<String>> queues = new ConcurrentHashMap<>();
 
     /** The names in alphabetical order; null until a contender looks for its GUID. */
     private volatile String @Nullable [] sorted;
 
     PlaceListing(List<String> names) {
-        this.names = new Positions(names);
+        this.names = new IndexedList(names);
     }
 
     /** {@return the queue of places with these names; sorted once} */
     List<String> queue(PlaceNames of, Function<Collection<String>, List<String>> sort) {
-        return queues.computeIfAbsent(of, key -> new Queue(sort.apply(names.all)));
+        return queues.computeIfAbsent(of, key -> new IndexedList(sort.apply(names.all)));
     }
 
     /** {@return the first name that begins with a prefix} */
@@ -50,7 +50,7 @@ final class PlaceListing extends AbstractCollection<String> {
 
     @Override
     public boolean contains(Object name) {
-        return names.of(name) >= 0;
+        return names.indexOf(name) >= 0;
     }
 
     @Override
@@ -60,47 +60,33 @@ final class PlaceListing extends AbstractCollection<String> {
 
     @Override
     public int size() {
-        return names.all.size();
-    }
-
-    /** A sorted list that finds the index of a name. */
-    private static final class Queue extends AbstractList<String> implements RandomAccess {
-        private final Positions order;
-
-        Queue(List<String> order) {
-            this.order = new Positions(order);
-        }
-
-        @Override
-        public String get(int rank) {
-            return order.all.get(rank);
-        }
-
-        @Override
-        public int indexOf(Object name) {
-            return order.of(name);
-        }
-
-        @Override
-        public int size() {
-            return order.all.size();
-        }
+        return names.size();
     }
 
     /** Finds names in a list. Most listings are for few contenders, and an index would take longer than to look through them. */
-    private static final class Positions {
+    private static final class IndexedList extends AbstractList<String> implements RandomAccess {
         private static final int FEW = 8;
 
         private final List<String> all;
         private final AtomicInteger asked = new AtomicInteger();
         private volatile @Nullable Map<Object, Integer> index;
 
-        Positions(List<String> all) {
+        IndexedList(List<String> all) {
             this.all = all;
         }
 
-        /** {@return where a name is, or -1} */
-        int of(Object name) {
+        @Override
+        public String get(int position) {
+            return all.get(position);
+        }
+
+        @Override
+        public int size() {
+            return all.size();
+        }
+
+        @Override
+        public int indexOf(Object name) {
             Map<Object, Integer> known = index;
             if (known == null) {
                 if (asked.incrementAndGet() <= FEW) {

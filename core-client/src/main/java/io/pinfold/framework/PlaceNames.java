@@ -129,7 +129,8 @@ public record PlaceNames(String marker) {
      * @param second a name with a sequence
      */
     public boolean before(String first, String second) {
-        return compare(first, second, sequence(second).orElseThrow()) < 0;
+        int distance = sequence(first).orElseThrow() - sequence(second).orElseThrow();
+        return distance != 0 ? distance < 0 : first.compareTo(second) < 0;
     }
 
     /**
@@ -168,11 +169,5 @@ public record PlaceNames(String marker) {
             }
         }
         return List.of(order);
-    }
-
-    private int compare(String first, String second, int pivot) {
-        int a = sequence(first).orElseThrow() - pivot;
-        int b = sequence(second).orElseThrow() - pivot;
-        return a != b ? Integer.compare(a, b) : first.compareTo(second);
     }
 }

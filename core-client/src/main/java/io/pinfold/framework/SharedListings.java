@@ -2,10 +2,9 @@ package io.pinfold.framework;
 
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.RecipeClient;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * share the next one. A listing is always sent after it was requested, so it contains earlier creations of the same
  * client.
  *
- * <p>Thread-safe: guarded by a lock, which is not held during calls and callbacks.
+ * <p>Thread-safe.
  */
 final class SharedListings {
+    /** Marks a directory that is being listed, while nobody waits for the next listing. Never completes. */
+    private static final CompletableFuture<PlaceListing> NOBODY_WAITS = new CompletableFuture<>();
+
     private final AsyncClient async;
-    private final ReentrantLock lock = new ReentrantLock();
     /** By directory, while it is being listed: the future for requests since that listing was sent. */
-    private final Map<String, CompletableFuture<PlaceListing>> next = new HashMap<>();
+    private final Map<String, CompletableFuture<PlaceListing>> next = new ConcurrentHashMap<>();
 
     private SharedListings(RecipeClient client) {
         this.async = client.async(Runnable::run);
@@ -32,14 +33,10 @@ final class SharedListings {
     /** {@return the children of a directory; completes on the client's I/O thread, so pass it on at once} */
     CompletableFuture<PlaceListing> list(String directory) {
         CompletableFuture<PlaceListing> answer = new CompletableFuture<>();
-        lock.lock();
-        try {
-            if (next.containsKey(directory)) {
-                return next.computeIfAbsent(directory, key -> answer);
-            }
-            next.put(directory, null);
-        } finally {
-            lock.unlock();
+        CompletableFuture<PlaceListing> shared =
+                next.merge(directory, NOBODY_WAITS, (waiting, unused) -> waiting == NOBODY_WAITS ? answer : waiting);
+        if (shared != NOBODY_WAITS) {
+            return shared;
         }
         send(directory, answer);
         return answer;
@@ -59,16 +56,8 @@ final class SharedListings {
         });
     }
 
+    /** Only the listing under way replaces a waiting future, so it cannot change between these two steps. */
     private @Nullable CompletableFuture<PlaceListing> takeNext(String directory) {
-        lock.lock();
-        try {
-            CompletableFuture<PlaceListing> waiting = next.remove(directory);
-            if (waiting != null) {
-                next.put(directory, null);
-            }
-            return waiting;
-        } finally {
-            lock.unlock();
-        }
+        return next.remove(directory, NOBODY_WAITS) ? null : next.put(directory, NOBODY_WAITS);
     }
 }

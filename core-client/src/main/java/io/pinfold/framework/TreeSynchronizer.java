@@ -12,6 +12,7 @@ import io.pinfold.client.Children;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Node;
 import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Timers;
 import io.pinfold.internal.core.IdentityCheckingCalls;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -367,12 +368,10 @@ final class TreeSynchronizer {
             onIdle.run();
         } else if (Failures.mayPass(cause)) {
             underWay--;
-            runtime.schedule(
-                    Backoff.delay(PAUSE_FIRST, PAUSE_MAX, visit.setbacks++),
-                    () -> executor.execute(() -> {
-                        waiting.add(visit);
-                        pump();
-                    }));
+            Timers.schedule(runtime, Backoff.delay(PAUSE_FIRST, PAUSE_MAX, visit.setbacks++), executor, () -> {
+                waiting.add(visit);
+                pump();
+            });
         } else if (cause instanceof BadArgumentsException) { // longer than the client accepts: the known state stays
             gap = visit.isAudit ? gap : cause; // the events still keep the copy up to date
             done(visit);
@@ -402,14 +401,12 @@ final class TreeSynchronizer {
             return;
         }
         rereading = true;
-        runtime.schedule(
-                rereads.next(),
-                () -> executor.execute(() -> {
-                    rereading = false;
-                    if (!stopped) {
-                        unreadable().forEach(path -> visit(path, true));
-                    }
-                }));
+        Timers.schedule(runtime, rereads.next(), executor, () -> {
+            rereading = false;
+            if (!stopped) {
+                unreadable().forEach(path -> visit(path, true));
+            }
+        });
     }
 
     private void done(Visit visit) {

@@ -69,8 +69,7 @@ public final class Waiting {
     public static <T> Optional<T> atMost(
             RecipeClient client, String path, Duration timeout, Function<Runnable, CompletableFuture<T>> begin)
             throws InterruptedException {
-        CompletableFuture<T> event = waitFor(client, path, timeout, begin);
-        return hasCome(event, Duration.ZERO) ? Optional.of(event.join()) : Optional.empty();
+        return atMost(waitFor(client, path, timeout, begin), Duration.ZERO);
     }
 
     /**
@@ -182,9 +181,7 @@ public final class Waiting {
      * @throws OutcomeUnknownException also if the thread is interrupted while it waits; its flag is set again
      */
     public static <T> T forChange(Supplier<CompletableFuture<T>> change, String path) {
-        return forAnswer(
-                Blocking.begin(path, change),
-                () -> new OutcomeUnknownException(path, "Interrupted while changing " + path));
+        return forChange(Blocking.begin(path, change), path);
     }
 
     /**

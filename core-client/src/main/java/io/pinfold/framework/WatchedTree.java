@@ -18,6 +18,7 @@ import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
 import io.pinfold.client.UserCode;
 import io.pinfold.internal.Listeners;
+import io.pinfold.internal.Timers;
 import io.pinfold.internal.core.IdentityCheckingCalls;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,10 +105,10 @@ public final class WatchedTree implements AutoCloseable {
     /** A reply of the last read was too long for the client, which was reported. */
     private boolean incomplete;
 
-    private @Nullable Subscription sessions;
-    private @Nullable Subscription watch;
+    private Subscription sessions = () -> {};
+    private Subscription watch = () -> {};
     private ClientRuntime.@Nullable Cancellable timeout;
-    private ClientRuntime.@Nullable Cancellable nextAudit;
+    private ClientRuntime.Cancellable nextAudit = () -> {};
 
     private WatchedTree(Builder builder) {
         this.client = builder.client;
@@ -272,16 +273,14 @@ public final class WatchedTree implements AutoCloseable {
     }
 
     private void auditLater() {
-        nextAudit = runtime.schedule(
-                AUDIT_INTERVAL,
-                () -> executor.execute(() -> {
-                    if (sync == Sync.LIVE) {
-                        synchronizer.audit();
-                    }
-                    if (!closed) {
-                        auditLater();
-                    }
-                }));
+        nextAudit = Timers.schedule(runtime, AUDIT_INTERVAL, executor, () -> {
+            if (sync == Sync.LIVE) {
+                synchronizer.audit();
+            }
+            if (!closed) {
+                auditLater();
+            }
+        });
     }
 
     private void subscribe() {
@@ -353,15 +352,13 @@ public final class WatchedTree implements AutoCloseable {
 
     private void waitForRest() {
         if (timeout == null && sync == Sync.LIVE && !synchronizer.isIdle()) {
-            timeout = runtime.schedule(
-                    MAX_QUIET_WAIT,
-                    () -> executor.execute(() -> {
-                        timeout = null;
-                        if (sync == Sync.LIVE && !synchronizer.isIdle() && !closed) {
-                            publish(false);
-                            waitForRest();
-                        }
-                    }));
+            timeout = Timers.schedule(runtime, MAX_QUIET_WAIT, executor, () -> {
+                timeout = null;
+                if (sync == Sync.LIVE && !synchronizer.isIdle() && !closed) {
+                    publish(false);
+                    waitForRest();
+                }
+            });
         }
     }
 
@@ -470,17 +467,11 @@ public final class WatchedTree implements AutoCloseable {
         }
         closed = true;
         work.close();
-        if (nextAudit != null) {
-            nextAudit.cancel();
-        }
+        nextAudit.cancel();
         stale();
         synchronizer.stop();
-        if (sessions != null) {
-            sessions.close();
-        }
-        if (watch != null) {
-            watch.close();
-        }
+        sessions.close();
+        watch.close();
         if (timeout != null) {
             timeout.cancel();
         }

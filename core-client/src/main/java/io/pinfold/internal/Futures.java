@@ -2,10 +2,13 @@ package io.pinfold.internal;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** Makes one asynchronous call for each element of a list, without waiting in between. */
+/** Combines and completes futures. The calls for the elements of a list are made without waiting in between. */
 public final class Futures {
     private Futures() {}
 
@@ -37,5 +40,35 @@ public final class Futures {
                         .filter(meets::get)
                         .mapToObj(elements::get)
                         .toList());
+    }
+
+    /**
+     * Completes a future with the outcome of another one.
+     *
+     * @param future the future to complete
+     * @param result the result, if there is no failure
+     * @param failure the exception, which is {@linkplain #unwrap unwrapped}; null after a success
+     * @param <T> the type of the result
+     */
+    public static <T> void complete(CompletableFuture<T> future, @Nullable T result, @Nullable Throwable failure) {
+        if (failure == null) {
+            future.complete(result);
+        } else {
+            future.completeExceptionally(unwrap(failure));
+        }
+    }
+
+    /**
+     * {@return an exception without the wrappers that futures add}
+     *
+     * @param failure the exception of a future
+     */
+    public static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure;
+        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+                && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause;
     }
 }

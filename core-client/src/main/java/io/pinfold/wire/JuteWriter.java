@@ -156,20 +156,13 @@ public final class JuteWriter {
         for (int i = 0; i < length; i++) {
             char c = text.charAt(i);
             if (c >= 0x80) {
-                writeBeyondAscii(text);
+                writeBuffer(text.getBytes(StandardCharsets.UTF_8));
                 return;
             }
             to[at + i] = (byte) c;
         }
         INT.set(to, size, length);
         size = at + length;
-    }
-
-    private void writeBeyondAscii(String text) {
-        byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
-        ensure(Math.addExact(encoded.length, 4));
-        writeInt(encoded.length);
-        writeRaw(encoded, 0, encoded.length);
     }
 
     /**

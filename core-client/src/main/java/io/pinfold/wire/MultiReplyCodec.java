@@ -4,7 +4,6 @@ import io.pinfold.ErrorCode;
 import io.pinfold.OpResult;
 import io.pinfold.ReadResult;
 import io.pinfold.Stat;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -49,7 +48,7 @@ public final class MultiReplyCodec {
     private static void writeCreated(JuteWriter out, OpCode op, OpResult.Created created) {
         if (op == OpCode.CREATE) {
             MultiRequestCodec.writeHeader(out, OpCode.CREATE.number(), false, 0);
-            ReplyBodyCodec.writePath(out, created.path());
+            out.writeString(created.path());
             return;
         }
         Stat stat = created.stat();
@@ -71,24 +70,6 @@ public final class MultiReplyCodec {
         out.writeInt(code.number());
     }
 
-    /** Reads one result, after its header. */
-    private interface Result<T> {
-        T read(int type, JuteReader in) throws MalformedFrameException;
-    }
-
-    private static <T> List<T> readAll(JuteReader in, Result<T> result) throws MalformedFrameException {
-        List<T> results = new ArrayList<>(4);
-        while (true) {
-            int type = in.readInt();
-            boolean done = in.readBool();
-            in.readInt();
-            if (done) {
-                return List.copyOf(results);
-            }
-            results.add(result.read(type, in));
-        }
-    }
-
     /**
      * {@return the next results of a transaction}
      *
@@ -96,7 +77,7 @@ public final class MultiReplyCodec {
      * @throws MalformedFrameException if the bytes are not such results
      */
     public static List<OpResult> read(JuteReader in) throws MalformedFrameException {
-        return readAll(in, MultiReplyCodec::readOne);
+        return MultiRequestCodec.readAll(in, MultiReplyCodec::readOne);
     }
 
     private static OpResult readOne(int type, JuteReader in) throws MalformedFrameException {
@@ -104,7 +85,7 @@ public final class MultiReplyCodec {
         if (op == OpCode.ERROR) {
             return new OpResult.Failed(ErrorCode.ofNumber(in.readInt()));
         } else if (op == OpCode.CREATE) {
-            return new OpResult.Created(ReplyBodyCodec.readPath(in), null);
+            return new OpResult.Created(in.readPath(), null);
         } else if (op == OpCode.CREATE2) {
             return ReplyBodyCodec.readCreated(in, OpResult.Created::new);
         } else if (op == OpCode.SET_DATA) {
@@ -156,7 +137,7 @@ public final class MultiReplyCodec {
      * @throws MalformedFrameException if the bytes are not such results
      */
     public static List<ReadResult> readReads(JuteReader in) throws MalformedFrameException {
-        return readAll(in, MultiReplyCodec::readOneRead);
+        return MultiRequestCodec.readAll(in, MultiReplyCodec::readOneRead);
     }
 
     private static ReadResult readOneRead(int type, JuteReader in) throws MalformedFrameException {
@@ -166,7 +147,7 @@ public final class MultiReplyCodec {
         } else if (op == OpCode.GET_DATA) {
             return ReplyBodyCodec.readData(in, ReadResult.Data::new);
         } else if (op == OpCode.GET_CHILDREN) {
-            return new ReadResult.Children(ReplyBodyCodec.readNames(in));
+            return new ReadResult.Children(ReplyFieldCodec.readStrings(in));
         }
         throw new MalformedFrameException("A result of type " + type + " in a batch of reads");
     }

@@ -34,29 +34,35 @@ final class MultiRequestCodec {
 
     /** {@return the operations of a {@link OpCode#MULTI} or {@link OpCode#MULTI_READ}} */
     static List<Request> read(OpCode list, JuteReader in) throws MalformedFrameException {
-        List<Request> ops = new ArrayList<>(4);
-        for (OpCode op = nextOp(in); op != OpCode.ERROR; op = nextOp(in)) {
+        return readAll(in, (type, body) -> {
+            OpCode op = OpCode.of(type);
+            if (op == null || op == OpCode.ERROR) {
+                throw new MalformedFrameException("Operation " + type + " cannot be part of a list");
+            }
             if (!isPartOf(list, op)) {
                 throw new MalformedFrameException(misplaced(list, op));
             }
-            ops.add(RequestCodec.read(op, in));
-        }
-        return ops;
+            return RequestCodec.read(op, body);
+        });
     }
 
-    /** Reads the next header: an operation, or {@link OpCode#ERROR} for the end of the list. */
-    private static OpCode nextOp(JuteReader in) throws MalformedFrameException {
-        int type = in.readInt();
-        boolean done = in.readBool();
-        in.readInt();
-        if (done) {
-            return OpCode.ERROR;
+    /** Reads one operation or result, after its header. */
+    interface Element<T> {
+        T read(int type, JuteReader in) throws MalformedFrameException;
+    }
+
+    /** {@return the elements of a list of operations or results, up to the header that ends it} */
+    static <T> List<T> readAll(JuteReader in, Element<T> element) throws MalformedFrameException {
+        List<T> elements = new ArrayList<>(4);
+        while (true) {
+            int type = in.readInt();
+            boolean done = in.readBool();
+            in.readInt();
+            if (done) {
+                return List.copyOf(elements);
+            }
+            elements.add(element.read(type, in));
         }
-        OpCode op = OpCode.of(type);
-        if (op == null || op == OpCode.ERROR) {
-            throw new MalformedFrameException("Operation " + type + " cannot be part of a list");
-        }
-        return op;
     }
 
     static void writeHeader(JuteWriter out, int type, boolean done, int error) {

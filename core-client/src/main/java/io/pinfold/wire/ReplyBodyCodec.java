@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The other operations: {@code exists}, {@code setData} and {@code setACL} return a
  * {@link ReplyFieldCodec#writeStat Stat}, {@code getEphemerals} a {@link ReplyFieldCodec#writeStrings list of strings},
  * {@code whoAmI} a {@link ReplyFieldCodec#writeAuthIds list of identities}, {@code multi} and {@code multiRead} their
- * results. The rest have only a header.
+ * results, {@code create} and {@code sync} a path, {@code getAllChildrenNumber} an int, {@code sasl} a buffer that is
+ * null if there is no token. The rest have only a header.
  *
  * <p>Clients may ignore bodies that only repeat known values: the path of {@code sync} and the error of
  * {@code addWatch}.
@@ -48,26 +49,6 @@ public final class ReplyBodyCodec {
     }
 
     private ReplyBodyCodec() {}
-
-    /**
-     * Appends the body for {@code create} and {@code sync}.
-     *
-     * @param out the destination
-     * @param path the znode
-     */
-    public static void writePath(JuteWriter out, String path) {
-        out.writeString(path);
-    }
-
-    /**
-     * {@return the path in the body for {@code create} or {@code sync}}
-     *
-     * @param in positioned after the header
-     * @throws MalformedFrameException if the bytes are not such a body
-     */
-    public static String readPath(JuteReader in) throws MalformedFrameException {
-        return in.readPath();
-    }
 
     /**
      * Appends the body for {@code create2}, {@code createContainer} and {@code createTTL}.
@@ -131,16 +112,6 @@ public final class ReplyBodyCodec {
     }
 
     /**
-     * {@return the names in the body for {@code getChildren}}
-     *
-     * @param in positioned after the header
-     * @throws MalformedFrameException if the bytes are not such a body
-     */
-    public static List<String> readNames(JuteReader in) throws MalformedFrameException {
-        return ReplyFieldCodec.readStrings(in);
-    }
-
-    /**
      * Appends the body for {@code getChildren2}.
      *
      * @param out the destination
@@ -162,7 +133,7 @@ public final class ReplyBodyCodec {
      */
     public static <T> T readChildren(JuteReader in, BiFunction<List<String>, Stat, T> make)
             throws MalformedFrameException {
-        return make.apply(readNames(in), ReplyFieldCodec.readStat(in));
+        return make.apply(ReplyFieldCodec.readStrings(in), ReplyFieldCodec.readStat(in));
     }
 
     /**
@@ -187,46 +158,6 @@ public final class ReplyBodyCodec {
      */
     public static <T> T readAcl(JuteReader in, BiFunction<List<Acl>, Stat, T> make) throws MalformedFrameException {
         return make.apply(ReplyFieldCodec.readAcls(in), ReplyFieldCodec.readStat(in));
-    }
-
-    /**
-     * Appends the body for {@code getAllChildrenNumber}.
-     *
-     * @param out the destination
-     * @param count the number of descendants
-     */
-    public static void writeCount(JuteWriter out, int count) {
-        out.writeInt(count);
-    }
-
-    /**
-     * {@return the number of descendants in the body for {@code getAllChildrenNumber}}
-     *
-     * @param in positioned after the header
-     * @throws MalformedFrameException if the bytes are not such a body
-     */
-    public static int readCount(JuteReader in) throws MalformedFrameException {
-        return in.readInt();
-    }
-
-    /**
-     * Appends the body for {@code sasl}.
-     *
-     * @param out the destination
-     * @param token the challenge; null if the login is complete
-     */
-    public static void writeToken(JuteWriter out, byte @Nullable [] token) {
-        out.writeBuffer(token);
-    }
-
-    /**
-     * {@return the challenge in the body for {@code sasl}; null if the login is complete}
-     *
-     * @param in positioned after the header
-     * @throws MalformedFrameException if the bytes are not such a body
-     */
-    public static byte @Nullable [] readToken(JuteReader in) throws MalformedFrameException {
-        return in.readBuffer();
     }
 
     /**

@@ -74,6 +74,22 @@ public sealed interface Request {
         }
     }
 
+    /** A request that consists of other requests. */
+    sealed interface Batch extends Request {
+        /** {@return the operations, in order} */
+        List<Request> ops();
+
+        @Override
+        default String path() {
+            return ops().isEmpty() ? "" : ops().get(0).path();
+        }
+
+        @Override
+        default void write(JuteWriter out) {
+            MultiRequestCodec.write(out, ops());
+        }
+    }
+
     /**
      * Creates a znode.
      *
@@ -310,7 +326,7 @@ public sealed interface Request {
      * @param ops the operations in order: only {@link Create}, {@link Delete}, {@link SetData} and {@link Check}; may
      *     be empty
      */
-    record Multi(List<Request> ops) implements Request {
+    record Multi(List<Request> ops) implements Batch {
         /**
          * Copies the list.
          *
@@ -321,18 +337,8 @@ public sealed interface Request {
         }
 
         @Override
-        public String path() {
-            return ops.isEmpty() ? "" : ops.get(0).path();
-        }
-
-        @Override
         public OpCode opCode() {
             return OpCode.MULTI;
-        }
-
-        @Override
-        public void write(JuteWriter out) {
-            MultiRequestCodec.write(out, ops);
         }
     }
 
@@ -341,7 +347,7 @@ public sealed interface Request {
      *
      * @param ops the reads in order: only {@link GetData} and {@link GetChildren}; may be empty
      */
-    record MultiRead(List<Request> ops) implements Request {
+    record MultiRead(List<Request> ops) implements Batch {
         /**
          * Copies the list.
          *
@@ -352,18 +358,8 @@ public sealed interface Request {
         }
 
         @Override
-        public String path() {
-            return ops.isEmpty() ? "" : ops.get(0).path();
-        }
-
-        @Override
         public OpCode opCode() {
             return OpCode.MULTI_READ;
-        }
-
-        @Override
-        public void write(JuteWriter out) {
-            MultiRequestCodec.write(out, ops);
         }
     }
 

@@ -168,7 +168,7 @@ final class TinyServer {
             });
         }
         if (request instanceof Request.Sync sync) {
-            return reply(xid, 0, out -> ReplyBodyCodec.writePath(out, sync.path()));
+            return reply(xid, 0, out -> out.writeString(sync.path()));
         }
         if (request instanceof Request.Multi multi) {
             return multi(xid, multi.ops());

@@ -237,7 +237,8 @@ class ContentionTest {
         client.answerNext();
         client.answerNext();
 
-        contention.abandon(); // as after an interrupt; the grant arrived first
+        Thread.currentThread().interrupt(); // the grant arrived first
+        assertThrows(InterruptedException.class, contention::await);
         client.answerAll();
 
         assertEquals(0, client.nodes.size());

@@ -33,7 +33,7 @@ final class BodyCodecs {
     }
 
     static final Codec<String> PATH =
-            new Codec<>("path", RandomRecords::text, ReplyBodyCodec::readPath, ReplyBodyCodec::writePath);
+            new Codec<>("path", RandomRecords::text, JuteReader::readPath, JuteWriter::writeString);
 
     static final Codec<OpResult.Created> CREATED = new Codec<>(
             "new znode",
@@ -50,7 +50,7 @@ final class BodyCodecs {
     static final Codec<List<String>> NAMES = new Codec<>(
             "names",
             RandomRecords::texts,
-            ReplyBodyCodec::readNames,
+            ReplyFieldCodec::readStrings,
             (out, names) -> ReplyBodyCodec.writeNames(out, new Names(names)));
 
     static final Codec<Listing> CHILDREN = new Codec<>(
@@ -66,13 +66,13 @@ final class BodyCodecs {
             (out, access) -> ReplyBodyCodec.writeAcl(out, access.acl(), stat(access.stat())));
 
     static final Codec<Integer> COUNT =
-            new Codec<>("count", RandomRecords::number, ReplyBodyCodec::readCount, ReplyBodyCodec::writeCount);
+            new Codec<>("count", RandomRecords::number, JuteReader::readInt, JuteWriter::writeInt);
 
     static final Codec<Token> TOKEN = new Codec<>(
             "token",
             random -> new Token(random.data()),
-            in -> new Token(ReplyBodyCodec.readToken(in)),
-            (out, token) -> ReplyBodyCodec.writeToken(out, token.bytes()));
+            in -> new Token(in.readBuffer()),
+            (out, token) -> out.writeBuffer(token.bytes()));
 
     static final Codec<Integer> WATCH_ADDED = new Codec<>(
             "watch added", random -> 0, JuteReader::readInt, (out, none) -> ReplyBodyCodec.writeWatchAdded(out));

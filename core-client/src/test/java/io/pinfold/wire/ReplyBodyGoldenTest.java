@@ -212,7 +212,7 @@ class ReplyBodyGoldenTest {
 
     @Test
     void nullListsCountAsEmpty() throws MalformedFrameException {
-        assertEquals(List.of(), ReplyBodyCodec.readNames(reader("ffffffff")));
+        assertEquals(List.of(), ReplyFieldCodec.readStrings(reader("ffffffff")));
         assertEquals(
                 new BodyCodecs.Listing(List.of(), STAT),
                 BodyCodecs.CHILDREN.read().from(reader("ffffffff" + STAT_BYTES)));

@@ -91,7 +91,7 @@ class ReplyGoldenTest {
     void replyToACreate() {
         int frame = out.beginFrame();
         ReplyFieldCodec.writeHeader(out, 1, 7, 0);
-        ReplyBodyCodec.writePath(out, "/a");
+        out.writeString("/a");
         out.endFrame(frame);
         assertWritten("00000016 | 00000001 0000000000000007 00000000 | 00000002 2f61", out);
     }

@@ -14,7 +14,6 @@ import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
 import io.pinfold.wire.OpCode;
-import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.ReplyHeader;
 import io.pinfold.wire.Request;
 import io.pinfold.wire.RequestCodec;
@@ -231,7 +230,7 @@ public final class RawClient {
                 return;
             }
             if (header.err() == 0 && sent.request() instanceof Request.Create create && isNumbered(create)) {
-                generator.created(ReplyBodyCodec.readPath(body));
+                generator.created(body.readPath());
             }
             boolean absent = header.code() == ErrorCode.NO_NODE;
             if (header.err() == 0 || absent) {

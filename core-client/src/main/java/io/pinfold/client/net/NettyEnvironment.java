@@ -32,11 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The environment for production: Netty's event loop, TCP, the JVM's clocks. Thread-safe where the interface says so.
  */
-public sealed class NettyEnvironment implements ClientEnvironment permits LocalEnvironment {
-    /** Ends attempts that the session has abandoned. The session's own deadline is never later than this. */
-    private static final int GIVE_UP_MILLIS = 6_000;
-    /** The time that one address of a host has to answer before the next one is tried. */
-    private static final int NEXT_ADDRESS_MILLIS = 1_000;
+public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvironment {
     /**
      * Recipes pause before they repeat a request. The loop runs this much longer, so that they learn that their client
      * was closed.
@@ -114,21 +110,6 @@ public sealed class NettyEnvironment implements ClientEnvironment permits LocalE
     }
 
     @Override
-    public String processName() {
-        return ProcessName.HOST_AND_PID;
-    }
-
-    @Override
-    public long nanoTime() {
-        return System.nanoTime();
-    }
-
-    @Override
-    public long wallMillis() {
-        return System.currentTimeMillis();
-    }
-
-    @Override
     public void execute(Runnable task) {
         loop.execute(task);
     }
@@ -151,7 +132,7 @@ public sealed class NettyEnvironment implements ClientEnvironment permits LocalE
                 && tlsConfig == null
                 && host.indexOf('%') < 0) { // an address with a zone needs a lookup, too
             // In a later turn of the loop, so that the listener is not called from here.
-            loop.execute(() -> open(connection, host, List.of(resolved(host, literal)), port));
+            loop.execute(() -> open(connection, host, List.of(resolved(host, literal)), port, ""));
         } else {
             // Name lookups and reading keys may block, so they do not run on the loop.
             SharedThreads.ofThisJvm().callbackThreads().execute(() -> lookUp(connection, host, port));
@@ -171,7 +152,7 @@ public sealed class NettyEnvironment implements ClientEnvironment permits LocalE
         try {
             loadKeys();
             List<InetAddress> addresses = resolver.resolve(host);
-            onLoop(() -> open(connection, host, inTurn(host, addresses), port));
+            onLoop(() -> open(connection, host, inTurn(host, addresses), port, ""));
         } catch (UnknownHostException e) {
             onLoop(() -> connection.failed("the host name is unknown"));
         } catch (IOException e) {
@@ -224,10 +205,6 @@ public sealed class NettyEnvironment implements ClientEnvironment permits LocalE
         Collections.rotate(ordered, -1 - ordered.indexOf(beganWith.get(host)));
         beganWith.put(host, ordered.get(0));
         return ordered;
-    }
-
-    private void open(NettyConnection connection, String host, List<InetAddress> addresses, int port) {
-        open(connection, host, addresses, port, "");
     }
 
     /** Tries one address after the other. */

@@ -31,13 +31,11 @@ final class SharedThreads {
     EventLoopGroup acquire() {
         lock.lock();
         try {
-            EventLoopGroup group = loop;
-            if (group == null) {
-                group = EventLoops.newLoop(new DaemonThreads("pinfold-client-io"));
-                loop = group;
+            if (loop == null) {
+                loop = EventLoops.newLoop(new DaemonThreads("pinfold-client-io"));
             }
             users++;
-            return group;
+            return loop;
         } finally {
             lock.unlock();
         }
@@ -64,9 +62,8 @@ final class SharedThreads {
     void endLoop() {
         lock.lock();
         try {
-            EventLoopGroup group = loop;
-            if (group != null) {
-                group.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
+            if (loop != null) {
+                loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
             }
         } finally {
             lock.unlock();

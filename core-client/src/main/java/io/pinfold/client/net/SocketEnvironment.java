@@ -19,10 +19,7 @@ import java.util.concurrent.TimeUnit;
  * The environment of a process that asks one question and ends: the JVM's own sockets, without TLS, of which each has a thread. Java loads
  * a quarter fewer classes for that than with Netty. Thread-safe where the interface says so.
  */
-public final class SocketEnvironment implements ClientEnvironment {
-    private static final int GIVE_UP_MILLIS = 6_000;
-    /** The time that one address of a host has to answer before the next one is tried. */
-    private static final int NEXT_ADDRESS_MILLIS = 1_000;
+public final class SocketEnvironment extends SystemEnvironment {
 
     private final ScheduledThreadPoolExecutor loop = new ScheduledThreadPoolExecutor(
             1, new DaemonThreads("pinfold-client-io"), new ThreadPoolExecutor.DiscardPolicy());
@@ -47,16 +44,6 @@ public final class SocketEnvironment implements ClientEnvironment {
         } catch (IOException e) {
             // whoever connects says so
         }
-    }
-
-    @Override
-    public long nanoTime() {
-        return System.nanoTime();
-    }
-
-    @Override
-    public long wallMillis() {
-        return System.currentTimeMillis();
     }
 
     @Override
@@ -86,11 +73,6 @@ public final class SocketEnvironment implements ClientEnvironment {
     public long randomLong() {
         return ThreadLocalRandom.current()
                 .nextLong(); // for a few names and pauses; a secure one takes a tenth of the time
-    }
-
-    @Override
-    public String processName() {
-        return ProcessName.HOST_AND_PID;
     }
 
     @Override

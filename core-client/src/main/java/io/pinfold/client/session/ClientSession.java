@@ -7,7 +7,6 @@ import io.pinfold.wire.ConnectResponse;
 import io.pinfold.wire.FrameDecoder;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.MalformedFrameException;
-import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.Request;
 import io.pinfold.wire.WatcherEvent;
 import io.pinfold.wire.Xid;
@@ -488,7 +487,7 @@ public final class ClientSession {
         if (saslExchange == null || phase != Phase.LOGGING_IN) {
             throw new MalformedFrameException("Unexpected SASL reply: no login is in progress");
         }
-        byte[] challenge = err == 0 ? ReplyBodyCodec.readToken(in) : null;
+        byte[] challenge = err == 0 ? in.readBuffer() : null;
         if (err == 0 && challenge == null && saslExchange.accepted()) {
             attached(nowNanos);
             return;

@@ -1,6 +1,7 @@
 package io.pinfold.client.session;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -25,9 +26,8 @@ final class ServerList {
     ServerList(List<ServerAddress> servers, SeededRandom random) {
         this.servers = new ArrayList<>(servers);
         this.random = random;
-        for (int i = this.servers.size() - 1; i > 0; i--) {
-            ServerAddress other = this.servers.set(random.nextInt(i + 1), this.servers.get(i));
-            this.servers.set(i, other);
+        for (int i = servers.size() - 1; i > 0; i--) {
+            Collections.swap(this.servers, i, random.nextInt(i + 1));
         }
     }
 

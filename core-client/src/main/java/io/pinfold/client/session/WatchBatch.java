@@ -4,6 +4,7 @@ import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Watches that one request sets again. Large sets are split, because a server closes connections with requests that are
@@ -14,64 +15,48 @@ import java.util.List;
  * @param recursive its persistent watches on subtrees, by path
  */
 record WatchBatch(Request request, List<String> persistent, List<String> recursive) {
-    static final int DATA = 0;
-    static final int ABSENT = 1;
-    static final int CHILDREN = 2;
-    static final int PERSISTENT = 3;
-    static final int RECURSIVE = 4;
+    private static final int MAX_BYTES_PER_CHAR = 3;
     static final int MAX_BYTES = 128 << 10;
 
-    /** Collects watches into batches. Confined to the call that created it. */
-    static final class Packer {
-        private static final int MAX_BYTES_PER_CHAR = 3;
-
-        private final long lastZxid;
-        private final List<WatchBatch> batches = new ArrayList<>();
-        private final List<List<String>> lists = new ArrayList<>();
-        private long bytes;
-
-        Packer(long lastZxid) {
-            this.lastZxid = lastZxid;
-            begin();
-        }
-
-        private void begin() {
-            lists.clear();
-            for (int kind = DATA; kind <= RECURSIVE; kind++) {
-                lists.add(new ArrayList<>());
+    /**
+     * {@return the batches that set the given watches}
+     *
+     * @param kinds the paths of each kind of watch, in the order of the lists of {@link Request.SetWatches}
+     */
+    static List<WatchBatch> pack(long lastZxid, List<Set<String>> kinds) {
+        List<WatchBatch> batches = new ArrayList<>();
+        List<List<String>> lists =
+                kinds.stream().<List<String>>map(kind -> new ArrayList<>()).toList();
+        long bytes = 0;
+        for (int kind = 0; kind < kinds.size(); kind++) {
+            for (String path : kinds.get(kind)) {
+                long size = 4 + (long) path.length() * MAX_BYTES_PER_CHAR;
+                if (bytes > 0 && bytes + size > MAX_BYTES) {
+                    batches.add(of(lastZxid, lists));
+                    lists.forEach(List::clear);
+                    bytes = 0;
+                }
+                lists.get(kind).add(path);
+                bytes += size;
             }
-            bytes = 0;
         }
+        if (bytes > 0) {
+            batches.add(of(lastZxid, lists));
+        }
+        return batches;
+    }
 
-        void add(int kind, String path) {
-            long size = 4 + (long) path.length() * MAX_BYTES_PER_CHAR;
-            if (bytes > 0 && bytes + size > MAX_BYTES) {
-                flush();
-            }
-            lists.get(kind).add(path);
-            bytes += size;
-        }
-
-        List<WatchBatch> finish() {
-            if (bytes > 0) {
-                flush();
-            }
-            return batches;
-        }
-
-        private void flush() {
-            List<String> persistent = lists.get(PERSISTENT);
-            List<String> recursive = lists.get(RECURSIVE);
-            List<String> data = lists.get(DATA);
-            List<String> absent = lists.get(ABSENT);
-            List<String> children = lists.get(CHILDREN);
-            // Servers before 3.6 support only the older form, which is enough for one-shot watches.
-            Request request = persistent.isEmpty() && recursive.isEmpty()
-                    ? new Request.SetWatches(lastZxid, data, absent, children)
-                    : new Request.SetWatches(
-                            OpCode.SET_WATCHES2, lastZxid, data, absent, children, persistent, recursive);
-            batches.add(new WatchBatch(request, List.copyOf(persistent), List.copyOf(recursive)));
-            begin();
-        }
+    /** {@return a batch with copies of the lists} */
+    private static WatchBatch of(long lastZxid, List<List<String>> lists) {
+        List<String> data = lists.get(0);
+        List<String> absent = lists.get(1);
+        List<String> children = lists.get(2);
+        List<String> persistent = List.copyOf(lists.get(3));
+        List<String> recursive = List.copyOf(lists.get(4));
+        // Servers before 3.6 support only the older form, which is enough for one-shot watches.
+        Request request = persistent.isEmpty() && recursive.isEmpty()
+                ? new Request.SetWatches(lastZxid, data, absent, children)
+                : new Request.SetWatches(OpCode.SET_WATCHES2, lastZxid, data, absent, children, persistent, recursive);
+        return new WatchBatch(request, persistent, recursive);
     }
 }

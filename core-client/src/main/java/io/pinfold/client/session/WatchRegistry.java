@@ -175,13 +175,9 @@ final class WatchRegistry {
     /** {@return the requests that set all watches again on another connection} */
     List<WatchBatch> renewals(long lastZxid) {
         left.clear();
-        WatchBatch.Packer packer = new WatchBatch.Packer(lastZxid);
-        data.all().keySet().forEach(path -> packer.add(WatchBatch.DATA, path));
-        absent.all().keySet().forEach(path -> packer.add(WatchBatch.ABSENT, path));
-        children.all().keySet().forEach(path -> packer.add(WatchBatch.CHILDREN, path));
-        persistent.all().keySet().forEach(path -> packer.add(WatchBatch.PERSISTENT, path));
-        recursive.all().keySet().forEach(path -> packer.add(WatchBatch.RECURSIVE, path));
-        return packer.finish();
+        List<WatchersByPath> tables = List.of(data, absent, children, persistent, recursive);
+        return WatchBatch.pack(
+                lastZxid, tables.stream().map(table -> table.all().keySet()).toList());
     }
 
     /** The server has set the watches of a batch again: targets of persistent watches must read again. */

@@ -4,11 +4,13 @@ import io.pinfold.ClientClosedException;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.framework.Lease;
+import io.pinfold.framework.SharedFuture;
 import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.internal.shutdown.BoundedWait;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +88,12 @@ public final class LeaseRunner {
      * @param leases at least one lease
      */
     public LeasedWork begin(List<Lease> leases) {
-        return LeasedWork.begin(this, leases, active, interruptOnLoss);
+        LeasedWork work = new LeasedWork(this, leases);
+        var unused = work.ended().thenRun(active.add(work)::remove);
+        if (interruptOnLoss) {
+            leases.forEach(lease -> SharedFuture.beforeCallers(lease.lost(), why -> work.interrupt()));
+        }
+        return work;
     }
 
     /** The recipe is being closed, so a closing client keeps the leases valid while the code stops. */
@@ -141,8 +148,8 @@ public final class LeaseRunner {
     }
 
     private boolean await(CompletableFuture<?> event, Duration timeout, Predicate<ActiveWork.Work> awaited) {
-        BoundedWait wait = new BoundedWait(runtime == null ? System::nanoTime : runtime::nanoTime, Blocking::get);
-        boolean inTime = wait.until(event, Blocking.toNanos(timeout));
+        LongSupplier clock = runtime == null ? System::nanoTime : runtime::nanoTime;
+        boolean inTime = BoundedWait.until(clock, Blocking::get, event, Blocking.toNanos(timeout));
         if (!inTime) {
             active.giveUp(awaited, "it keeps its lease until it returns or the session ends");
         }

@@ -6,7 +6,6 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.LeasedCode.Code;
-import io.pinfold.framework.SharedFuture;
 import io.pinfold.internal.shutdown.ActiveWork;
 import java.util.List;
 import java.util.Queue;
@@ -57,19 +56,10 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
     private volatile boolean interrupted;
     private volatile boolean closed;
 
-    private LeasedWork(LeaseRunner runner, List<Lease> leases) {
+    LeasedWork(LeaseRunner runner, List<Lease> leases) {
         this.runner = runner;
         this.leases = leases;
         this.paths = leases.stream().map(Lease::path).toList();
-    }
-
-    static LeasedWork begin(LeaseRunner runner, List<Lease> leases, ActiveWork active, boolean interruptOnLoss) {
-        LeasedWork work = new LeasedWork(runner, leases);
-        var unused = work.ended.thenRun(active.add(work)::remove);
-        if (interruptOnLoss) {
-            leases.forEach(lease -> SharedFuture.beforeCallers(lease.lost(), why -> work.interrupt()));
-        }
-        return work;
     }
 
     /**

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
- * Waits that begin at a common instant. They ignore interrupts, because an interrupted thread often closes things on
+ * Waits with a timeout. Ignores interrupts, because an interrupted thread often closes things on
  * its way out, and must not release a lease early for that reason.
  */
 public final class BoundedWait {
@@ -26,29 +26,18 @@ public final class BoundedWait {
                 throws ExecutionException, TimeoutException, InterruptedException;
     }
 
-    private final LongSupplier clock;
-    private final Blocker blocker;
-    private final long startNanos;
-
-    /**
-     * Starts the clock.
-     *
-     * @param clock a monotonic clock in nanoseconds
-     * @param blocker blocks by that clock
-     */
-    public BoundedWait(LongSupplier clock, Blocker blocker) {
-        this.clock = clock;
-        this.blocker = blocker;
-        this.startNanos = clock.getAsLong();
-    }
+    private BoundedWait() {}
 
     /**
      * {@return whether the event completed in time, normally or not} Preserves the thread's interrupt flag.
      *
+     * @param clock a monotonic clock in nanoseconds
+     * @param blocker blocks by that clock
      * @param event the event
-     * @param nanos the timeout, counted from the creation of this object
+     * @param nanos the timeout
      */
-    public boolean until(CompletableFuture<?> event, long nanos) {
+    public static boolean until(LongSupplier clock, Blocker blocker, CompletableFuture<?> event, long nanos) {
+        long startNanos = clock.getAsLong();
         boolean interrupted = false;
         while (!event.isDone()) {
             try {

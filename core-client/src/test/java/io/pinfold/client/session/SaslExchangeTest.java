@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.Request;
 import io.pinfold.wire.Xid;
 import java.util.List;
@@ -47,7 +46,7 @@ class SaslExchangeTest {
     });
 
     private void challenge(int step) {
-        harness.reply(Xid.LOGIN, 0, 0, out -> ReplyBodyCodec.writeToken(out, new byte[] {(byte) step}));
+        harness.reply(Xid.LOGIN, 0, 0, out -> out.writeBuffer(new byte[] {(byte) step}));
     }
 
     private Request.Sasl said() {
@@ -97,7 +96,7 @@ class SaslExchangeTest {
         isDone = true;
         harness.start();
         harness.attach();
-        harness.reply(Xid.LOGIN, 0, 0, out -> ReplyBodyCodec.writeToken(out, null));
+        harness.reply(Xid.LOGIN, 0, 0, out -> out.writeBuffer(null));
 
         assertEquals(List.of("new " + SESSION + " " + TIMEOUT_MILLIS), harness.news);
     }
@@ -142,7 +141,7 @@ class SaslExchangeTest {
         harness.start();
         TestCall call = harness.submit(TestCall.get("/a"));
         harness.attach();
-        harness.reply(Xid.LOGIN, 0, 0, out -> ReplyBodyCodec.writeToken(out, null));
+        harness.reply(Xid.LOGIN, 0, 0, out -> out.writeBuffer(null));
 
         assertTrue(call.fate.get(0).contains("AUTH"), call.fate.toString());
     }

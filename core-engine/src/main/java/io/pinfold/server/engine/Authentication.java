@@ -3,7 +3,6 @@ package io.pinfold.server.engine;
 import io.pinfold.AuthId;
 import io.pinfold.ErrorCode;
 import io.pinfold.server.tree.AccessControl;
-import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -131,7 +130,7 @@ final class Authentication {
                 ? ErrorCode.SESSION_CLOSED_REQUIRE_AUTH
                 : ErrorCode.AUTH_FAILED;
         int mark = replies.beginFrame(connection, xid, 0, failed ? refusal.number() : 0);
-        ReplyBodyCodec.writeToken(connection.out, failed ? null : step.token());
+        connection.out.writeBuffer(failed ? null : step.token());
         connection.out.endFrame(mark);
         if (failed) {
             refused++;

@@ -85,7 +85,7 @@ final class ReadResponder {
             case WHO_AM_I ->
                 replies.reply(connection, xid, out -> ReplyFieldCodec.writeAuthIds(out, Authentication.shown(asWhom)));
             case PING -> replies.reply(connection, Xid.PING, ErrorCode.OK);
-            case SYNC -> replies.reply(connection, xid, out -> ReplyBodyCodec.writePath(out, request.path()));
+            case SYNC -> replies.reply(connection, xid, out -> out.writeString(request.path()));
             case ADD_WATCH -> watches.add(connection, xid, (Request.AddWatch) request);
             case CHECK_WATCHES -> watches.check(connection, xid, (Request.CheckWatches) request);
             case REMOVE_WATCHES -> watches.remove(connection, xid, (Request.RemoveWatches) request);
@@ -200,8 +200,7 @@ final class ReadResponder {
 
     private void countDescendants(Connection connection, int xid, Request.GetAllChildrenNumber request) {
         if (readable(connection, xid, request.path()) != null) {
-            replies.reply(
-                    connection, xid, out -> ReplyBodyCodec.writeCount(out, tree.countDescendants(request.path())));
+            replies.reply(connection, xid, out -> out.writeInt(tree.countDescendants(request.path())));
         }
     }
 

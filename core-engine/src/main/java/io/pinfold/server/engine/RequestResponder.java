@@ -118,7 +118,7 @@ record RequestResponder(
             if (op != OpCode.CREATE && created.stat() != null) {
                 ReplyBodyCodec.writeCreated(out, created.path(), created.stat());
             } else {
-                ReplyBodyCodec.writePath(out, created.path());
+                out.writeString(created.path());
             }
         } else if (result instanceof OpResult.DataSet set) {
             ReplyFieldCodec.writeStat(out, set.stat());

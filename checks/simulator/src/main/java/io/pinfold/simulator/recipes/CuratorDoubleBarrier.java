@@ -6,7 +6,7 @@ import io.pinfold.ErrorCode;
 import io.pinfold.ZnodePath;
 import io.pinfold.simulator.recipes.DoubleBarrierChecker.Stay;
 import io.pinfold.wire.OpCode;
-import io.pinfold.wire.ReplyBodyCodec;
+import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
 import java.util.List;
 import java.util.function.Consumer;
@@ -238,7 +238,7 @@ final class CuratorDoubleBarrier {
     private void list(Consumer<List<String>> then) {
         process.session().ask(new Request.GetChildren(path, false), (code, body) -> {
             if (code == ErrorCode.OK && !over) {
-                then.accept(ReplyBodyCodec.readNames(body));
+                then.accept(ReplyFieldCodec.readStrings(body));
             } else if (code == ErrorCode.NO_NODE && !over) {
                 then.accept(List.of());
             } else {

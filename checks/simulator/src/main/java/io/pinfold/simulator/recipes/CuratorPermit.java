@@ -2,7 +2,7 @@ package io.pinfold.simulator.recipes;
 
 import io.pinfold.ErrorCode;
 import io.pinfold.simulator.Holders.Claim;
-import io.pinfold.wire.ReplyBodyCodec;
+import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,7 @@ final class CuratorPermit implements CuratorProgram.Acquisition, CuratorSequenti
                 process.later(this::listLeases);
                 return;
             }
-            var names = ReplyBodyCodec.readNames(body);
+            var names = ReplyFieldCodec.readStrings(body);
             if (!names.contains(permit.name())) {
                 startOver();
             } else if (names.size() <= size) {

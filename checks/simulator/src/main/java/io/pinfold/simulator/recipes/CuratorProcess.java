@@ -9,7 +9,7 @@ import io.pinfold.simulator.Holders.Claim;
 import io.pinfold.simulator.ZooKeeperClientSession;
 import io.pinfold.testing.sim.SimContext;
 import io.pinfold.wire.OpCode;
-import io.pinfold.wire.ReplyBodyCodec;
+import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -122,7 +122,7 @@ final class CuratorProcess implements ZooKeeperClientSession.Listener {
     void children(String path, Consumer<List<String>> then) {
         session.ask(new Request.GetChildren(path, false), (code, body) -> {
             if (code == ErrorCode.OK) {
-                then.accept(ReplyBodyCodec.readNames(body));
+                then.accept(ReplyFieldCodec.readStrings(body));
             } else if (code == ErrorCode.NO_NODE) {
                 then.accept(List.of());
             } else {

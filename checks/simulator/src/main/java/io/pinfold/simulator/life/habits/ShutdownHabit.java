@@ -120,7 +120,7 @@ final class ShutdownHabit implements Habit {
 
     private void finish(Exclusive.Stay stay) {
         long nanos = Duration.ofMillis(world.below("shutdown.work", 4_000)).toNanos();
-        new BoundedWait(world::nowNanos, Blocking::get).until(new CompletableFuture<>(), nanos);
+        BoundedWait.until(world::nowNanos, Blocking::get, new CompletableFuture<>(), nanos);
         stay.close();
     }
 

@@ -65,7 +65,7 @@ final class LinearizableWrites implements Invariant {
         OpResult result = results.isEmpty() ? new OpResult.Deleted() : results.get(0);
         if (result instanceof OpResult.Created created && created.stat() != null) {
             if (request.opCode() == OpCode.CREATE) {
-                ReplyBodyCodec.writePath(out, created.path());
+                out.writeString(created.path());
             } else {
                 ReplyBodyCodec.writeCreated(out, created.path(), created.stat());
             }

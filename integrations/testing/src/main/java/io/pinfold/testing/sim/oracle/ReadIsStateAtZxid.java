@@ -52,13 +52,13 @@ final class ReadIsStateAtZxid implements Invariant {
             }
         } else if (request instanceof Request.GetChildren read) {
             if (error == ErrorCode.OK) {
-                requireNames(requestRecord, state, read.path(), ReplyBodyCodec.readNames(body));
+                requireNames(requestRecord, state, read.path(), ReplyFieldCodec.readStrings(body));
             } else {
                 requireAbsent(requestRecord, state, read.path(), error);
             }
         } else if (request instanceof Request.GetChildren2 read) {
             if (error == ErrorCode.OK) {
-                requireNames(requestRecord, state, read.path(), ReplyBodyCodec.readNames(body));
+                requireNames(requestRecord, state, read.path(), ReplyFieldCodec.readStrings(body));
                 requireStat(requestRecord, state, read.path(), ReplyFieldCodec.readStat(body));
             } else {
                 requireAbsent(requestRecord, state, read.path(), error);
@@ -80,7 +80,7 @@ final class ReadIsStateAtZxid implements Invariant {
                 requireAbsent(requestRecord, state, read.path(), error);
             }
         } else if (request instanceof Request.GetAllChildrenNumber read && error == ErrorCode.OK) {
-            int count = ReplyBodyCodec.readCount(body);
+            int count = body.readInt();
             require(requestRecord, count == state.descendants(read.path()), "descendants ", count);
         } else if (request instanceof Request.GetEphemerals read && error == ErrorCode.OK) {
             List<String> paths = ReplyFieldCodec.readStrings(body);
