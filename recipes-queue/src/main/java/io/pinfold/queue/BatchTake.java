@@ -2,6 +2,7 @@ package io.pinfold.queue;
 
 import io.pinfold.PinfoldException;
 import io.pinfold.framework.PendingAcquire;
+import io.pinfold.queue.Waiters.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ final class BatchTake<T> {
 
     /** {@return the first item within the timeout, and the others that are available then} */
     List<Delivery<T>> within(Duration timeout) throws InterruptedException {
-        dispatcher.beginBounded().await(timeout).ifPresent(taken::add);
+        dispatcher.begin(Kind.BOUNDED_CALLER).await(timeout).ifPresent(taken::add);
         int wanted = taken.size();
         while (taken.size() == wanted && wanted > 0 && wanted < most && dispatcher.isConnected()) {
             int width = Math.min(WIDTH, most - wanted);
@@ -38,8 +39,9 @@ final class BatchTake<T> {
     }
 
     private void takeAvailable(int width) throws InterruptedException {
-        List<PendingAcquire<ClaimDelivery<T>>> turns =
-                Stream.generate(dispatcher::beginBounded).limit(width).toList();
+        List<PendingAcquire<ClaimDelivery<T>>> turns = Stream.generate(() -> dispatcher.begin(Kind.BOUNDED_CALLER))
+                .limit(width)
+                .toList();
         try {
             for (PendingAcquire<ClaimDelivery<T>> turn : turns) {
                 ifAvailable(turn).ifPresent(taken::add);

@@ -4,7 +4,6 @@ import io.pinfold.CreateMode;
 import io.pinfold.Op;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
-import io.pinfold.client.AsyncClient;
 import io.pinfold.internal.Futures;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,22 +16,8 @@ import java.util.concurrent.CompletableFuture;
  * and creates the next. So items never stand before earlier ones, and an empty closed bucket stays empty and can be
  * deleted. Confined to the queue's executor.
  */
-final class Buckets {
+record Buckets(QueueContext context) {
     private static final int MOST_WEIGHED = 250;
-
-    private final QueueContext context;
-    private final AsyncClient async;
-    private final int size;
-
-    Buckets(QueueContext context, int size) {
-        this.context = context;
-        this.async = context.async();
-        this.size = size;
-    }
-
-    boolean isFull(int lastSequence) {
-        return !context.layout().isFlat() && lastSequence >= size - 1;
-    }
 
     /**
      * {@return the number of the bucket for new items; fails with NoNode if the queue has never been used}
@@ -68,17 +53,24 @@ final class Buckets {
     }
 
     private CompletableFuture<Boolean> wasOpen(int number, long zxid) {
-        return async.exists(context.layout().bucket(number), null)
+        return context.async()
+                .exists(context.layout().bucket(number), null)
                 .thenApply(stat -> stat.isPresent()
                         && stat.get().czxid() <= zxid
                         && (stat.get().version() == 0 || stat.get().mzxid() >= zxid));
     }
 
     private CompletableFuture<Boolean> holds(int number, String id) {
+        return items(number)
+                .thenApply(items -> items.stream().anyMatch(item -> item.id().equals(id)));
+    }
+
+    /** {@return the items of a bucket; none if it is missing} */
+    CompletableFuture<List<Item>> items(int number) {
         return context.children(context.layout().bucket(number))
                 .thenApply(names -> names.stream()
                         .flatMap(name -> context.layout().parse(number, name).stream())
-                        .anyMatch(item -> item.id().equals(id)));
+                        .toList());
     }
 
     /** {@return the numbers of all buckets, in order} */
@@ -86,7 +78,8 @@ final class Buckets {
         if (context.layout().isFlat()) {
             return CompletableFuture.completedFuture(List.of(0));
         }
-        return async.children(context.layout().items(), null)
+        return context.async()
+                .children(context.layout().items(), null)
                 .thenApply(children -> children.names().stream()
                         .map(OwnLayout::bucketNumber)
                         .filter(OptionalInt::isPresent)
@@ -98,8 +91,8 @@ final class Buckets {
     /** {@return the number of items; the buckets are read one after the other} */
     CompletableFuture<Integer> count() {
         return numbers()
-                .thenCompose(all ->
-                        Futures.map(all, number -> async.exists(context.layout().bucket(number), null)))
+                .thenCompose(all -> Futures.map(
+                        all, number -> context.async().exists(context.layout().bucket(number), null)))
                 .thenApply(stats -> stats.stream()
                         .flatMap(Optional::stream)
                         .mapToInt(Stat::numChildren)
@@ -130,7 +123,7 @@ final class Buckets {
         for (int i = 0; i < items.size(); i += step) {
             sample.add(items.get(i));
         }
-        return Futures.map(sample, item -> async.exists(item, null))
+        return Futures.map(sample, item -> context.async().exists(item, null))
                 .thenApply(stats -> stats.stream()
                         .flatMap(Optional::stream)
                         .mapToLong(Stat::dataLength)

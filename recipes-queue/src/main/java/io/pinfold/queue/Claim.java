@@ -7,7 +7,6 @@ import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.client.ClientRuntime;
-import io.pinfold.client.Session;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
@@ -21,8 +20,6 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +46,7 @@ final class Claim {
     private static final int ITEM_PLACE = 1;
 
     private final QueueContext context;
-    private final Session session;
-    private final String path;
+    private final ClaimZnodes znodes;
     private final ClaimedItem content;
     private final NodeLease node;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
@@ -69,15 +65,15 @@ final class Claim {
     /** Whether the item is being made free. */
     private boolean returning;
 
-    private ClientRuntime.@Nullable Cancellable limit;
+    private ClientRuntime.Cancellable limit = () -> {};
 
-    Claim(QueueContext context, Session session, String path, long token, ClaimedItem content) {
+    Claim(QueueContext context, ClaimZnodes znodes, ClaimedItem content) {
         this.context = context;
-        this.session = session;
-        this.path = path;
+        this.znodes = znodes;
         this.content = content;
-        this.node = NodeLease.begin(context.client(), session, path, token, () -> context.step(this::released), gone);
-        gone.thenRun(() -> context.step(this::cancelLimit));
+        this.node = NodeLease.begin(
+                context.client(), znodes.session(), path(), znodes.token(), () -> context.step(this::released), gone);
+        gone.thenRun(() -> context.step(() -> limit.cancel()));
     }
 
     ClaimedItem content() {
@@ -90,7 +86,7 @@ final class Claim {
     }
 
     String path() {
-        return path;
+        return znodes.path();
     }
 
     Lease lease() {
@@ -109,7 +105,7 @@ final class Claim {
 
     /** {@return the path of the marker, which another claim may have after this one} */
     String markerPath() {
-        return context.layout().marker(content.item());
+        return znodes.marker();
     }
 
     // ---- the recipient ---------------------------------------------------------------------------------------------
@@ -121,7 +117,7 @@ final class Claim {
 
     /** Sets the time limit for the handling, or for the wait if users' code does not have the item yet. */
     void limit(Duration handling) {
-        cancelLimit();
+        limit.cancel();
         if (!gone.isDone()) {
             node.limit(handling);
             limit = context.later(handling, () -> {
@@ -131,13 +127,6 @@ final class Claim {
                     node.timeUp();
                 }
             });
-        }
-    }
-
-    private void cancelLimit() {
-        if (limit != null) {
-            limit.cancel();
-            limit = null;
         }
     }
 
@@ -156,9 +145,9 @@ final class Claim {
 
     /** The client has reconnected: checks for missed deletions. */
     void checkZnodes() {
-        for (String znode : List.of(path, markerPath())) {
+        for (String znode : znodes.paths()) {
             context.async().exists(znode, null).thenAccept(stat -> {
-                if (stat.isEmpty() || stat.get().czxid() != node.lease().fencingToken()) {
+                if (stat.isEmpty() || stat.get().czxid() != znodes.token()) {
                     damaged();
                 }
             });
@@ -218,8 +207,7 @@ final class Claim {
         Op uncount = reception.get() == Reception.RECEIVED
                 ? null
                 : context.layout().uncount(content).orElse(null);
-        ClaimRemoval removal = new ClaimRemoval(
-                context, session, path, markerPath(), node.lease().fencingToken(), uncount);
+        ClaimRemoval removal = new ClaimRemoval(context, znodes, uncount);
         boolean isIntact = delay.isZero() && node.lease().state() == LeaseState.RELEASED;
         (isIntact ? removal.start() : removal.startWithCheck()).thenRun(() -> gone.complete(null));
     }
@@ -246,8 +234,7 @@ final class Claim {
         List<Op> own = removal();
         List<Op> all = new ArrayList<>(own.subList(1, own.size()));
         all.addAll(effects);
-        Settlement settlement = new Settlement(
-                context, session, path, itemPath(), markerPath(), node.lease().fencingToken(), all);
+        Settlement settlement = new Settlement(context, znodes, itemPath(), all);
         SharedFuture.beforeCallers(node.lease().lost(), why -> context.step(settlement::giveUp));
         settlement.start().thenAccept(outcome -> {
             if (lacks(own, outcome.cause())) {
@@ -272,8 +259,7 @@ final class Claim {
     }
 
     /** Moves the item to another queue. */
-    CompletableFuture<Void> move(
-            ItemProducer target, QueueContext targetContext, Envelope envelope, PutOptions options) {
+    CompletableFuture<Void> move(ItemProducer target, Envelope envelope, PutOptions options) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         context.step(() -> {
             if (begin(answer)) {
@@ -281,49 +267,35 @@ final class Claim {
                 String id = context.layout().isFlat()
                         ? context.runtime().newGuid()
                         : content.item().id();
-                send(
-                        answer,
-                        pending -> targetContext.step(() -> target.submit(pending)),
-                        removal -> new PendingPut(
-                                targetContext.layout(),
-                                id,
-                                envelope,
-                                List.of(),
-                                options,
-                                removal,
-                                true,
-                                context.now()));
+                send(target, id, envelope, options, answer);
             }
         });
         return answer;
     }
 
     private void send(
-            CompletableFuture<Void> answer, Consumer<PendingPut> target, Function<List<Op>, PendingPut> ticketWith) {
+            ItemProducer target, String id, Envelope envelope, PutOptions options, CompletableFuture<Void> answer) {
         List<Op> removal = removal();
-        PendingPut pending = ticketWith.apply(removal);
+        PendingPut pending =
+                new PendingPut(target.layout(), id, envelope, List.of(), options, removal, true, context.now());
         pending.done.whenComplete((receipt, failure) -> context.step(() -> {
             if (lacks(removal, failure == null ? null : Failures.causeOf(failure))) {
-                send(answer, target, ticketWith);
+                send(target, id, envelope, options, answer);
             } else {
                 moved(receipt, failure, answer);
             }
         }));
-        target.accept(pending);
+        target.submit(pending);
         SharedFuture.beforeCallers(node.lease().lost(), why -> pending.abandon()); // the other queue may be full
     }
 
     /** {@return the operations that delete the item; the first one fails if the claim has ended} */
     private List<Op> removal() {
-        List<String> paths = new ArrayList<>(List.of(path, itemPath(), markerPath()));
+        List<String> paths = new ArrayList<>(List.of(path(), itemPath(), markerPath()));
         String dedupKey = content.envelope().dedupKey();
         if (dedupKey != null) {
             paths.add(context.layout().dedup(dedupKey));
         }
-        return deletions(paths);
-    }
-
-    private List<Op> deletions(List<String> paths) {
         return paths.stream()
                 .filter(znode -> !missing.contains(znode))
                 .map(Op::delete)
@@ -360,9 +332,8 @@ final class Claim {
             return;
         }
         PinfoldException cause = Failures.causeOf(failure);
-        if (failure instanceof CancellationException) {
-            lost(tooLate(), answer);
-        } else if (cause instanceof TransactionFailedException refusal && isOver(refusal)) {
+        if (failure instanceof CancellationException
+                || cause instanceof TransactionFailedException refusal && isOver(refusal)) {
             lost(tooLate(), answer);
         } else if (cause instanceof OutcomeUnknownException) {
             lost(cause, answer);
@@ -420,15 +391,15 @@ final class Claim {
 
     private LeaseLostException tooLate() {
         return new LeaseLostException(
-                path,
-                "The item " + content.item().id() + " was neither removed nor moved: its claim " + path
+                path(),
+                "The item " + content.item().id() + " was neither removed nor moved: its claim " + path()
                         + " has ended or was lost, so the item may be delivered again");
     }
 
     private OutcomeUnknownException unknown() {
         return new OutcomeUnknownException(
-                path,
-                "The claim " + path + " was lost before the server answered: the item "
+                path(),
+                "The claim " + path() + " was lost before the server answered: the item "
                         + content.item().id() + " was removed, or it is delivered again");
     }
 }

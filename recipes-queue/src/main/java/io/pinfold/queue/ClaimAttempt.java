@@ -28,16 +28,14 @@ import org.jspecify.annotations.Nullable;
 final class ClaimAttempt {
     /** The outcome of the attempt. */
     interface Outcome {
-        void claimed(String path, Session session, long token, ClaimedItem content);
+        /** This consumer has the item. The problem says why its data cannot be decoded; it is null if they can. */
+        void claimed(ClaimZnodes znodes, ClaimedItem content, @Nullable String problem);
 
         /** Another consumer has the item, or the item is deleted. */
         void claimedByOther(Item item);
 
         /** This consumer does not have the item, and it is unknown whether another one does. */
         void undecided(Item item);
-
-        /** This consumer has the item, but its data cannot be decoded. */
-        void unreadable(String path, Session session, long token, ClaimedItem content, String why);
 
         void failed(Item item, PinfoldException cause);
     }
@@ -61,6 +59,7 @@ final class ClaimAttempt {
 
     private final String itemPath;
     private final String claimPath;
+    private final String marker;
     private final Backoff backoff = QueueContext.newBackoff();
 
     ClaimAttempt(QueueContext context, Item item, String guid, byte[] consumer, Outcome outcome) {
@@ -72,6 +71,7 @@ final class ClaimAttempt {
         this.outcome = outcome;
         this.itemPath = context.layout().item(item);
         this.claimPath = context.layout().claim(item, guid);
+        this.marker = context.layout().marker(item);
     }
 
     void start() {
@@ -86,7 +86,7 @@ final class ClaimAttempt {
      */
     private void claim(List<Op> deletions, byte[] name) {
         List<Op> ops = new ArrayList<>(deletions);
-        ops.add(context.create(context.layout().marker(item), name, CreateMode.EPHEMERAL));
+        ops.add(context.create(marker, name, CreateMode.EPHEMERAL));
         ops.add(context.create(claimPath, QueueContext.NOTHING, CreateMode.EPHEMERAL));
         ops.add(Op.check(itemPath));
         CompletableFuture<?> claim = async.multi(ops);
@@ -163,7 +163,6 @@ final class ClaimAttempt {
 
     /** Somebody may have deleted the claim's own znode together with the item, but not the marker. */
     private void readMarker() {
-        String marker = context.layout().marker(item);
         async.exists(marker, null).whenComplete((found, failure) -> {
             if (failure != null) {
                 readFailed(failure);
@@ -181,10 +180,12 @@ final class ClaimAttempt {
     }
 
     private void giveUp(Stat own) {
-        String marker = context.layout().marker(item);
-        new ClaimRemoval(context, context.client().session(), claimPath, marker, own.czxid(), null)
-                .startWithCheck()
-                .thenRun(() -> outcome.claimedByOther(item));
+        ClaimZnodes znodes = new ClaimZnodes(context.client().session(), claimPath, marker, own.czxid());
+        remove(znodes, null, () -> outcome.claimedByOther(item));
+    }
+
+    private void remove(ClaimZnodes znodes, @Nullable Op uncount, Runnable then) {
+        new ClaimRemoval(context, znodes, uncount).startWithCheck().thenRun(then);
     }
 
     private void readFailed(Throwable failure) {
@@ -206,7 +207,6 @@ final class ClaimAttempt {
      * soon as it can be read.
      */
     private final class Withdrawal implements Outcome {
-        private final String marker = context.layout().marker(item);
         private final BackgroundWork work =
                 new BackgroundWork(context.client(), context.layout().root(), context::step);
 
@@ -221,16 +221,8 @@ final class ClaimAttempt {
         }
 
         @Override
-        public void claimed(String path, Session session, long token, ClaimedItem content) {
-            Op uncount = context.layout().uncount(content).orElse(null);
-            new ClaimRemoval(context, session, path, marker, token, uncount)
-                    .startWithCheck()
-                    .thenRun(() -> context.step(this::end));
-        }
-
-        @Override
-        public void unreadable(String path, Session session, long token, ClaimedItem content, String why) {
-            claimed(path, session, token, content);
+        public void claimed(ClaimZnodes znodes, ClaimedItem content, @Nullable String problem) {
+            remove(znodes, context.layout().uncount(content).orElse(null), () -> context.step(this::end));
         }
 
         @Override
@@ -269,6 +261,7 @@ final class ClaimAttempt {
         }
         ClaimedItem content =
                 new ClaimedItem(item, envelope, context.layout().deliveries(stat), stat.ctime(), stat.version());
+        ClaimZnodes znodes = new ClaimZnodes(session, claimPath, marker, own.czxid());
         if (session.id() != own.ephemeralOwner()) {
             if (problem == null) {
                 uncount(content);
@@ -276,13 +269,9 @@ final class ClaimAttempt {
             outcome.undecided(item);
         } else if (found.pausedSince() < own.czxid()) {
             Op uncount = problem == null ? context.layout().uncount(content).orElse(null) : null;
-            new ClaimRemoval(context, session, claimPath, context.layout().marker(item), own.czxid(), uncount)
-                    .startWithCheck()
-                    .thenRun(() -> outcome.undecided(item));
-        } else if (problem == null) {
-            outcome.claimed(claimPath, session, own.czxid(), content);
+            remove(znodes, uncount, () -> outcome.undecided(item));
         } else {
-            outcome.unreadable(claimPath, session, own.czxid(), content, problem);
+            outcome.claimed(znodes, content, problem);
         }
     }
 

@@ -2,21 +2,19 @@ package io.pinfold.queue;
 
 import io.pinfold.Op;
 import io.pinfold.client.UserCode;
-import io.pinfold.framework.Codec;
-import io.pinfold.framework.Failures;
 import io.pinfold.framework.ForwardingLease;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.Futures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A claim as the consumer's {@link Delivery}. Thread-safe: mutable state is confined to the queue's executor. */
 final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
-    private final ClaimDispatcher.DeadLetterSink deadLetters;
+    private final DeadLetterQueue<T> deadLetters;
     private final QueueContext context;
     private final Claim claim;
     /** Already complete: with the item, or with the exception of the user's codec. */
@@ -24,18 +22,14 @@ final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
     /** How long the handling may take; null for no limit. */
     private final @Nullable Duration handling;
 
-    ClaimDelivery(
-            ClaimDispatcher.DeadLetterSink deadLetters,
-            QueueContext context,
-            Claim claim,
-            Codec<T> codec,
-            @Nullable Duration handling) {
+    ClaimDelivery(DeadLetterQueue<T> deadLetters, QueueContext context, Claim claim, QueueOptions<T> options) {
         super(claim.lease());
         this.deadLetters = deadLetters;
         this.context = context;
         this.claim = claim;
-        this.item = UserCode.call(() -> codec.decode(claim.content().envelope().payload()));
-        this.handling = handling;
+        this.item = UserCode.call(
+                () -> options.codec().decode(claim.content().envelope().payload()));
+        this.handling = options.handlingTimeout();
     }
 
     /** {@return why the codec cannot decode the item; empty if it can} */
@@ -121,7 +115,7 @@ final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
 
     @Override
     public void ackWith(Op... effects) {
-        await(() -> claim.ack(List.of(effects)));
+        Waiting.forChange(() -> claim.ack(List.of(effects)), path());
     }
 
     @Override
@@ -136,7 +130,7 @@ final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
 
     @Override
     public void reject(String reason) {
-        await(() -> deadLetters.moveToDeadLetters(claim, reason));
+        Waiting.forChange(() -> deadLetters.moveToDeadLetters(claim, reason), path());
     }
 
     @Override
@@ -146,7 +140,7 @@ final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
 
     @Override
     public void moveTo(WorkQueue<T> other) {
-        await(() -> other.take(claim));
+        Waiting.forChange(() -> other.take(claim), path());
     }
 
     @Override
@@ -162,18 +156,8 @@ final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
 
     private CompletableFuture<Void> forCaller(CompletableFuture<Void> end) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        end.whenComplete((nothing, failure) -> context.tell(() -> {
-            if (failure == null) {
-                result.complete(null);
-            } else {
-                result.completeExceptionally(Failures.causeOf(failure));
-            }
-        }));
+        end.whenComplete((nothing, failure) -> context.tell(() -> Futures.complete(result, null, failure)));
         return result;
-    }
-
-    private void await(Supplier<CompletableFuture<Void>> end) {
-        Waiting.forChange(end, path());
     }
 
     @Override

@@ -4,18 +4,17 @@ import io.pinfold.ClientClosedException;
 import io.pinfold.ErrorCode;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.ClientRuntime;
-import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.PendingAcquire;
 import io.pinfold.internal.Backoff;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,26 +34,15 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
     private static final int WIDEST_SPREAD = 64;
     private static final Duration LONGEST_NAP = Duration.ofSeconds(30);
 
-    /** Takes items that cannot be delivered. */
-    @FunctionalInterface
-    interface DeadLetterSink {
-        /** Moves a claimed item to the dead letters, or releases it if that fails. */
-        CompletableFuture<Void> moveToDeadLetters(Claim claim, String reason);
-    }
-
     private final QueueContext context;
     private final ClaimableItems claimable;
     private final QueueWatcher watcher;
-    private final int maxDeliveries;
-    /** Whether the items are dead letters, so that those that cannot be decoded stay here. */
-    private final boolean keepsUnreadable;
 
-    private final @Nullable Duration handling;
     private final byte[] consumer;
-    private final DeadLetterSink deadLetters;
-    private final Function<Claim, ClaimDelivery<T>> opener;
+    private final QueueOptions<T> options;
+    private final DeadLetterQueue<T> deadLetters;
     private final Waiters<T> waiters = new Waiters<>();
-    private final HeldClaims heldClaims;
+    private final HeldClaims heldClaims = new HeldClaims();
     private final Backoff backoff = QueueContext.newBackoff();
 
     private final BackgroundWork work;
@@ -69,43 +57,20 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
     private boolean askingTime;
     private boolean askingForItems;
     private boolean closed;
-    private ClientRuntime.@Nullable Cancellable alarm;
+    private ClientRuntime.Cancellable alarm = () -> {};
 
-    ClaimDispatcher(
-            QueueContext context,
-            QueueOptions<T> options,
-            DeadLetterSink deadLetters,
-            Function<Claim, ClaimDelivery<T>> opener) {
+    ClaimDispatcher(QueueContext context, QueueOptions<T> options, DeadLetterQueue<T> deadLetters) {
         this.context = context;
         this.claimable = new ClaimableItems(context.layout()::parse);
-        this.heldClaims = new HeldClaims(context.layout());
         this.watcher = new QueueWatcher(context, claimable, heldClaims, this);
 
         this.work = new BackgroundWork(context.client(), context.layout().root(), context::step);
-        this.maxDeliveries = options.maxDeliveries();
-        this.keepsUnreadable = options.isDeadLetters();
-        this.handling = options.handlingTimeout();
-        this.consumer = options.consumerBytes();
+        this.options = options;
+        this.consumer = options.consumer().getBytes(StandardCharsets.UTF_8);
         this.deadLetters = deadLetters;
-        this.opener = opener;
     }
 
     // ---- for callers, in any thread --------------------------------------------------------------------------------
-
-    /** {@return a wait for an item, without a limit} */
-    PendingAcquire<ClaimDelivery<T>> begin() {
-        return begin(Waiters.Kind.CALLER);
-    }
-
-    /** {@return a wait for an item, which a timeout may end} */
-    PendingAcquire<ClaimDelivery<T>> beginBounded() {
-        return begin(Waiters.Kind.BOUNDED_CALLER);
-    }
-
-    /** {@return a wait for an item that only the end of the queue or of its client ends} */
-    PendingAcquire<ClaimDelivery<T>> beginInBackground() {
-        return begin(Waiters.Kind.BACKGROUND);
-    }
 
     /** {@return why the servers refuse to let this process have items at present; empty if they do not} */
     Optional<PinfoldException> refusal() {
@@ -116,7 +81,8 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
         return context.client().session().state() == SessionState.CONNECTED;
     }
 
-    private PendingAcquire<ClaimDelivery<T>> begin(Waiters.Kind kind) {
+    /** {@return a wait for an item; its kind determines what else ends it} */
+    PendingAcquire<ClaimDelivery<T>> begin(Waiters.Kind kind) {
         PendingAcquire<ClaimDelivery<T>> turn = new PendingAcquire<>(
                 context.client(), context.layout().root(), ClaimDelivery::returnUnseen, () -> context.step(this::pump));
         context.step(() -> enter(turn, kind));
@@ -209,10 +175,7 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
 
     /** Schedules the next attempt for when the next item is due. That may be now, even if other items are free. */
     private void setAlarm(int waiting) {
-        if (alarm != null) {
-            alarm.cancel();
-            alarm = null;
-        }
+        alarm.cancel();
         OptionalLong due = claimable.nextDue();
         if (due.isEmpty() || waiting == 0 || closed) {
             return;
@@ -285,9 +248,12 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
     // ---- what became of an attempt ---------------------------------------------------------------------------------
 
     @Override
-    public void claimed(String path, Session session, long token, ClaimedItem content) {
-        Claim claim = registerClaim(path, session, token, content);
-        if (maxDeliveries > 0 && content.deliveries() > maxDeliveries) {
+    public void claimed(ClaimZnodes znodes, ClaimedItem content, @Nullable String problem) {
+        Claim claim = registerClaim(znodes, content);
+        int maxDeliveries = options.maxDeliveries();
+        if (problem != null && !options.isDeadLetters()) { // dead letters that cannot be decoded stay where they are
+            deadLetters.moveToDeadLetters(claim, problem);
+        } else if (problem == null && maxDeliveries > 0 && content.deliveries() > maxDeliveries) {
             deadLetters.moveToDeadLetters(
                     claim, maxDeliveries + " deliveries ended without an acknowledgement, a rejection or a move");
         } else {
@@ -296,30 +262,19 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
         pump();
     }
 
-    @Override
-    public void unreadable(String path, Session session, long token, ClaimedItem content, String why) {
-        Claim claim = registerClaim(path, session, token, content);
-        if (keepsUnreadable) {
-            open(claim);
-        } else {
-            deadLetters.moveToDeadLetters(claim, why);
-        }
-        pump();
-    }
-
-    private Claim registerClaim(String path, Session session, long token, ClaimedItem content) {
+    private Claim registerClaim(ClaimZnodes znodes, ClaimedItem content) {
         backoff.reset();
         accepted();
         spread = spread > 1 ? spread / 2 : 1;
         attempts--;
         claimable.end(content.item());
-        Claim claim = new Claim(context, session, path, token, content);
+        Claim claim = new Claim(context, znodes, content);
         heldClaims.add(claim);
-        context.markers().claimed(token);
+        context.markers().claimed(znodes.token());
         claim.postponed().thenAccept(time -> context.step(() -> skip(content.item(), time)));
         claim.gone()
                 .thenRun(() -> context.step(() -> {
-                    context.markers().claimEnded(token);
+                    context.markers().claimEnded(znodes.token());
                     context.markers().end(claim.markerPath());
                     heldClaims.remove(claim);
                     context.reserve().claimEnded(); // before another attempt, which may need it
@@ -340,14 +295,14 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
     }
 
     private void open(Claim claim) {
-        ClaimDelivery<T> delivery = opener.apply(claim);
+        ClaimDelivery<T> delivery = new ClaimDelivery<>(deadLetters, context, claim, options);
         Optional<Throwable> unreadable = delivery.unreadable();
-        if (unreadable.isPresent() && !keepsUnreadable) {
+        if (unreadable.isPresent() && !options.isDeadLetters()) {
             deadLetters.moveToDeadLetters(claim, "The codec cannot read the item: " + unreadable.get());
             return;
         }
-        if (handling != null) {
-            claim.limit(handling);
+        if (options.handlingTimeout() != null) {
+            claim.limit(options.handlingTimeout());
         }
         waiters.give(delivery);
     }

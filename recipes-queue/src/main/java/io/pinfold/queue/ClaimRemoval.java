@@ -4,7 +4,6 @@ import io.pinfold.ErrorCode;
 import io.pinfold.Op;
 import io.pinfold.PinfoldException;
 import io.pinfold.TransactionFailedException;
-import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
@@ -24,10 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClaimRemoval {
     private final QueueContext context;
-    private final Session session;
-    private final String claim;
-    private final String marker;
-    private final long token;
+    private final ClaimZnodes claim;
     private final BackgroundWork work;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     /** Keeps the claim from counting as a delivery; null if it counts, or the change has been made. */
@@ -36,25 +32,19 @@ final class ClaimRemoval {
     /**
      * Creates a removal that has not begun.
      *
-     * @param session the session that owns the claim
-     * @param claim the path of the claim's own znode
-     * @param marker the path of its marker
-     * @param token the czxid of both
+     * @param claim the znodes of the claim
      * @param uncount keeps the claim from counting as a delivery; null if it counts
      */
-    ClaimRemoval(QueueContext context, Session session, String claim, String marker, long token, @Nullable Op uncount) {
+    ClaimRemoval(QueueContext context, ClaimZnodes claim, @Nullable Op uncount) {
         this.context = context;
-        this.session = session;
         this.claim = claim;
-        this.marker = marker;
-        this.token = token;
         this.uncount = uncount;
         this.work = new BackgroundWork(context.client(), context.layout().root(), context::step);
     }
 
     /** {@return a future that completes when nothing is left; for a claim that was intact until now} */
     CompletableFuture<Void> start() {
-        delete(List.of(claim, marker));
+        delete(claim.paths());
         return done;
     }
 
@@ -65,12 +55,12 @@ final class ClaimRemoval {
     }
 
     private void check() {
-        SessionState state = session.state();
+        SessionState state = claim.session().state();
         if (state == SessionState.EXPIRED || state == SessionState.CLOSED) {
             finish(); // the server deletes both znodes
             return;
         }
-        SyncedRead.of(context.async(), claim, () -> Futures.filter(List.of(claim, marker), this::isOwn))
+        SyncedRead.of(context.async(), claim.path(), () -> Futures.filter(claim.paths(), this::isOwn))
                 .whenComplete((left, failure) -> {
                     if (left == null) {
                         again(failure);
@@ -85,7 +75,7 @@ final class ClaimRemoval {
     private CompletableFuture<Boolean> isOwn(String znode) {
         return context.async()
                 .exists(znode, null)
-                .thenApply(stat -> stat.isPresent() && stat.get().czxid() == token);
+                .thenApply(stat -> stat.isPresent() && stat.get().czxid() == claim.token());
     }
 
     private void delete(List<String> znodes) {
@@ -93,7 +83,7 @@ final class ClaimRemoval {
         if (uncount != null) {
             ops.add(uncount);
         }
-        context.reserve().endClaim(context.in(session), ops).whenComplete((results, failure) -> {
+        context.reserve().endClaim(context.in(claim.session()), ops).whenComplete((results, failure) -> {
             if (failure == null) {
                 uncount = null;
                 finish();

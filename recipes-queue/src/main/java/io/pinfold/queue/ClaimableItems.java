@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer's copy of the queue's state: which items exist and which of them are free, in the order of delivery.
@@ -42,7 +41,12 @@ final class ClaimableItems {
     // ---- what the server says --------------------------------------------------------------------------------------
 
     void bucketAdded(int bucket) {
-        buckets.computeIfAbsent(bucket, number -> new HashMap<>());
+        itemsOf(bucket);
+    }
+
+    /** {@return the items of a bucket by name; the bucket is known from now on} */
+    private Map<String, Item> itemsOf(int bucket) {
+        return buckets.computeIfAbsent(bucket, number -> new HashMap<>());
     }
 
     void bucketRemoved(int bucket) {
@@ -63,10 +67,9 @@ final class ClaimableItems {
     }
 
     void itemAdded(int bucket, String name) {
-        bucketAdded(bucket);
-        Map<String, Item> items = buckets.get(bucket);
+        Map<String, Item> items = itemsOf(bucket);
         Optional<Item> parsed = parser.apply(bucket, name);
-        if (parsed.isPresent() && items != null && items.putIfAbsent(name, parsed.get()) == null) {
+        if (parsed.isPresent() && items.putIfAbsent(name, parsed.get()) == null) {
             remember(parsed.get());
         }
     }
@@ -81,14 +84,10 @@ final class ClaimableItems {
 
     /** All items of a bucket were listed. */
     void itemsListed(int bucket, Collection<String> names) {
-        bucketAdded(bucket);
         Set<String> listed = new HashSet<>(names);
-        Map<String, Item> items = buckets.get(bucket);
-        if (items != null) {
-            for (String known : List.copyOf(items.keySet())) {
-                if (!listed.contains(known)) {
-                    itemRemoved(bucket, known);
-                }
+        for (String known : List.copyOf(itemsOf(bucket).keySet())) {
+            if (!listed.contains(known)) {
+                itemRemoved(bucket, known);
             }
         }
         names.forEach(name -> itemAdded(bucket, name));
@@ -216,15 +215,11 @@ final class ClaimableItems {
     }
 
     private void reconsiderMarked(String marker) {
-        Item item = markedBy(marker);
+        TreeSet<Item> ofKey = byKey.get(marker);
+        Item item = ofKey == null ? byId.get(marker) : ofKey.first();
         if (item != null) {
             reconsider(item);
         }
-    }
-
-    private @Nullable Item markedBy(String marker) {
-        TreeSet<Item> ofKey = byKey.get(marker);
-        return ofKey == null ? byId.get(marker) : ofKey.first();
     }
 
     private void reconsider(Item item) {

@@ -41,15 +41,13 @@ final class DeadLetterQueue<T> {
     WorkQueue<T> queue() {
         lock.lock();
         try {
-            WorkQueue<T> made = queue;
-            if (made == null) {
-                made = new WorkQueue<>(options.ofDeadLetters());
-                queue = made;
+            if (queue == null) {
+                queue = new WorkQueue<>(options.ofDeadLetters());
                 if (closed) {
-                    made.close();
+                    queue.close();
                 }
             }
-            return made;
+            return queue;
         } finally {
             lock.unlock();
         }

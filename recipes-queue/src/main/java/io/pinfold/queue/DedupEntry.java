@@ -22,18 +22,19 @@ record DedupEntry(@Nullable String itemId, int version) {
     /**
      * Reads the state of a key. An item and its entry are deleted together, unless somebody deletes the item by hand.
      */
-    static CompletableFuture<DedupEntry> read(QueueContext context, Buckets buckets, String key) {
+    static CompletableFuture<DedupEntry> read(QueueContext context, String key) {
         String path = context.layout().dedup(key);
         return Failures.ifRefused(
-                context.async().get(path, null).thenCompose(node -> read(context, buckets, path, node)),
+                context.async().get(path, null).thenCompose(node -> read(context, path, node)),
                 ErrorCode.NO_NODE,
                 FREE);
     }
 
-    private static CompletableFuture<DedupEntry> read(QueueContext context, Buckets buckets, String path, Node node) {
+    private static CompletableFuture<DedupEntry> read(QueueContext context, String path, Node node) {
         byte[] data = node.data();
         String id = data == null ? "" : new String(data, StandardCharsets.UTF_8);
-        return buckets.holds(id, node.stat().mzxid())
+        return new Buckets(context)
+                .holds(id, node.stat().mzxid())
                 .thenCompose(isThere -> isThere
                         ? CompletableFuture.completedFuture(
                                 new DedupEntry(id, node.stat().version()))

@@ -15,28 +15,20 @@ import java.util.function.Supplier;
  * Pauses and resumes the delivery of items for all consumers, through a znode among the claims, which they all watch.
  * Stateless.
  */
-final class DeliverySwitch {
+record DeliverySwitch(QueueContext context) {
     /** No marker of an item or a key has this name. */
     static final String PAUSED = "paused";
-
-    private final QueueContext context;
-    private final String path;
-
-    DeliverySwitch(QueueContext context) {
-        this.context = context;
-        this.path = ZnodePath.child(context.layout().claims(), PAUSED);
-    }
 
     /** {@return the zxid at which the present pause began; the largest one if there is none} */
     CompletableFuture<Long> pausedSince() {
         return context.async()
-                .exists(path, null)
+                .exists(path(), null)
                 .thenApply(stat -> stat.map(Stat::czxid).orElse(Long.MAX_VALUE));
     }
 
     /** Pauses exactly once: repeated after a lost reply, it could pause a queue that was resumed since, for good. */
     CompletableFuture<Void> off() {
-        List<Op> pause = List.of(context.create(path, QueueContext.NOTHING, CreateMode.PERSISTENT));
+        List<Op> pause = List.of(context.create(path(), QueueContext.NOTHING, CreateMode.PERSISTENT));
         Supplier<CompletableFuture<Void>> create = () ->
                 context.async().multiOnce(pause, context.layout().producers()).thenApply(created -> null);
         CompletableFuture<Void> created = Failures.onRefusal(
@@ -46,6 +38,10 @@ final class DeliverySwitch {
 
     /** Ends one pause: after a lost reply, a pause that has begun since stays. Needs no space, unlike {@link #off}. */
     CompletableFuture<Void> on() {
-        return IdempotentWrite.delete(context.async(), path).thenApply(existed -> null);
+        return IdempotentWrite.delete(context.async(), path()).thenApply(existed -> null);
+    }
+
+    private String path() {
+        return ZnodePath.child(context.layout().claims(), PAUSED);
     }
 }

@@ -10,12 +10,7 @@ import java.util.function.Predicate;
  * was deleted. Confined to the queue's executor.
  */
 final class HeldClaims {
-    private final Layout layout;
     private final Map<String, Claim> byPath = new HashMap<>();
-
-    HeldClaims(Layout layout) {
-        this.layout = layout;
-    }
 
     void add(Claim claim) {
         byPath.put(claim.path(), claim);
@@ -48,9 +43,7 @@ final class HeldClaims {
 
     /** An item was deleted. */
     void itemGone(String path) {
-        if (layout.isFlat()) { // otherwise the claim's own znode was deleted before
-            damage(claim -> claim.itemPath().equals(path));
-        }
+        damage(claim -> claim.itemPath().equals(path));
     }
 
     private void damage(Predicate<Claim> which) {

@@ -48,6 +48,7 @@ final class ItemProducer {
     private final QueueContext context;
     private final AsyncClient async;
     private final Buckets buckets;
+    private final int bucketSize;
     private final ProducerMark mark;
     private final CapacityAllowance capacity;
     private final CapacityAllowance volume;
@@ -74,22 +75,30 @@ final class ItemProducer {
     private boolean busy;
     private boolean closed;
 
-    ItemProducer(QueueContext context, Buckets buckets, int maxItems, long maxBytes) {
+    ItemProducer(QueueContext context, QueueOptions<?> options) {
         this.context = context;
         this.async = context.async();
-        this.buckets = buckets;
+        this.buckets = new Buckets(context);
+        this.bucketSize = options.bucketSize();
         this.mark = new ProducerMark(context);
-        this.capacity = new CapacityAllowance(maxItems);
-        this.volume = new CapacityAllowance(maxBytes);
+        this.capacity = new CapacityAllowance(options.maxItems());
+        this.volume = new CapacityAllowance(options.maxBytes());
     }
 
+    Layout layout() {
+        return context.layout();
+    }
+
+    /** Queues a put; any thread. */
     void submit(PendingPut pending) {
-        if (closed && !pending.isDeadLetter) {
-            pending.done.completeExceptionally(closed());
-        } else {
-            waiting.add(pending);
-            pump();
-        }
+        context.step(() -> {
+            if (closed && !pending.isDeadLetter) {
+                pending.done.completeExceptionally(closed());
+            } else {
+                waiting.add(pending);
+                pump();
+            }
+        });
     }
 
     private ClientClosedException closed() {
@@ -261,8 +270,7 @@ final class ItemProducer {
             waiting.remove(pending);
             pending.done.complete(new Receipt(pending.id, false));
         }
-        int last = PutBatch.lastSequence(results).orElse(0);
-        if (buckets.isFull(last) && bucket != null) {
+        if (!context.layout().isFlat() && PutBatch.lastSequence(results) >= bucketSize - 1 && bucket != null) {
             int full = bucket;
             bucket = null;
             buckets.openNext(full).thenRun(this::idle);
@@ -383,7 +391,7 @@ final class ItemProducer {
             String consequence = "Nothing was put into " + context.layout().root();
             refuse(pending, RefusedOp.of(refusal, first, pending.along.size(), consequence));
         } else if (place == pending.along.size() && pending.dedupKey != null && CONFLICTS.contains(refusal.code())) {
-            DedupEntry.read(context, buckets, pending.dedupKey).whenComplete((entry, failure) -> {
+            DedupEntry.read(context, pending.dedupKey).whenComplete((entry, failure) -> {
                 PinfoldException cause = failure == null ? null : Failures.causeOf(failure);
                 if (cause == null) {
                     deduplicate(pending, entry, refusal);

@@ -48,10 +48,6 @@ interface Layout {
         return ZnodePath.child(aside(), "producers");
     }
 
-    default String producer(String guid) {
-        return producers() + '/' + guid;
-    }
-
     /** {@return the path of a dedup key, which exists while an item with it is in the queue} */
     default String dedup(String key) {
         return ZnodePath.child(aside(), "dedup/" + KeyToken.of(key));

@@ -56,7 +56,7 @@ record OwnLayout(String root) implements Layout {
     /** {@return the path of a bucket: open in version 0, closed in every other} */
     @Override
     public String bucket(int number) {
-        return items() + '/' + bucketName(number);
+        return items() + String.format(Locale.ROOT, "/%010d", number);
     }
 
     @Override
@@ -137,10 +137,6 @@ record OwnLayout(String root) implements Layout {
     @Override
     public void check(PutOptions options) {
         // all options are supported
-    }
-
-    static String bucketName(int number) {
-        return String.format(Locale.ROOT, "%010d", number);
     }
 
     /** {@return the number of a bucket; empty for other names} */

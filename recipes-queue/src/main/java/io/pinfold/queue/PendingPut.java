@@ -13,11 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingPut {
     final String id;
-    final byte[] data;
     final PutOptions options;
     final @Nullable String dedupKey;
-    /** The other items of the same put. */
-    final List<Part> others;
+    /** All items of the put; the first one has its id. */
+    final List<Part> parts;
     /** The operations of the caller for the same transaction. */
     final List<Op> along;
     /** Whether it waits while the queue is full. */
@@ -48,7 +47,7 @@ final class PendingPut {
     }
 
     /**
-     * Another item of the same put. Immutable; the data must not be changed.
+     * One item of a put. Immutable; the data must not be changed.
      *
      * @param id a GUID
      * @param data the data of its znode
@@ -65,11 +64,11 @@ final class PendingPut {
             boolean waits,
             long since) {
         this.id = id;
-        this.data = layout.write(envelope);
+        Part first = new Part(id, layout.write(envelope));
+        this.parts = Stream.concat(Stream.of(first), others.stream()).toList();
         this.options = options;
         this.dedupKey = envelope.dedupKey();
         this.isDeadLetter = envelope.deaths() > 0;
-        this.others = List.copyOf(others);
         this.along = List.copyOf(along);
         this.waits = waits;
         this.since = since;
@@ -119,18 +118,15 @@ final class PendingPut {
 
     /** {@return the receipts of the items} */
     List<Receipt> receipts() {
-        return Stream.concat(Stream.of(id), others.stream().map(Part::id))
-                .map(item -> new Receipt(item, false))
-                .toList();
+        return parts.stream().map(part -> new Receipt(part.id(), false)).toList();
     }
 
     /** {@return the number of items} */
     int size() {
-        return 1 + others.size();
+        return parts.size();
     }
 
     int bytes() {
-        return data.length
-                + others.stream().mapToInt(part -> part.data().length).sum();
+        return parts.stream().mapToInt(part -> part.data().length).sum();
     }
 }

@@ -55,7 +55,7 @@ final class ProducerMark {
     /** {@return the operation that counts the next transaction} */
     Op next() {
         if (idle.getAndSet(null) == null) {
-            path = context.layout().producer(context.runtime().newGuid());
+            path = context.layout().producers() + '/' + context.runtime().newGuid();
             version = NOT_MADE;
         }
         return count(QueueContext.NOTHING);

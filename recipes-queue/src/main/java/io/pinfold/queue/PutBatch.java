@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
  * Several puts with their common transaction. The operations check that the bucket is open, count the transaction in
@@ -47,10 +46,8 @@ final class PutBatch {
                                 ? context.create(entry, id, CreateMode.PERSISTENT)
                                 : Op.set(entry, id, pending.staleEntry));
             }
-            String place = context.layout().bucket(bucket);
-            add(i, item(context, ZnodePath.child(place, name(context, pending, pending.id)), pending.data));
-            for (PendingPut.Part part : pending.others) {
-                add(i, item(context, ZnodePath.child(place, name(context, pending, part.id())), part.data()));
+            for (PendingPut.Part part : pending.parts) {
+                add(i, item(context, bucket, pending, part));
             }
         }
         if (keepsReserve && !tickets.stream().allMatch(pending -> pending.isDeadLetter || pending.skipsReserve)) {
@@ -63,14 +60,12 @@ final class PutBatch {
         owners.add(owner);
     }
 
-    private static Op item(QueueContext context, String path, byte[] data) {
-        return context.create(path, data, CreateMode.PERSISTENT_SEQUENTIAL);
-    }
-
-    private static String name(QueueContext context, PendingPut pending, String id) {
+    private static Op item(QueueContext context, int bucket, PendingPut pending, PendingPut.Part part) {
         long delay = pending.options.delay().toMillis();
         long due = delay == 0 ? 0 : context.clock().atMost(pending.since) + delay;
-        return context.layout().request(pending.options, due, id);
+        String name = context.layout().request(pending.options, due, part.id());
+        String path = ZnodePath.child(context.layout().bucket(bucket), name);
+        return context.create(path, part.data(), CreateMode.PERSISTENT_SEQUENTIAL);
     }
 
     List<PendingPut> tickets() {
@@ -92,16 +87,14 @@ final class PutBatch {
         return op - firsts.get(owners.get(op));
     }
 
-    /** {@return the largest sequence number that the server assigned} */
-    static OptionalInt lastSequence(List<OpResult> results) {
-        OptionalInt last = OptionalInt.empty();
+    /** {@return the largest sequence number that the server assigned; 0 if there is none} */
+    static int lastSequence(List<OpResult> results) {
+        int last = 0;
         for (OpResult result : results) {
             if (result instanceof OpResult.Created created) {
-                String name = ZnodePath.name(created.path());
-                Optional<Item> item = Item.parse(0, name);
-                if (item.isPresent()) {
-                    last = OptionalInt.of(item.get().sequence());
-                }
+                last = Item.parse(0, ZnodePath.name(created.path()))
+                        .map(Item::sequence)
+                        .orElse(last);
             }
         }
         return last;

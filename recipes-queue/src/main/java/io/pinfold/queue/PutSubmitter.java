@@ -7,7 +7,6 @@ import io.pinfold.Op;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.UserCode;
-import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
 import java.util.Collections;
 import java.util.List;
@@ -17,7 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
 
 /** Passes the items of callers to the {@link ItemProducer}, and its answers back. Thread-safe: it has no state. */
-final class PutSubmitter<T> {
+record PutSubmitter<T>(QueueContext context, ItemProducer producer, QueueOptions<T> queue) {
     /** The size limit of a server's request, less the queue's own part. */
     private static final int MAX_BYTES = 1_000_000;
     /**
@@ -28,27 +27,10 @@ final class PutSubmitter<T> {
     /** A generous estimate for the name and the operation of each further item. */
     private static final int OVERHEAD = 400;
 
-    private final QueueContext context;
-    private final String root;
-    private final ItemProducer producer;
-    private final Codec<T> codec;
-    private final int maxItems;
-    private final long maxBytes;
-
-    PutSubmitter(QueueContext context, ItemProducer producer, QueueOptions<T> queueOptions) {
-        this.context = context;
-        this.root = context.layout().root();
-        this.producer = producer;
-        this.codec = queueOptions.codec();
-        this.maxItems = queueOptions.maxItems();
-        this.maxBytes = queueOptions.maxBytes();
-    }
-
     /** Puts one item together with other changes. */
     Optional<Receipt> put(T item, PutOptions options, boolean waits, Op... along) throws InterruptedException {
         Blocking.failIfInterrupted();
         context.layout().check(options);
-        Blocking.failIfInterrupted();
         return await(submit(Collections.singletonList(item), options, waits, List.of(along)));
     }
 
@@ -60,7 +42,6 @@ final class PutSubmitter<T> {
     List<Receipt> putAll(List<T> items, PutOptions options) throws InterruptedException {
         Blocking.failIfInterrupted();
         checkNumber(items, options);
-        Blocking.failIfInterrupted();
         PendingPut pending = submit(items, options, true, List.of());
         await(pending);
         return pending.receipts();
@@ -72,10 +53,11 @@ final class PutSubmitter<T> {
     }
 
     private void checkNumber(List<T> items, PutOptions options) {
+        int maxItems = queue.maxItems();
         boolean tooMany = maxItems > 0 && items.size() > maxItems;
         if (items.isEmpty() || tooMany) {
             throw new IllegalArgumentException("Cannot put " + items.size() + " items at once into "
-                    + root + ": a put needs at least 1 item"
+                    + root() + ": a put needs at least 1 item"
                     + (maxItems > 0 ? " and at most " + maxItems : ""));
         }
         if (options.dedupKey() != null) {
@@ -88,9 +70,10 @@ final class PutSubmitter<T> {
     /** Some codecs encode null, so only one that fails shows a mistake. */
     private byte[] encode(T item) {
         try {
-            return requireNonNull(codec.encode(item), () -> "The codec of " + root + " returned null for an item");
+            return requireNonNull(
+                    queue.codec().encode(item), () -> "The codec of " + root() + " returned null for an item");
         } catch (NullPointerException e) {
-            requireNonNull(item, () -> "Cannot put null into " + root + ": its codec needs an item");
+            requireNonNull(item, () -> "Cannot put null into " + root() + ": its codec needs an item");
             throw e;
         }
     }
@@ -101,9 +84,9 @@ final class PutSubmitter<T> {
         if (bytes + (payloads.size() - 1L) * OVERHEAD > MAX_BYTES) {
             String what = payloads.size() == 1 ? "an item" : payloads.size() + " items";
             throw new BadArgumentsException(
-                    root,
+                    root(),
                     "Cannot put " + what + " of " + bytes + " bytes into "
-                            + root + ": a transaction holds at most " + MAX_BYTES + " bytes, including "
+                            + root() + ": a transaction holds at most " + MAX_BYTES + " bytes, including "
                             + OVERHEAD
                             + " for each additional item");
         }
@@ -117,16 +100,18 @@ final class PutSubmitter<T> {
         PendingPut pending = new PendingPut(context.layout(), id, first, others, options, along, waits, context.now());
         if (pending.bytes() > MAX_BYTES + MAX_KEY_BYTES) {
             throw new BadArgumentsException(
-                    root,
-                    "Cannot put " + pending.bytes() + " bytes into " + root
+                    root(),
+                    "Cannot put " + pending.bytes() + " bytes into " + root()
                             + ", including keys: a transaction holds at most " + (MAX_BYTES + MAX_KEY_BYTES)
                             + " bytes. Use shorter keys");
         }
-        if (maxBytes > 0 && pending.bytes() > maxBytes) {
+        if (queue.maxBytes() > 0 && pending.bytes() > queue.maxBytes()) {
             throw new BadArgumentsException(
-                    root, "Cannot put " + pending.bytes() + " bytes into " + root + ": its maxBytes is " + maxBytes);
+                    root(),
+                    "Cannot put " + pending.bytes() + " bytes into " + root() + ": its maxBytes is "
+                            + queue.maxBytes());
         }
-        context.step(() -> producer.submit(pending));
+        producer.submit(pending);
         return pending;
     }
 
@@ -141,8 +126,8 @@ final class PutSubmitter<T> {
             }
             Thread.currentThread().interrupt();
             throw new OutcomeUnknownException(
-                    root,
-                    "The thread was interrupted after item " + pending.id + " was sent to " + root
+                    root(),
+                    "The thread was interrupted after item " + pending.id + " was sent to " + root()
                             + ": it may or may not be in the queue");
         }
     }
@@ -172,5 +157,9 @@ final class PutSubmitter<T> {
             }
         });
         return answer;
+    }
+
+    private String root() {
+        return context.layout().root();
     }
 }

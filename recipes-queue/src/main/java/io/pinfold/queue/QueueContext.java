@@ -68,10 +68,6 @@ final class QueueContext {
         return client.bound(session, executor);
     }
 
-    List<Acl> acl() {
-        return acl;
-    }
-
     Layout layout() {
         return layout;
     }
@@ -133,7 +129,7 @@ final class QueueContext {
     private CompletableFuture<Void> restore() {
         // A new first bucket beside existing ones would put new items before earlier ones.
         return inTurn(layout.directories(), this::restore)
-                .thenCompose(done -> new Buckets(this, 1).numbers())
+                .thenCompose(done -> new Buckets(this).numbers())
                 .thenCompose(buckets -> inTurn(buckets.isEmpty() ? layout.firstBucket() : List.of(), this::restore));
     }
 

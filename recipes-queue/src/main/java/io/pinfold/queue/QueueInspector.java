@@ -3,7 +3,6 @@ package io.pinfold.queue;
 import io.pinfold.ErrorCode;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
-import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Node;
 import io.pinfold.framework.Failures;
 import io.pinfold.internal.Futures;
@@ -14,18 +13,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads the state of a queue in a few round trips. Changes nothing except the clock's znode. Stateless. */
-final class QueueInspector {
-    private final QueueContext context;
-    private final AsyncClient async;
-
-    QueueInspector(QueueContext context) {
-        this.context = context;
-        this.async = context.async();
-    }
+record QueueInspector(QueueContext context) {
 
     CompletableFuture<QueueView> inspect() {
         CompletableFuture<List<Item>> items = Failures.ifRefused(
-                        new Buckets(context, 1).numbers(), ErrorCode.NO_NODE, List.of())
+                        new Buckets(context).numbers(), ErrorCode.NO_NODE, List.of())
                 .thenCompose(this::items);
         CompletableFuture<List<String>> markers =
                 context.children(context.layout().claims());
@@ -35,59 +27,33 @@ final class QueueInspector {
         CompletableFuture<Integer> dead = new QueueInspector(queueContext).count();
         CompletableFuture<Optional<Stat>> oldest = items.thenCompose(this::oldest);
         CompletableFuture<Long> now = oldest.thenCompose(stat -> now(items.join(), stat));
-        return CompletableFuture.allOf(claims, dead, now)
-                .thenApply(done -> view(
-                        items.join(),
-                        now.join(),
-                        claims.join(),
-                        oldest.join(),
-                        dead.join(),
-                        markers.join().contains(DeliverySwitch.PAUSED)));
+        return CompletableFuture.allOf(claims, dead, now).thenApply(done -> {
+            List<Item> all = items.join();
+            long delayed = all.stream().filter(item -> item.due() > now.join()).count();
+            long buckets = all.stream().mapToInt(Item::bucket).distinct().count();
+            Optional<Instant> since = oldest.join().map(Stat::ctime).map(Instant::ofEpochMilli);
+            boolean isPaused = markers.join().contains(DeliverySwitch.PAUSED);
+            return new QueueView(all.size(), (int) delayed, claims.join(), since, (int) buckets, dead.join(), isPaused);
+        });
     }
 
     /** {@return the number of items; takes two round trips} */
     CompletableFuture<Integer> count() {
-        return Failures.ifRefused(new Buckets(context, 1).count(), ErrorCode.NO_NODE, 0);
-    }
-
-    private static QueueView view(
-            List<Item> items,
-            long now,
-            List<QueueClaim> claims,
-            Optional<Stat> oldest,
-            int deadLetters,
-            boolean isPaused) {
-        long delayed = items.stream().filter(item -> item.due() > now).count();
-        long buckets = items.stream().mapToInt(Item::bucket).distinct().count();
-        return new QueueView(
-                items.size(),
-                (int) delayed,
-                claims,
-                oldest.map(Stat::ctime).map(Instant::ofEpochMilli),
-                (int) buckets,
-                deadLetters,
-                isPaused);
+        return Failures.ifRefused(new Buckets(context).count(), ErrorCode.NO_NODE, 0);
     }
 
     private CompletableFuture<List<Item>> items(List<Integer> buckets) {
-        return Futures.map(buckets, this::itemsIn)
+        return Futures.map(buckets, new Buckets(context)::items)
                 .thenApply(lists -> lists.stream()
                         .flatMap(List::stream)
                         .sorted(Item.BY_ARRIVAL)
                         .toList());
     }
 
-    private CompletableFuture<List<Item>> itemsIn(int bucket) {
-        return context.children(context.layout().bucket(bucket))
-                .thenApply(names -> names.stream()
-                        .flatMap(name -> context.layout().parse(bucket, name).stream())
-                        .toList());
-    }
-
     private CompletableFuture<Optional<Stat>> oldest(List<Item> items) {
         return items.isEmpty()
                 ? CompletableFuture.completedFuture(Optional.empty())
-                : async.exists(context.layout().item(items.get(0)), null);
+                : context.async().exists(context.layout().item(items.get(0)), null);
     }
 
     /** {@return the leader's time if it is needed, otherwise 0} */
@@ -108,7 +74,7 @@ final class QueueInspector {
     private CompletableFuture<Optional<QueueClaim>> readClaim(String marker) {
         String path = ZnodePath.child(context.layout().claims(), marker);
         CompletableFuture<Optional<QueueClaim>> read =
-                async.get(path, null).thenApply(node -> Optional.of(claim(marker, node)));
+                context.async().get(path, null).thenApply(node -> Optional.of(claim(marker, node)));
         return Failures.ifRefused(read, ErrorCode.NO_NODE, Optional.empty());
     }
 

@@ -3,7 +3,6 @@ package io.pinfold.queue;
 import io.pinfold.Acl;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Codec;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +22,6 @@ record QueueOptions<T>(
         boolean interruptOnLoss,
         String consumer,
         boolean isDeadLetters) {
-
-    byte[] consumerBytes() {
-        return consumer.getBytes(StandardCharsets.UTF_8);
-    }
 
     /** {@return the options of the dead letters: without bounds and a limit of deliveries} */
     QueueOptions<T> ofDeadLetters() {

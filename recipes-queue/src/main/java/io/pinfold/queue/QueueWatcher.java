@@ -72,17 +72,12 @@ final class QueueWatcher {
         }
     }
 
-    /** {@return whether the claimable items show a state of the queue after the start} */
-    boolean isReady() {
-        return itemsListed && claimsListed;
-    }
-
     /**
      * {@return whether the copy has all items that were put before the last event} During a new listing, an item may
      * seem to be the first of its key although an earlier one is not known yet.
      */
     boolean isCurrent() {
-        return isReady() && current;
+        return itemsListed && claimsListed && current;
     }
 
     void close() {
@@ -189,7 +184,9 @@ final class QueueWatcher {
             claimable.itemAdded(bucket, name);
         } else {
             claimable.itemRemoved(bucket, name);
-            heldClaims.itemGone(path);
+            if (layout.isFlat()) { // otherwise the claim's own znode was deleted before
+                heldClaims.itemGone(path);
+            }
         }
         listener.changed();
     }
@@ -218,7 +215,7 @@ final class QueueWatcher {
         if (turn != listings) {
             return; // another listing was started
         }
-        Failures.ifRefused(new Buckets(context, 1).numbers(), ErrorCode.NO_NODE, List.of())
+        Failures.ifRefused(new Buckets(context).numbers(), ErrorCode.NO_NODE, List.of())
                 .thenCompose(this::listItems)
                 .whenComplete((done, failure) -> {
                     if (failure != null) {

@@ -48,38 +48,21 @@ final class Settlement {
 
     private final QueueContext context;
     private final AsyncClient async;
-    private final Session session;
-    private final String claim;
+    private final ClaimZnodes claim;
     /** The path of the item, which the transaction deletes. */
     private final String item;
-
-    /** The path of the marker, which the transaction deletes as well. */
-    private final String marker;
-
-    /** The czxid of the claim's znodes. */
-    private final long token;
 
     private final List<Op> ops = new ArrayList<>();
     private final Backoff backoff = QueueContext.newBackoff();
     private final CompletableFuture<Outcome> done = new CompletableFuture<>();
     private boolean sent;
 
-    Settlement(
-            QueueContext context,
-            Session session,
-            String claim,
-            String item,
-            String marker,
-            long token,
-            List<Op> others) {
+    Settlement(QueueContext context, ClaimZnodes claim, String item, List<Op> others) {
         this.context = context;
         this.async = context.async();
-        this.session = session;
         this.claim = claim;
         this.item = item;
-        this.marker = marker;
-        this.token = token;
-        this.ops.add(Op.delete(claim));
+        this.ops.add(Op.delete(claim.path()));
         this.ops.addAll(others);
     }
 
@@ -136,34 +119,33 @@ final class Settlement {
         if (done.isDone()) {
             return;
         }
-        SyncedRead.exists(async, claim)
+        SyncedRead.exists(async, claim.path())
                 .thenCompose(
                         stat -> stat.isPresent() ? CompletableFuture.completedFuture(Verdict.REFUSED) : claimIsGone())
-                .whenComplete((verdict, failure) -> resolved(verdict, failure));
+                .whenComplete(this::resolved);
     }
 
     private void resolved(@Nullable Verdict verdict, @Nullable Throwable failure) {
-        if (failure != null) {
-            PinfoldException cause = Failures.causeOf(failure);
-            if (Failures.mayPass(cause)) {
-                context.later(backoff.next(), this::resolve);
-            } else {
-                decide(Verdict.UNKNOWN, cause);
-            }
-        } else if (verdict == Verdict.REFUSED) {
+        if (verdict == Verdict.REFUSED) {
             sent = false;
             context.later(backoff.next(), this::attempt); // it had no effect, so it is repeated
-        } else if (verdict != null) {
+        } else if (failure == null) {
             decide(verdict, null);
+        } else if (Failures.mayPass(Failures.causeOf(failure))) {
+            context.later(backoff.next(), this::resolve);
+        } else {
+            decide(Verdict.UNKNOWN, Failures.causeOf(failure));
         }
     }
 
     private CompletableFuture<Verdict> claimIsGone() {
-        return async.exists(item, null).thenCombine(async.exists(marker, null), (stat, left) -> {
+        return async.exists(item, null).thenCombine(async.exists(claim.marker(), null), (stat, left) -> {
             // If the marker is left, somebody else deleted the item and the claim.
-            if (stat.isPresent() || left.filter(found -> found.czxid() == token).isPresent()) {
+            if (stat.isPresent()
+                    || left.filter(found -> found.czxid() == claim.token()).isPresent()) {
                 return Verdict.TOO_LATE;
             }
+            Session session = claim.session();
             boolean sameSession =
                     context.client().session().id() == session.id() && session.state() != SessionState.EXPIRED;
             return sameSession ? Verdict.ITEM_GONE : Verdict.UNKNOWN;

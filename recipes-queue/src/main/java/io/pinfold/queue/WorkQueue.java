@@ -11,6 +11,7 @@ import io.pinfold.framework.BlockingRead;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Waiting;
+import io.pinfold.queue.Waiters.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -61,22 +62,9 @@ public final class WorkQueue<T> implements AutoCloseable {
     WorkQueue(QueueOptions<T> queueOptions) {
         this.queueOptions = queueOptions;
         this.context = new QueueContext(queueOptions.client(), queueOptions.layout(), queueOptions.acl());
-        this.producer = new ItemProducer(
-                context,
-                new Buckets(context, queueOptions.bucketSize()),
-                queueOptions.maxItems(),
-                queueOptions.maxBytes());
+        this.producer = new ItemProducer(context, queueOptions);
         this.deadLetters = new DeadLetterQueue<>(queueOptions, this);
-        this.dispatcher = new ClaimDispatcher<>(
-                context,
-                queueOptions,
-                deadLetters::moveToDeadLetters,
-                claim -> new ClaimDelivery<>(
-                        deadLetters::moveToDeadLetters,
-                        context,
-                        claim,
-                        queueOptions.codec(),
-                        queueOptions.handlingTimeout()));
+        this.dispatcher = new ClaimDispatcher<>(context, queueOptions, deadLetters);
         this.submitter = new PutSubmitter<>(context, producer, queueOptions);
     }
 
@@ -262,7 +250,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      */
     public Delivery<T> take() throws InterruptedException {
         Blocking.failIfInterrupted();
-        return dispatcher.begin().await().orElseThrow().received();
+        return dispatcher.begin(Kind.CALLER).await().orElseThrow().received();
     }
 
     /**
@@ -278,7 +266,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     public Optional<Delivery<T>> take(Duration timeout) throws InterruptedException {
         requireNonNull(timeout, "timeout");
         Blocking.failIfInterrupted();
-        return dispatcher.beginBounded().await(timeout).map(ClaimDelivery::received);
+        return dispatcher.begin(Kind.BOUNDED_CALLER).await(timeout).map(ClaimDelivery::received);
     }
 
     /**
@@ -331,7 +319,9 @@ public final class WorkQueue<T> implements AutoCloseable {
      *     the future ends the wait
      */
     public CompletableFuture<Delivery<T>> takeAsync() {
-        return dispatcher.begin().toFuture(taken -> taken.orElseThrow().received());
+        return dispatcher
+                .begin(Kind.CALLER)
+                .toFuture(taken -> taken.orElseThrow().received());
     }
 
     /**
@@ -339,7 +329,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      * code has not received the item yet.
      */
     CompletableFuture<ClaimDelivery<T>> claimAsync() {
-        return dispatcher.beginInBackground().toFuture(Optional::orElseThrow);
+        return dispatcher.begin(Kind.BACKGROUND).toFuture(Optional::orElseThrow);
     }
 
     /** {@return why the servers refuse to let this process have items at present; empty if they do not} */
@@ -356,7 +346,10 @@ public final class WorkQueue<T> implements AutoCloseable {
      */
     public CompletableFuture<Optional<Delivery<T>>> takeAsync(Duration timeout) {
         requireNonNull(timeout, "timeout");
-        return dispatcher.beginBounded().within(timeout).toFuture(taken -> taken.map(ClaimDelivery::received));
+        return dispatcher
+                .begin(Kind.BOUNDED_CALLER)
+                .within(timeout)
+                .toFuture(taken -> taken.map(ClaimDelivery::received));
     }
 
     /**
@@ -436,12 +429,12 @@ public final class WorkQueue<T> implements AutoCloseable {
             return CompletableFuture.failedFuture(new BadArgumentsException(
                     path(), "Cannot move " + bytes + " bytes into " + path() + ": its maxBytes is " + maxBytes));
         }
-        return claim.move(producer, context, moved, options);
+        return claim.move(producer, moved, options);
     }
 
     /** Takes over a claimed item as a dead letter, even if this queue is closed. */
     CompletableFuture<Void> moveToDeadLetters(Claim claim, Envelope envelope) {
-        return claim.move(producer, context, envelope, PutOptions.DEFAULT.withPriority(claim.priority()));
+        return claim.move(producer, envelope, PutOptions.DEFAULT.withPriority(claim.priority()));
     }
 
     // ---- from outside ----------------------------------------------------------------------------------------------
