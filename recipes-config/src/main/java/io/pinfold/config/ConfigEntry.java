@@ -1,5 +1,6 @@
 package io.pinfold.config;
 
+import io.pinfold.Stat;
 import io.pinfold.client.Node;
 import java.util.Arrays;
 
@@ -14,13 +15,9 @@ import java.util.Arrays;
  */
 public record ConfigEntry(String key, byte[] data, int version, long createdAt, long changedAt) {
     static ConfigEntry of(String key, Node node) {
-        byte[] data = node.data();
-        return new ConfigEntry(
-                key,
-                data == null ? new byte[0] : data,
-                node.version(),
-                node.stat().czxid(),
-                node.stat().mzxid());
+        byte[] data = node.data() == null ? new byte[0] : node.data();
+        Stat stat = node.stat();
+        return new ConfigEntry(key, data, stat.version(), stat.czxid(), stat.mzxid());
     }
 
     boolean isSame(ConfigEntry other) {

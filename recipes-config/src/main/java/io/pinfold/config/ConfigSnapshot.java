@@ -134,8 +134,4 @@ public final class ConfigSnapshot {
     public String toString() {
         return "ConfigSnapshot[" + root() + ", zxid 0x" + Long.toHexString(zxid) + ']';
     }
-
-    KeyPaths names() {
-        return keys;
-    }
 }

@@ -338,7 +338,7 @@ public final class ConfigTree implements AutoCloseable {
         if (closed) {
             throw refusal();
         }
-        return new Rollout<>(client, writes, keys, key, codec);
+        return new Rollout<>(writes, keys, key, codec);
     }
 
     /**
@@ -402,14 +402,9 @@ public final class ConfigTree implements AutoCloseable {
         return atFirst;
     }
 
-    /** Reports that a value does not use the data of its key. */
-    RefusalReports.Reporting refuse(Refusal refusal, ConfigEntry refused, @Nullable ConfigEntry good) {
-        return refusalReports.report(refusal, refused, good);
-    }
-
-    /** {@return the last valid data of a key from another process that also refuses the current data} */
-    CompletableFuture<Optional<ConfigEntry>> goodElsewhere(String key) {
-        return refusalReports.goodOne(key);
+    /** {@return the reports by which processes tell each other of the data that they refuse} */
+    RefusalReports refusalReports() {
+        return refusalReports;
     }
 
     /** Writes the file in the background, if there is one. */

@@ -211,7 +211,7 @@ public final class ConfigValue<T> implements AutoCloseable {
         problem = reason;
         LOG.warn("config-rejected root={} key={} reason={}", tree.root(), key, reason);
         withdrawRefusal();
-        refusal = tree.refuse(new Refusal(key, client.runtime().processName(), reason), entry, good);
+        refusal = tree.refusalReports().report(new Refusal(key, client.runtime().processName(), reason), entry, good);
         askElsewhere();
     }
 
@@ -220,7 +220,8 @@ public final class ConfigValue<T> implements AutoCloseable {
         if (good != null || problem == null) {
             return;
         }
-        tree.goodElsewhere(key)
+        tree.refusalReports()
+                .goodOne(key)
                 .whenComplete((found, failure) -> following.execute(() -> {
                     if (failure == null) {
                         asking.succeeded();
@@ -245,10 +246,9 @@ public final class ConfigValue<T> implements AutoCloseable {
     }
 
     private void withdrawRefusal() {
-        Subscription reported = refusal;
-        refusal = null;
-        if (reported != null) {
-            reported.close();
+        if (refusal != null) {
+            refusal.close();
+            refusal = null;
         }
     }
 

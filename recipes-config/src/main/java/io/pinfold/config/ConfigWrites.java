@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Writes keys of a configuration exactly once, even if replies are lost: a marker znode beside the configuration shows
  * whether a transaction took effect. Immutable.
  */
-final class ConfigWrites {
+record ConfigWrites(RecipeClient client, KeyPaths keys) {
     /**
      * The name of the directory for markers. It is beside the root, because programs would take it for a key below it.
      */
@@ -52,17 +52,6 @@ final class ConfigWrites {
 
     private static final Duration PAUSE = Duration.ofMillis(2);
     private static final int LONGEST_PAUSE = 16;
-
-    private final RecipeClient client;
-    private final KeyPaths keys;
-    private final String marks;
-
-    ConfigWrites(RecipeClient client, KeyPaths keys) {
-        this.client = client;
-        this.keys = keys;
-        boolean top = keys.root().equals(ZnodePath.ROOT);
-        this.marks = ZnodePath.child(top ? ZnodePath.ROOT : ZnodePath.parent(keys.root()), MARKS);
-    }
 
     <T> CompletableFuture<Versioned<T>> set(String key, Codec<T> codec, T value, int version) {
         AsyncClient async = async();
@@ -145,7 +134,7 @@ final class ConfigWrites {
     }
 
     String marks() {
-        return marks;
+        return ZnodePath.child(ZnodePath.parent(root()), MARKS); // the root is its own parent
     }
 
     String root() {
@@ -212,7 +201,7 @@ final class ConfigWrites {
 
     /** The same for a transaction that must fail if one of the expected znodes has been replaced. */
     CompletableFuture<Optional<List<OpResult>>> once(AsyncClient async, List<Op> ops, Map<String, Stat> expected) {
-        return ConditionalWrite.once(async, ops, marks, expected);
+        return ConditionalWrite.once(async, ops, marks(), expected);
     }
 
     /**
@@ -373,7 +362,7 @@ final class ConfigWrites {
                                 || refused.code() == ErrorCode.BAD_VERSION);
     }
 
-    private AsyncClient async() {
+    AsyncClient async() {
         return client.async(new SerialExecutor(client.runtime().callbackExecutor()));
     }
 }

@@ -2,6 +2,7 @@ package io.pinfold.config;
 
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.Futures;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -141,13 +142,7 @@ public final class IdGenerator implements AutoCloseable {
                 return;
             }
             CompletableFuture<Long> id = waiting.remove();
-            answers.add(() -> {
-                if (taken != null) {
-                    id.complete(taken);
-                } else if (failure != null) {
-                    id.completeExceptionally(failure);
-                }
-            });
+            answers.add(() -> Futures.complete(id, taken, taken == null ? failure : null));
         }
     }
 

@@ -71,10 +71,6 @@ final class LastGoodFile {
 
     private final AtomicReference<Optional<Pending>> newest = new AtomicReference<>(Optional.empty());
 
-    LastGoodFile(Path file, KeyPaths keys, Executor threads) {
-        this(file, keys, threads, UnaryOperator.identity());
-    }
-
     /** Creates the store; {@code good} returns the entry to save for a given one. */
     LastGoodFile(Path file, KeyPaths keys, Executor threads, UnaryOperator<ConfigEntry> good) {
         this.disk = new SerialExecutor(threads);

@@ -11,7 +11,6 @@ import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.CreateOptions;
-import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
@@ -25,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Changes of znodes that must be made once and in order, by whichever process comes first; for example when a new
@@ -161,7 +159,7 @@ public final class Migrations {
                 return CompletableFuture.completedFuture(true);
             }
             return SyncedRead.get(async, marker).thenApply(node -> {
-                String found = text(node);
+                String found = node.data() == null ? "" : new String(node.data(), UTF_8);
                 if (!found.startsWith(print)) {
                     throw new IllegalStateException(
                             "The changes of the step " + name + " differ from those that were applied, according to "
@@ -203,10 +201,5 @@ public final class Migrations {
         return cause instanceof TransactionFailedException refused
                 && refused.failedOp() == 0
                 && refused.code() == ErrorCode.NODE_EXISTS;
-    }
-
-    private static String text(Node node) {
-        byte @Nullable [] data = node.data();
-        return data == null ? "" : new String(data, UTF_8);
     }
 }

@@ -3,6 +3,7 @@ package io.pinfold.config;
 import io.pinfold.client.UserCode;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +25,7 @@ final class PendingUpdate<R> {
      * @param data the new data, or null to write nothing
      * @param result computes the caller's result from the new version
      */
-    record Effect<R>(byte @Nullable [] data, Result<R> result) {}
-
-    /** Computes the caller's result. */
-    @FunctionalInterface
-    interface Result<R> {
-        R at(int version);
-    }
+    record Effect<R>(byte @Nullable [] data, IntFunction<R> result) {}
 
     final CompletableFuture<R> future = new CompletableFuture<>();
     private final Step<R> step;
@@ -64,14 +59,9 @@ final class PendingUpdate<R> {
         return since;
     }
 
-    /** The other changes went on without this one. */
-    void setAside() {
-        setAsides++;
-    }
-
-    /** {@return how often the other changes went on without this one} */
-    int setAsides() {
-        return setAsides;
+    /** The other changes went on without this one. {@return how often that has happened} */
+    int setAside() {
+        return ++setAsides;
     }
 
     /**
@@ -97,7 +87,7 @@ final class PendingUpdate<R> {
         if (refusal != null) {
             future.completeExceptionally(refusal);
         } else if (effect != null) {
-            future.complete(effect.result().at(version));
+            future.complete(effect.result().apply(version));
         }
     }
 }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Reports refused values to other clients: one ephemeral znode for each, with the reason and the last valid data. It
  * has a line of text for each field, followed by the data. Immutable.
  */
-final class RefusalReports {
+record RefusalReports(RecipeClient client, KeyPaths keys, String directory) {
     private static final String PREFIX = "refused-";
     private static final int LINES = 6;
 
@@ -83,16 +83,6 @@ final class RefusalReports {
                 return Optional.empty(); // not a report
             }
         }
-    }
-
-    private final RecipeClient client;
-    private final KeyPaths keys;
-    private final String directory;
-
-    RefusalReports(RecipeClient client, KeyPaths keys, String directory) {
-        this.client = client;
-        this.keys = keys;
-        this.directory = directory;
     }
 
     /** {@return a new report, which exists until it is closed} Only clients that may read the key may read it. */
@@ -184,7 +174,7 @@ final class RefusalReports {
     }
 
     private CompletableFuture<List<Report>> reports() {
-        AsyncClient async = async();
+        AsyncClient async = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
 
         CompletableFuture<List<Report>> reports = SyncedRead.children(async, directory)
                 .thenApply(children -> children.names().stream()
@@ -206,9 +196,5 @@ final class RefusalReports {
                         .flatMap(Report::decode));
         return Failures.ifRefused(
                 Failures.ifRefused(report, ErrorCode.NO_NODE, Optional.empty()), ErrorCode.NO_AUTH, Optional.empty());
-    }
-
-    private AsyncClient async() {
-        return client.async(new SerialExecutor(client.runtime().callbackExecutor()));
     }
 }

@@ -11,10 +11,8 @@ import io.pinfold.Stat;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Node;
-import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
-import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
 import io.pinfold.internal.SyncedRead;
 import java.util.List;
@@ -46,14 +44,12 @@ import java.util.concurrent.CompletableFuture;
  * @param <T> the type of the value
  */
 public final class Rollout<T> {
-    private final RecipeClient client;
     private final ConfigWrites writes;
     private final String path;
     private final String staged;
     private final Codec<T> codec;
 
-    Rollout(RecipeClient client, ConfigWrites writes, KeyPaths keys, String key, Codec<T> codec) {
-        this.client = client;
+    Rollout(ConfigWrites writes, KeyPaths keys, String key, Codec<T> codec) {
         this.writes = writes;
         this.path = keys.path(key);
         this.staged = keys.path(StagedValue.keyOf(key));
@@ -75,7 +71,7 @@ public final class Rollout<T> {
         }
         byte[] bytes = new StagedValue(percent, codec.encode(value)).encode();
         String missing = "The key " + path + " does not exist. Publish it first";
-        Waiting.forChange(() -> Failures.unwrapped(saying(put(async(), bytes), missing)), path);
+        Waiting.forChange(() -> Failures.unwrapped(saying(put(writes.async(), bytes), missing)), path);
     }
 
     /**
@@ -92,7 +88,7 @@ public final class Rollout<T> {
     }
 
     private CompletableFuture<Void> finishAsync() {
-        AsyncClient async = async();
+        AsyncClient async = writes.async();
         return Failures.unwrapped(saying(SyncedRead.get(async, staged), nothing())
                 .thenCompose(node -> async.exists(path, null).thenCompose(key -> finish(node, key))));
     }
@@ -106,7 +102,7 @@ public final class Rollout<T> {
      */
     public void withdraw() {
         Waiting.forChange(
-                () -> Failures.unwrapped(writes.once(async(), List.of(Op.delete(staged, -1)))
+                () -> Failures.unwrapped(writes.once(writes.async(), List.of(Op.delete(staged, -1)))
                         .exceptionallyCompose(failure -> isRefused(failure, ErrorCode.NO_NODE)
                                 ? CompletableFuture.completedFuture(Optional.empty())
                                 : CompletableFuture.failedFuture(failure))),
@@ -153,7 +149,7 @@ public final class Rollout<T> {
                 .data();
         int version = key.map(Stat::version).orElse(-1);
         List<Op> ops = List.of(Op.set(path, data, version), Op.delete(staged, found.version()));
-        return writes.once(async(), ops, Map.of(staged, found.stat()))
+        return writes.once(writes.async(), ops, Map.of(staged, found.stat()))
                 .<Void>thenApply(done -> null)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(refusal(Failures.causeOf(failure))));
     }
@@ -165,9 +161,5 @@ public final class Rollout<T> {
                     staged, path + " or its staged value was changed concurrently. Nothing was changed");
         }
         return cause;
-    }
-
-    private AsyncClient async() {
-        return client.async(new SerialExecutor(client.runtime().callbackExecutor()));
     }
 }

@@ -5,6 +5,7 @@ import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.CreateOptions;
+import io.pinfold.internal.Timers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -75,9 +76,7 @@ final class Turns {
                     if (first.isEmpty() || left == 0) {
                         return CompletableFuture.completedFuture(null);
                     }
-                    CompletableFuture<Void> later = new CompletableFuture<>();
-                    runtime.schedule(LOOK_EVERY, () -> later.complete(null));
-                    return later.thenCompose(over -> giveWay(left, first));
+                    return Timers.delay(runtime, LOOK_EVERY).thenCompose(over -> giveWay(left, first));
                 });
     }
 

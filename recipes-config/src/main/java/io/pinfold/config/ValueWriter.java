@@ -18,6 +18,9 @@ import io.pinfold.client.UserCode;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.SyncedRead;
+import io.pinfold.internal.Timers;
+import io.pinfold.internal.core.WeakValues;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -51,6 +54,12 @@ final class ValueWriter {
     private static final Duration PATIENCE = Duration.ofMillis(100);
     /** The writer whose functions the thread runs. */
     private static final ThreadLocal<@Nullable ValueWriter> COMPUTING = new ThreadLocal<>();
+
+    /** The writers of a client. A writer lives as long as an object uses it. */
+    private record Writers(WeakValues<Key, ValueWriter> byKey) {}
+
+    /** Objects with different initial values cannot share a writer, which creates the znode. */
+    private record Key(String path, ByteBuffer initial) {}
 
     private final RecipeClient client;
     private final ValueZnode znode;
@@ -92,7 +101,7 @@ final class ValueWriter {
     /** The transaction was sent, and its outcome is unknown. */
     private boolean doubt;
 
-    ValueWriter(RecipeClient client, ValueZnode znode) {
+    private ValueWriter(RecipeClient client, ValueZnode znode) {
         this.client = client;
         this.znode = znode;
         this.path = znode.path();
@@ -103,7 +112,21 @@ final class ValueWriter {
         this.marker = newMarker();
     }
 
-    /** {@return a future of the change's result; completes on the client's callback executor} */
+    /**
+     * {@return the writer of a value} All objects of a client that have the same value share one writer, and so one marker
+     * on the server, however many they are and whether or not they are closed.
+     */
+    static ValueWriter of(RecipeClient client, ValueZnode znode) {
+        Writers writers = client.runtime().shared(Writers.class, () -> new Writers(new WeakValues<>()));
+        Key key = new Key(znode.path(), ByteBuffer.wrap(znode.initial()));
+        return writers.byKey().get(key, () -> new ValueWriter(client, znode));
+    }
+
+    /**
+     * {@return a future of the change's result; completes on the client's callback executor}
+     *
+     * @param mayTakeLong whether the step calls a function of the user
+     */
     <R> CompletableFuture<R> change(PendingUpdate.Step<R> step, boolean mayTakeLong) {
         PendingUpdate<R> update =
                 new PendingUpdate<>(step, mayTakeLong, client.runtime().nanoTime());
@@ -159,19 +182,16 @@ final class ValueWriter {
     private void restWhenIdle() {
         WriterMarker checked = marker;
         long before = checked.number();
-        client.runtime()
-                .schedule(
-                        IDLE,
-                        () -> executor.execute(() -> {
-                            if (checked != marker) {
-                                return; // the next marker has its own check
-                            }
-                            if (checked.number() == before && open.get() == 0) {
-                                rest();
-                            } else {
-                                restWhenIdle();
-                            }
-                        }));
+        Timers.schedule(client.runtime(), IDLE, executor, () -> {
+            if (checked != marker) {
+                return; // the next marker has its own check
+            }
+            if (checked.number() == before && open.get() == 0) {
+                rest();
+            } else {
+                restWhenIdle();
+            }
+        });
     }
 
     private void discardMarker() {
@@ -198,11 +218,10 @@ final class ValueWriter {
         conflicts = 0;
         fresh = false;
         doubt = false;
-        Node last = known;
-        if (last == null) {
+        if (known == null) {
             refresh();
         } else {
-            compute(last);
+            compute(known);
         }
     }
 
@@ -291,8 +310,7 @@ final class ValueWriter {
 
     /** The result of a slow function counts if the value has not changed meanwhile; otherwise the function runs again. */
     private void resume(PendingUpdate<?> slow) {
-        slow.setAside();
-        if (slow.setAsides() > 1 && znode.isLate(slow.since())) {
+        if (slow.setAside() > 1 && znode.isLate(slow.since())) {
             open.decrementAndGet();
             OperationTimeoutException cause = new OperationTimeoutException(
                     path,

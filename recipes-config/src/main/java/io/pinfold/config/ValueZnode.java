@@ -19,33 +19,14 @@ import java.util.concurrent.CompletableFuture;
  * Reads and creates the znode of a value, and repeats this after temporary failures until the client's operation timeout
  * has passed. {@link ValueWriter} changes the znode, with the same executor, pauses and timeout. Thread-safe: has no
  * state.
+ *
+ * @param initial the data with which it is created; must not be changed
  */
-final class ValueZnode {
+record ValueZnode(RecipeClient client, String path, byte[] initial, SerialExecutor executor) {
     private static final Duration PAUSE = Duration.ofMillis(2);
 
-    private final RecipeClient client;
-    private final String path;
-    private final byte[] initial;
-    private final SerialExecutor executor;
-
     ValueZnode(RecipeClient client, String path, byte[] initial) {
-        this.client = client;
-        this.path = path;
-        this.initial = initial;
-        this.executor = new SerialExecutor(client.runtime().callbackExecutor());
-    }
-
-    String path() {
-        return path;
-    }
-
-    /** {@return the data with which it is created; must not be changed} */
-    byte[] initial() {
-        return initial;
-    }
-
-    SerialExecutor executor() {
-        return executor;
+        this(client, path, initial, new SerialExecutor(client.runtime().callbackExecutor()));
     }
 
     /** {@return the data, or the initial data if the znode has none, including all earlier commits} */

@@ -10,6 +10,7 @@ import io.pinfold.client.CreateOptions;
 import io.pinfold.client.Created;
 import io.pinfold.client.Node;
 import io.pinfold.framework.AbandonedMarkers;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -61,8 +62,7 @@ final class WriterMarker {
 
     /** {@return whether the transaction took effect, according to the znode} */
     boolean says(Node node) {
-        byte[] found = node.data();
-        return found != null && new String(found, US_ASCII).equals(Long.toString(number));
+        return Arrays.equals(node.data(), data());
     }
 
     /** Deletes abandoned markers in the background. */

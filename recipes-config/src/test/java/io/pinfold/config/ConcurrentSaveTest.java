@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,7 +34,8 @@ class ConcurrentSaveTest {
     @Test
     void olderConfigurationDoesNotReplaceANewerOne() throws Exception {
         Path file = directory.resolve("last-good");
-        LastGoodFile afterRestart = new LastGoodFile(file, new KeyPaths("/config"), Runnable::run);
+        LastGoodFile afterRestart =
+                new LastGoodFile(file, new KeyPaths("/config"), Runnable::run, UnaryOperator.identity());
         try (PinfoldServer server =
                         PinfoldServer.start(ServerConfig.standalone().withClientPort(0));
                 PinfoldClient client = PinfoldClient.connect(server.connectString())) {

@@ -39,6 +39,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -256,11 +257,13 @@ class ConfigTreeTest extends RecipeScene {
     void damagedOrForeignSavedConfigurationIsIgnored() throws Exception {
         Path file = directory.resolve("last-good");
         ConfigEntry entry = new ConfigEntry("a", "1".getBytes(UTF_8), 0, 5, 5);
-        LastGoodFile good = new LastGoodFile(file, new KeyPaths(path), Runnable::run);
+        LastGoodFile good = new LastGoodFile(file, new KeyPaths(path), Runnable::run, UnaryOperator.identity());
         good.save(new ConfigSnapshot(new KeyPaths(path), 7, true, new TreeMap<>(Map.of("a", entry))), Freshness.LIVE);
         good.flush();
         assertEquals(7, saved(file).zxid());
-        assertEquals(Optional.empty(), new LastGoodFile(file, new KeyPaths("/elsewhere"), Runnable::run).load());
+        assertEquals(
+                Optional.empty(),
+                new LastGoodFile(file, new KeyPaths("/elsewhere"), Runnable::run, UnaryOperator.identity()).load());
 
         byte[] bytes = Files.readAllBytes(file);
         for (int i = 0; i < bytes.length; i++) {
@@ -268,15 +271,20 @@ class ConfigTreeTest extends RecipeScene {
             damaged[i] ^= 1;
             Files.write(file, damaged);
             assertEquals(
-                    Optional.empty(), new LastGoodFile(file, new KeyPaths(path), Runnable::run).load(), "byte " + i);
+                    Optional.empty(),
+                    new LastGoodFile(file, new KeyPaths(path), Runnable::run, UnaryOperator.identity()).load(),
+                    "byte " + i);
         }
         Files.write(file, new byte[0]);
-        assertEquals(Optional.empty(), new LastGoodFile(file, new KeyPaths(path), Runnable::run).load());
+        assertEquals(
+                Optional.empty(),
+                new LastGoodFile(file, new KeyPaths(path), Runnable::run, UnaryOperator.identity()).load());
     }
 
     @Test
     void savedConfigurationRemembersWhetherItIsExact() {
-        LastGoodFile file = new LastGoodFile(directory.resolve("config"), new KeyPaths(path), Runnable::run);
+        LastGoodFile file = new LastGoodFile(
+                directory.resolve("config"), new KeyPaths(path), Runnable::run, UnaryOperator.identity());
         file.save(new ConfigSnapshot(new KeyPaths(path), 7, false, new TreeMap<>()), Freshness.LIVE);
         file.flush();
 
@@ -424,7 +432,8 @@ class ConfigTreeTest extends RecipeScene {
         Path file = directory.resolve("last-good");
         network.isolate();
         ConfigTree empty = open(ConfigTree.builder(client, path).lastGood(file).build());
-        LastGoodFile ofAnotherProcess = new LastGoodFile(file, new KeyPaths(path), Runnable::run);
+        LastGoodFile ofAnotherProcess =
+                new LastGoodFile(file, new KeyPaths(path), Runnable::run, UnaryOperator.identity());
         ofAnotherProcess.save(ConfigSnapshot.empty(new KeyPaths(path)), Freshness.LIVE);
         assertEquals(Freshness.UNKNOWN, empty.freshness(), "there was no file when it began");
 
@@ -774,7 +783,7 @@ class ConfigTreeTest extends RecipeScene {
     }
 
     private ConfigSnapshot saved(Path file) {
-        return new LastGoodFile(file, new KeyPaths(path), Runnable::run)
+        return new LastGoodFile(file, new KeyPaths(path), Runnable::run, UnaryOperator.identity())
                 .load()
                 .orElse(ConfigSnapshot.empty(new KeyPaths(path)));
     }

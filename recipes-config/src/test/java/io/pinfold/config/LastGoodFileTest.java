@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +34,8 @@ class LastGoodFileTest {
         TreeMap<String, ConfigEntry> entries = new TreeMap<>();
         entries.put("key", new ConfigEntry("key", new byte[LONG_WRITE], 0, 0, 0));
         ConfigSnapshot snapshot = new ConfigSnapshot(keys, 1, true, entries);
-        LastGoodFile file = new LastGoodFile(directory.resolve("last-good"), keys, Runnable::run);
+        LastGoodFile file =
+                new LastGoodFile(directory.resolve("last-good"), keys, Runnable::run, UnaryOperator.identity());
         CompletableFuture<Integer> flags = CompletableFuture.supplyAsync(this::flagsOfTheNewFile);
 
         while (!flags.isDone()) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +46,7 @@ class NewServerTest {
                 config.closeAsync().get(60, TimeUnit.SECONDS);
                 assertEquals(
                         60,
-                        new LastGoodFile(file, new KeyPaths("/config"), Runnable::run)
+                        new LastGoodFile(file, new KeyPaths("/config"), Runnable::run, UnaryOperator.identity())
                                 .load()
                                 .orElseThrow()
                                 .get("limit", Codec.INT_TEXT)

@@ -6,7 +6,6 @@ import io.pinfold.WatchMode;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Children;
-import io.pinfold.client.Node;
 import io.pinfold.client.Subscription;
 import io.pinfold.framework.PlaceNames;
 import java.util.ArrayDeque;
@@ -28,11 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to its observer's executor.
  */
-final class AllTermsWatcher implements LeaderWatcher {
-    private final AsyncClient async;
-    private final String path;
-    private final PlaceNames names;
-    private final Reports reports;
+final class AllTermsWatcher extends LeaderWatcher {
 
     /** The candidates with their data. */
     private final Map<String, CompletableFuture<ObservedLeader>> queue = new LinkedHashMap<>();
@@ -49,15 +44,12 @@ final class AllTermsWatcher implements LeaderWatcher {
     private boolean closed;
     private int round;
 
-    AllTermsWatcher(AsyncClient async, String path, PlaceNames names, Reports reports) {
-        this.async = async;
-        this.path = path;
-        this.names = names;
-        this.reports = reports;
+    AllTermsWatcher(AsyncClient async, String path, PlaceNames names, LeaderObserver observer) {
+        super(async, path, names, observer);
     }
 
     @Override
-    public void findLeader() {
+    void findLeader() {
         if (closed) {
             return;
         }
@@ -81,7 +73,7 @@ final class AllTermsWatcher implements LeaderWatcher {
     }
 
     @Override
-    public void close() {
+    void close() {
         closed = true;
         if (subscription != null) {
             subscription.close();
@@ -192,7 +184,7 @@ final class AllTermsWatcher implements LeaderWatcher {
             sights.remove();
             ObservedLeader observed = next.join();
             if (observed.isKnown()) {
-                reports.saw(observed.leader());
+                observer.saw(observed.leader());
             }
         }
     }
@@ -202,7 +194,7 @@ final class AllTermsWatcher implements LeaderWatcher {
         String child = ZnodePath.child(path, name);
         CompletableFuture<ObservedLeader> sight = new CompletableFuture<>();
         async.get(child, null).whenComplete((node, failure) -> {
-            sight.complete(sightOf(child, czxid, node, failure));
+            sight.complete(ObservedLeader.of(child, czxid, node, failure));
             if (node != null && !node.stat().isEphemeral() && queue.remove(name, sight)) {
                 reportFirstIfNew();
             }
@@ -214,19 +206,10 @@ final class AllTermsWatcher implements LeaderWatcher {
         return sight;
     }
 
-    private static ObservedLeader sightOf(String child, long czxid, @Nullable Node node, @Nullable Throwable failure) {
-        if (node != null) { // a persistent znode is left by a copy of the tree; no candidate has it
-            return node.stat().isEphemeral() ? ObservedLeader.of(node) : ObservedLeader.MISSED;
-        }
-        return failure instanceof NoNodeException && czxid > 0
-                ? ObservedLeader.nameless(child, czxid)
-                : ObservedLeader.MISSED;
-    }
-
     private void fail(int asked, @Nullable Throwable failure) {
         if (asked == round && !closed) {
             listed = false;
-            reports.failed(failure);
+            observer.failed(failure);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.pinfold.client.Blocking;
 import io.pinfold.client.UserCode;
 import io.pinfold.election.TermEnd.Reason;
 import io.pinfold.framework.SharedFuture;
+import io.pinfold.internal.Futures;
 import io.pinfold.internal.lease.InterruptOrigin;
 import io.pinfold.internal.lease.LeasedWork;
 import java.util.Optional;
@@ -62,9 +63,7 @@ final class BodyThread {
     /** The thread checks for terms after it has replaced the future, and before it waits, so it misses none. */
     private Optional<Term> take() throws InterruptedException {
         while (true) {
-            if (Thread.interrupted()) {
-                throw new InterruptedException();
-            }
+            Blocking.failIfInterrupted();
             Optional<Term> next = terms.poll();
             if (next != null) {
                 return next;
@@ -117,13 +116,7 @@ final class BodyThread {
         if (endsRun) {
             run.stop(Reason.INTERRUPTED);
         }
-        done.whenComplete((result, thrown) -> {
-            if (thrown == null) {
-                term.stopped().complete(null);
-            } else {
-                term.stopped().completeExceptionally(thrown);
-            }
-        });
+        done.whenComplete((result, thrown) -> Futures.complete(term.stopped(), null, thrown));
         if (endsRun) {
             throw new InterruptedException();
         }

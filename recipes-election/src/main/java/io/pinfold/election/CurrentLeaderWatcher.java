@@ -18,11 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to its observer's executor.
  */
-final class CurrentLeaderWatcher implements LeaderWatcher {
-    private final AsyncClient async;
-    private final String path;
-    private final PlaceNames names;
-    private final Reports reports;
+final class CurrentLeaderWatcher extends LeaderWatcher {
     private final Watcher watcher = event -> findLeader();
 
     private boolean closed;
@@ -31,15 +27,12 @@ final class CurrentLeaderWatcher implements LeaderWatcher {
     /** The path of the watch, if there is one. */
     private @Nullable String watched;
 
-    CurrentLeaderWatcher(AsyncClient async, String path, PlaceNames names, Reports reports) {
-        this.async = async;
-        this.path = path;
-        this.names = names;
-        this.reports = reports;
+    CurrentLeaderWatcher(AsyncClient async, String path, PlaceNames names, LeaderObserver observer) {
+        super(async, path, names, observer);
     }
 
     @Override
-    public void findLeader() {
+    void findLeader() {
         if (!closed) {
             round++;
             int asked = round;
@@ -48,7 +41,7 @@ final class CurrentLeaderWatcher implements LeaderWatcher {
     }
 
     @Override
-    public void close() {
+    void close() {
         closed = true;
         if (watched != null) {
             async.removeWatcher(watched, watcher);
@@ -64,7 +57,7 @@ final class CurrentLeaderWatcher implements LeaderWatcher {
                 watched = path;
                 async.exists(path, watcher).whenComplete((stat, missed) -> onDirectoryChecked(asked, stat, missed));
             } else {
-                reports.failed(failure);
+                observer.failed(failure);
             }
             return;
         }
@@ -76,7 +69,7 @@ final class CurrentLeaderWatcher implements LeaderWatcher {
             watched = ZnodePath.child(path, queue.get(0));
             async.get(watched, watcher).whenComplete((node, missed) -> onRead(asked, watching, queue, node, missed));
         } else if (watching) {
-            reports.saw(Optional.empty());
+            observer.saw(Optional.empty());
         } else {
             // The directory is only watched while it is empty, because each arrival would otherwise wake all observers.
             watched = path;
@@ -89,11 +82,11 @@ final class CurrentLeaderWatcher implements LeaderWatcher {
             return;
         }
         if (stat == null) {
-            reports.failed(failure);
+            observer.failed(failure);
         } else if (stat.isPresent()) {
             findLeader();
         } else {
-            reports.saw(Optional.empty());
+            observer.saw(Optional.empty());
         }
     }
 
@@ -106,11 +99,11 @@ final class CurrentLeaderWatcher implements LeaderWatcher {
             async.removeWatcher(node.path(), watcher);
             readFirst(asked, watching, queue.subList(1, queue.size()));
         } else if (node != null) {
-            reports.saw(Optional.of(ObservedLeader.leader(node)));
+            observer.saw(Optional.of(ObservedLeader.leader(node)));
         } else if (failure instanceof NoNodeException) {
             findLeader();
         } else {
-            reports.failed(failure);
+            observer.failed(failure);
         }
     }
 

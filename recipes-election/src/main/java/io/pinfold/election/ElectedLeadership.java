@@ -86,12 +86,11 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
             }
         }
         if (settings.health() != null) {
-            watches.add(HealthMonitor.watch(
-                    client.runtime(), settings.path(), settings.health(), settings.healthInterval(), healthy -> {
-                        if (!healthy) {
-                            end(Reason.UNHEALTHY);
-                        }
-                    }));
+            watches.add(HealthMonitor.watch(client.runtime(), settings, healthy -> {
+                if (!healthy) {
+                    end(Reason.UNHEALTHY);
+                }
+            }));
         }
         if (end.get() != null) {
             watches.forEach(Subscription::close);
@@ -132,16 +131,7 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
 
     /** {@return whether the chosen successor is next; then the leadership must be closed} */
     CompletableFuture<Boolean> prepareTransfer(String successor, Duration timeout) {
-        return new LeadershipTransfer(
-                        client.async(executor),
-                        client.runtime(),
-                        executor,
-                        settings.layout(),
-                        settings.path(),
-                        lease,
-                        znode,
-                        successor)
-                .prepare(timeout);
+        return new LeadershipTransfer(client, executor, settings, lease, znode, successor).prepare(timeout);
     }
 
     @Override

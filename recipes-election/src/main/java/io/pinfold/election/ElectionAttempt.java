@@ -2,7 +2,7 @@ package io.pinfold.election;
 
 import io.pinfold.ClientClosedException;
 import io.pinfold.PinfoldException;
-import io.pinfold.client.ClientRuntime;
+import io.pinfold.client.ClientRuntime.Cancellable;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
@@ -10,6 +10,7 @@ import io.pinfold.framework.Contention;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.PendingAcquire;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.Timers;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -42,10 +43,18 @@ final class ElectionAttempt {
     private @Nullable Attempt attempt;
     private boolean leaving;
     private boolean unhealthy;
-    private @Nullable Subscription gate;
-    private @Nullable Subscription sessions;
+    private Subscription gate = () -> {};
+    private Subscription sessions = () -> {};
 
-    private ElectionAttempt(
+    /**
+     * Creates a campaign that has not started.
+     *
+     * @param onState called with the state, campaigning or unhealthy; must be fast, because it runs between the
+     *     campaign's own steps
+     * @param onRefused called likewise when a server refuses the candidate for the moment, for example because its disk is
+     *     full
+     */
+    ElectionAttempt(
             RecipeClient client,
             ElectionSettings settings,
             Consumer<ElectionState> onState,
@@ -59,22 +68,10 @@ final class ElectionAttempt {
         pending.result().whenComplete((lease, failure) -> executor.execute(this::cleanUp));
     }
 
-    /**
-     * {@return a new campaign, which has been started}
-     *
-     * @param onState called with the state, campaigning or unhealthy; must be fast, because it runs between the
-     *     campaign's own steps
-     * @param onRefused called likewise when a server refuses the candidate for the moment, for example because its disk is
-     *     full
-     */
-    static ElectionAttempt enter(
-            RecipeClient client,
-            ElectionSettings settings,
-            Consumer<ElectionState> onState,
-            Consumer<PinfoldException> onRefused) {
-        ElectionAttempt electionAttempt = new ElectionAttempt(client, settings, onState, onRefused);
-        electionAttempt.executor.executeInline(electionAttempt::begin);
-        return electionAttempt;
+    /** {@return this campaign, which has started} */
+    ElectionAttempt start() {
+        executor.executeInline(this::begin);
+        return this;
     }
 
     /** {@return the wait for the leadership} */
@@ -99,8 +96,7 @@ final class ElectionAttempt {
             open();
         } else {
             pending.queued(); // the start delay
-            ClientRuntime.Cancellable late =
-                    client.runtime().schedule(settings.startDelay(), () -> executor.execute(this::open));
+            Cancellable late = Timers.schedule(client.runtime(), settings.startDelay(), executor, this::open);
             pending.result().whenComplete((lease, failure) -> late.cancel());
         }
     }
@@ -121,12 +117,8 @@ final class ElectionAttempt {
             enter();
         } else {
             gate = HealthMonitor.watch(
-                    client.runtime(),
-                    settings.path(),
-                    settings.health(),
-                    settings.healthInterval(),
-                    healthy -> executor.execute(() -> onHealth(healthy)));
-            client.runtime().schedule(settings.healthInterval(), () -> executor.execute(this::onSlowCheck));
+                    client.runtime(), settings, healthy -> executor.execute(() -> onHealth(healthy)));
+            Timers.schedule(client.runtime(), settings.healthInterval(), executor, this::onSlowCheck);
         }
     }
 
@@ -209,12 +201,8 @@ final class ElectionAttempt {
     }
 
     private void cleanUp() {
-        if (gate != null) {
-            gate.close();
-        }
-        if (sessions != null) {
-            sessions.close();
-        }
+        gate.close();
+        sessions.close();
         if (attempt != null && attempt.contention != null) {
             attempt.left = true;
             attempt.contention.withdraw(); // has no effect after the grant of the lease

@@ -13,6 +13,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Timers;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
 import java.time.Duration;
@@ -56,7 +57,10 @@ final class ElectionRun {
 
     private @Nullable Reason stopping;
     private @Nullable ElectionAttempt attempt;
-    private ClientRuntime.@Nullable Cancellable pause;
+    /** The number of campaigns so far; reports of earlier ones are ignored. */
+    private int campaigns;
+
+    private ClientRuntime.Cancellable pause = () -> {};
     /** The way into the queue, which the servers may refuse. */
     private final BackgroundWork entering;
 
@@ -64,7 +68,7 @@ final class ElectionRun {
     private CompletableFuture<Void> lastTermGone = CompletableFuture.completedFuture(null);
 
     private final Backoff backoff = Backoff.of(Duration.ofMillis(100), Duration.ofSeconds(5));
-    private @Nullable Subscription sessions;
+    private Subscription sessions = () -> {};
 
     ElectionRun(
             RecipeClient client,
@@ -175,25 +179,22 @@ final class ElectionRun {
             return;
         }
         state = ElectionState.CAMPAIGNING;
-        ElectionAttempt[] entered = new ElectionAttempt[1];
-        entered[0] = ElectionAttempt.enter(
+        int number = ++campaigns;
+        Consumer<Runnable> whileCurrent = step -> executor.execute(() -> {
+            if (attempt != null && number == campaigns) {
+                step.run();
+            }
+        });
+        ElectionAttempt begun = new ElectionAttempt(
                 client,
                 settings,
-                now -> executor.execute(() -> {
-                    if (attempt != null && attempt == entered[0]) {
-                        state = now;
-                    }
-                }),
-                cause -> executor.execute(() -> {
-                    if (attempt != null && attempt == entered[0]) {
-                        entering.stall(cause);
-                    }
-                }));
-        attempt = entered[0];
-        attempt.entered().thenRun(() -> executor.execute(entering::succeeded));
-        attempt.pending()
+                now -> whileCurrent.accept(() -> state = now),
+                cause -> whileCurrent.accept(() -> entering.stall(cause)));
+        attempt = begun.start();
+        begun.entered().thenRun(() -> executor.execute(entering::succeeded));
+        begun.pending()
                 .result()
-                .whenComplete((lease, failure) -> executor.execute(() -> onSettled(entered[0], lease, failure)));
+                .whenComplete((lease, failure) -> executor.execute(() -> onSettled(begun, lease, failure)));
     }
 
     private void onSettled(ElectionAttempt by, @Nullable Optional<Lease> lease, @Nullable Throwable failure) {
@@ -233,12 +234,8 @@ final class ElectionRun {
     }
 
     private void finish(CompletableFuture<Void> deletion) {
-        if (pause != null) {
-            pause.cancel();
-        }
-        if (sessions != null) {
-            sessions.close();
-        }
+        pause.cancel();
+        sessions.close();
         entering.close();
         over.complete(null);
         CompletableFuture.allOf(deletion, lastTermGone).whenComplete((nothing, never) -> gone.complete(null));
@@ -280,15 +277,11 @@ final class ElectionRun {
 
     private void pause() {
         state = ElectionState.PAUSED;
-        pause = client.runtime()
-                .schedule(
-                        backoff.next(),
-                        () -> executor.execute(() -> {
-                            pause = null;
-                            if (stopping == null) {
-                                campaign();
-                            }
-                        }));
+        pause = Timers.schedule(client.runtime(), backoff.next(), executor, () -> {
+            if (stopping == null) {
+                campaign();
+            }
+        });
         endPauseWithClient();
     }
 

@@ -8,9 +8,7 @@ import io.pinfold.mistakes.MistakeLog;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks repeatedly whether a candidate is healthy. The user's check runs on its own executor, so one that hangs delays
@@ -23,31 +21,25 @@ final class HealthMonitor implements Subscription {
     private static final MistakeLog LOG = new MistakeLog(HealthMonitor.class);
 
     private final ClientRuntime runtime;
-    private final String path;
-    private final BooleanSupplier check;
-    private final Duration interval;
+    private final ElectionSettings settings;
     private final Consumer<Boolean> listener;
     private final SerialExecutor checks;
     /** Whether the last check threw an exception, which is logged once. */
     private boolean failed;
 
     private volatile boolean closed;
-    private volatile ClientRuntime.@Nullable Cancellable timer;
+    private volatile ClientRuntime.Cancellable timer = () -> {};
 
-    private HealthMonitor(
-            ClientRuntime runtime, String path, BooleanSupplier check, Duration interval, Consumer<Boolean> listener) {
-        this.path = path;
+    private HealthMonitor(ClientRuntime runtime, ElectionSettings settings, Consumer<Boolean> listener) {
         this.runtime = runtime;
-        this.check = check;
-        this.interval = interval;
+        this.settings = settings;
         this.listener = listener;
         this.checks = new SerialExecutor(runtime.callbackExecutor());
     }
 
     /** {@return a subscription that calls the listener with the result of each check, beginning at once} */
-    static Subscription watch(
-            ClientRuntime runtime, String path, BooleanSupplier check, Duration interval, Consumer<Boolean> listener) {
-        HealthMonitor health = new HealthMonitor(runtime, path, check, interval, listener);
+    static Subscription watch(ClientRuntime runtime, ElectionSettings settings, Consumer<Boolean> listener) {
+        HealthMonitor health = new HealthMonitor(runtime, settings, listener);
         health.checks.execute(health::runCheck);
         return health;
     }
@@ -60,7 +52,9 @@ final class HealthMonitor implements Subscription {
         ClientRuntime.Cancellable late = runtime.schedule(patience(), () -> {
             if (!closed && !answered.get()) {
                 LOG.warn(
-                        "election-health-check-hangs path={} reason=it counts as unhealthy after {}", path, patience());
+                        "election-health-check-hangs path={} reason=it counts as unhealthy after {}",
+                        settings.path(),
+                        patience());
                 listener.accept(false);
             }
         });
@@ -69,23 +63,23 @@ final class HealthMonitor implements Subscription {
         late.cancel();
         listener.accept(healthy);
         if (!closed) {
-            timer = runtime.schedule(interval, () -> checks.execute(this::runCheck));
+            timer = runtime.schedule(settings.healthInterval(), () -> checks.execute(this::runCheck));
         }
     }
 
     /** {@return how long a check may take} A busy process may take a while, so short intervals do not count. */
     private Duration patience() {
         Duration timeout = runtime.operationTimeout();
-        return interval.compareTo(timeout) > 0 ? interval : timeout;
+        return settings.healthInterval().compareTo(timeout) > 0 ? settings.healthInterval() : timeout;
     }
 
     private boolean isHealthy() {
-        CompletableFuture<Boolean> answer = UserCode.call(check::getAsBoolean);
+        CompletableFuture<Boolean> answer = UserCode.call(settings.health()::getAsBoolean);
         boolean failedBefore = failed;
         failed = answer.isCompletedExceptionally();
         if (failed && !failedBefore) {
             answer.exceptionally(failure -> {
-                LOG.warn("election-health-check-failed path={}", path, failure);
+                LOG.warn("election-health-check-failed path={}", settings.path(), failure);
                 return false;
             });
         }
@@ -95,9 +89,6 @@ final class HealthMonitor implements Subscription {
     @Override
     public void close() {
         closed = true;
-        ClientRuntime.Cancellable armed = timer;
-        if (armed != null) {
-            armed.cancel();
-        }
+        timer.cancel();
     }
 }

@@ -12,6 +12,7 @@ import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeasedCode;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.SharedFuture;
+import io.pinfold.internal.Futures;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.ShutdownHook;
 import java.time.Duration;
@@ -255,13 +256,7 @@ public final class LeaderElection implements AutoCloseable {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         begun.run().over().whenComplete((nothing, failed) -> {
             running.compareAndSet(begun, null);
-            client.runtime().callbackExecutor().execute(() -> {
-                if (failed == null) {
-                    answer.complete(null);
-                } else {
-                    answer.completeExceptionally(Failures.innermost(failed));
-                }
-            });
+            client.runtime().callbackExecutor().execute(() -> Futures.complete(answer, null, failed));
         });
         answer.whenComplete((nothing, failed) -> {
             if (failed instanceof CancellationException) {
@@ -474,7 +469,7 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     private ElectionAttempt enter() {
-        ElectionAttempt attempt = ElectionAttempt.enter(client, settings, state -> {}, cause -> {});
+        ElectionAttempt attempt = new ElectionAttempt(client, settings, state -> {}, cause -> {}).start();
         campaigns.add(attempt);
         attempt.pending().result().whenComplete((lease, failed) -> campaigns.remove(attempt));
         if (closed) {

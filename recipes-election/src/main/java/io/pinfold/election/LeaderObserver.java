@@ -21,6 +21,7 @@ import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.internal.Backoff;
 import io.pinfold.internal.Listeners;
+import io.pinfold.internal.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +86,7 @@ public final class LeaderObserver implements AutoCloseable {
     private long lastTermSession;
 
     private long upToDateSession;
-    private @Nullable Subscription sessions;
+    private Subscription sessions = () -> {};
 
     private LeaderObserver(RecipeClient client, String path, ElectionLayout layout, boolean everyTerm) {
         this.client = client;
@@ -97,10 +98,9 @@ public final class LeaderObserver implements AutoCloseable {
         this.async = client.async(executor);
         this.work = new BackgroundWork(client, path, executor);
         this.age = new CopyAge(client);
-        LeaderWatcher.Reports reports = new Reports();
         this.watcher = everyTerm
-                ? new AllTermsWatcher(async, path, layout.names(), reports)
-                : new CurrentLeaderWatcher(async, path, layout.names(), reports);
+                ? new AllTermsWatcher(async, path, layout.names(), this)
+                : new CurrentLeaderWatcher(async, path, layout.names(), this);
     }
 
     /**
@@ -125,14 +125,9 @@ public final class LeaderObserver implements AutoCloseable {
         return new Builder(client, path);
     }
 
-    private static LeaderObserver open(Builder settings) {
-        LeaderObserver observer =
-                new LeaderObserver(settings.client, settings.path, settings.layout, settings.everyTerm);
-        observer.executor.execute(() -> {
-            observer.sessions = settings.client.addSessionListener(observer::onSession, observer.executor);
-            observer.findLeader();
-        });
-        return observer;
+    private void begin() {
+        sessions = client.addSessionListener(this::onSession, executor);
+        findLeader();
     }
 
     /**
@@ -246,7 +241,8 @@ public final class LeaderObserver implements AutoCloseable {
         }
     }
 
-    private void saw(Optional<Leader> now) {
+    /** The watcher has found the leader, or that there is none. */
+    void saw(Optional<Leader> now) {
         if (closed) {
             return;
         }
@@ -288,9 +284,8 @@ public final class LeaderObserver implements AutoCloseable {
     }
 
     private void await(PendingAcquire<Leader> caller) {
-        ClientClosedException clientClosed = ended;
-        if (clientClosed != null) {
-            caller.fail(clientClosed);
+        if (ended != null) {
+            caller.fail(ended);
         } else if (closed) {
             caller.refuse();
         } else if (leader.isPresent()) {
@@ -305,7 +300,8 @@ public final class LeaderObserver implements AutoCloseable {
         }
     }
 
-    private void failed(@Nullable Throwable failure) {
+    /** The watcher could not read the election, or the client was closed. */
+    void failed(@Nullable Throwable failure) {
         if (closed) {
             return;
         }
@@ -328,14 +324,11 @@ public final class LeaderObserver implements AutoCloseable {
 
     private void findLeaderLater() {
         int before = searches;
-        client.runtime()
-                .schedule(
-                        backoff.next(),
-                        () -> executor.execute(() -> {
-                            if (before == searches) {
-                                findLeader();
-                            }
-                        }));
+        Timers.schedule(client.runtime(), backoff.next(), executor, () -> {
+            if (before == searches) {
+                findLeader();
+            }
+        });
     }
 
     private void onSession(Session session, SessionState state) {
@@ -359,23 +352,9 @@ public final class LeaderObserver implements AutoCloseable {
         awaiting.forEach(PendingAcquire::refuse);
         awaiting.clear();
 
-        if (sessions != null) {
-            sessions.close();
-        }
+        sessions.close();
         watcher.close();
         end.settle(null);
-    }
-
-    private final class Reports implements LeaderWatcher.Reports {
-        @Override
-        public void saw(Optional<Leader> now) {
-            LeaderObserver.this.saw(now);
-        }
-
-        @Override
-        public void failed(@Nullable Throwable failure) {
-            LeaderObserver.this.failed(failure);
-        }
     }
 
     /** Options of an observer. Not thread-safe. */
@@ -418,7 +397,9 @@ public final class LeaderObserver implements AutoCloseable {
 
         /** {@return the observer} */
         public LeaderObserver build() {
-            return open(this);
+            LeaderObserver observer = new LeaderObserver(client, path, layout, everyTerm);
+            observer.executor.execute(observer::begin);
+            return observer;
         }
     }
 }

@@ -1,20 +1,26 @@
 package io.pinfold.election;
 
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import io.pinfold.client.AsyncClient;
+import io.pinfold.framework.PlaceNames;
 
 /** A way to find the leader. Confined to its observer's executor. */
-interface LeaderWatcher {
+abstract class LeaderWatcher {
+    final AsyncClient async;
+    final String path;
+    final PlaceNames names;
     /** Receives the results. */
-    interface Reports {
-        void saw(Optional<Leader> leader);
+    final LeaderObserver observer;
 
-        void failed(@Nullable Throwable failure);
+    LeaderWatcher(AsyncClient async, String path, PlaceNames names, LeaderObserver observer) {
+        this.async = async;
+        this.path = path;
+        this.names = names;
+        this.observer = observer;
     }
 
     /** Finds the leader, and reports later changes. Replaces an earlier search. */
-    void findLeader();
+    abstract void findLeader();
 
     /** Removes all watches. */
-    void close();
+    abstract void close();
 }

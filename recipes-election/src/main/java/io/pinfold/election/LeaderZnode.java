@@ -6,12 +6,12 @@ import io.pinfold.NoNodeException;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
-import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LivePlaces;
 import io.pinfold.framework.PlaceNames;
+import io.pinfold.internal.Futures;
 import io.pinfold.internal.SyncedRead;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -133,7 +133,7 @@ final class LeaderZnode {
 
     private void readAndContinue(Change change, CandidateData wanted) {
         SyncedRead.get(async, lease.path()).whenComplete((node, failure) -> {
-            if (node != null && node.version() > version && says(node, wanted)) {
+            if (node != null && node.version() > version && Arrays.equals(node.data(), wanted.bytes())) {
                 written(change, wanted, node.version());
             } else if (node != null) {
                 version = node.version();
@@ -152,19 +152,11 @@ final class LeaderZnode {
 
     private void over(Change change, @Nullable Throwable failure) {
         writing = false;
-        if (failure == null) {
-            change.done().complete(null);
-        } else {
-            change.done().completeExceptionally(failure);
-        }
+        Futures.complete(change.done(), null, failure);
         writeNext();
     }
 
-    private LeaseLostException leaderNoMore() {
+    LeaseLostException leaderNoMore() {
         return new LeaseLostException(lease.path(), "The leader " + lease.path() + " no longer leads");
-    }
-
-    private static boolean says(Node node, CandidateData wanted) {
-        return Arrays.equals(node.data(), wanted.bytes());
     }
 }

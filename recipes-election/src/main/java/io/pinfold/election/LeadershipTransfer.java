@@ -1,14 +1,15 @@
 package io.pinfold.election;
 
-import io.pinfold.LeaseLostException;
 import io.pinfold.PinfoldException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Children;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Node;
+import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Watcher;
 import io.pinfold.framework.Lease;
+import io.pinfold.internal.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,19 +50,17 @@ final class LeadershipTransfer {
     private int round;
 
     LeadershipTransfer(
-            AsyncClient async,
-            ClientRuntime runtime,
+            RecipeClient client,
             Executor executor,
-            ElectionLayout layout,
-            String directory,
+            ElectionSettings settings,
             Lease lease,
             LeaderZnode znode,
             String successor) {
-        this.async = async;
-        this.runtime = runtime;
+        this.async = client.async(executor);
+        this.runtime = client.runtime();
         this.executor = executor;
-        this.layout = layout;
-        this.directory = directory;
+        this.layout = settings.layout();
+        this.directory = settings.path();
         this.lease = lease;
         this.znode = znode;
         this.successor = successor;
@@ -69,8 +68,7 @@ final class LeadershipTransfer {
 
     /** {@return whether the successor is next; completes on {@code executor}} */
     CompletableFuture<Boolean> prepare(Duration timeout) {
-        ClientRuntime.Cancellable timer =
-                runtime.schedule(timeout, () -> executor.execute(() -> ready.complete(false)));
+        ClientRuntime.Cancellable timer = Timers.schedule(runtime, timeout, executor, () -> ready.complete(false));
         ready.whenComplete((next, failure) -> {
             timer.cancel();
             executor.execute(() -> cleanUp(Boolean.TRUE.equals(next)));
@@ -114,13 +112,13 @@ final class LeadershipTransfer {
             return;
         }
         if (listing == null) {
-            ready.completeExceptionally(failure == null ? lost() : failure);
+            ready.completeExceptionally(failure == null ? znode.leaderNoMore() : failure);
             return;
         }
         List<String> queue = layout.names().inOrder(listing.names());
         int at = queue.indexOf(ZnodePath.name(lease.path()));
         if (at < 0) {
-            ready.completeExceptionally(lost());
+            ready.completeExceptionally(znode.leaderNoMore());
             return;
         }
         List<String> behind = queue.subList(at + 1, queue.size());
@@ -171,9 +169,5 @@ final class LeadershipTransfer {
                 }
             });
         }
-    }
-
-    private LeaseLostException lost() {
-        return new LeaseLostException(lease.path(), "The leader " + lease.path() + " no longer leads");
     }
 }

@@ -1,8 +1,10 @@
 package io.pinfold.election;
 
+import io.pinfold.NoNodeException;
 import io.pinfold.client.Node;
 import io.pinfold.framework.Place;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of one read of a place in the queue. Immutable.
@@ -14,13 +16,15 @@ record ObservedLeader(Optional<Leader> leader, boolean isKnown) {
     static final ObservedLeader NONE = new ObservedLeader(Optional.empty(), true);
     static final ObservedLeader MISSED = new ObservedLeader(Optional.empty(), false);
 
-    static ObservedLeader of(Node node) {
-        return new ObservedLeader(Optional.of(leader(node)), true);
-    }
-
-    /** {@return a leader of which only the path and the zxid of its creation are known} */
-    static ObservedLeader nameless(String path, long czxid) {
-        return new ObservedLeader(Optional.of(new Leader("", "", czxid, path, 0)), true);
+    /** {@return the result of reading a candidate} Of one that has left, only the path and the zxid of its creation are known. */
+    static ObservedLeader of(String path, long czxid, @Nullable Node node, @Nullable Throwable failure) {
+        if (node != null) { // a persistent znode is left by a copy of the tree; no candidate has it
+            return node.stat().isEphemeral() ? new ObservedLeader(Optional.of(leader(node)), true) : MISSED;
+        }
+        Leader nameless = new Leader("", "", czxid, path, 0);
+        return failure instanceof NoNodeException && czxid > 0
+                ? new ObservedLeader(Optional.of(nameless), true)
+                : MISSED;
     }
 
     static Leader leader(Node node) {

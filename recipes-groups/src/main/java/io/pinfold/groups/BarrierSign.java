@@ -37,13 +37,17 @@ record BarrierSign(ClientRuntime runtime, AsyncClient async, String barrier) {
     }
 
     CompletableFuture<Optional<Stat>> find() {
-        return RetryingCalls.stat(runtime, async, path());
+        return stat(path());
+    }
+
+    private CompletableFuture<Optional<Stat>> stat(String znode) {
+        return RetryingCalls.throughOutages(runtime, () -> async.exists(znode, null));
     }
 
     /** {@return whether one of these processes was there before the sign, so that its round is not over} */
     CompletableFuture<Boolean> isInUse(long czxid, List<String> members) {
         return members.stream()
-                .map(name -> RetryingCalls.stat(runtime, async, ZnodePath.child(barrier, name))
+                .map(name -> stat(ZnodePath.child(barrier, name))
                         .thenApply(stat -> stat.filter(member -> member.isEphemeral() && member.czxid() < czxid)
                                 .isPresent()))
                 .reduce((one, other) -> one.thenCombine(other, Boolean::logicalOr))

@@ -77,7 +77,7 @@ final class CyclicBarrierAttempt {
     /** Whether the session has ended, and the own znode with it. */
     private boolean lost;
 
-    private @Nullable Subscription sessions;
+    private Subscription sessions = () -> {};
 
     /**
      * Creates a wait.
@@ -362,9 +362,7 @@ final class CyclicBarrierAttempt {
         if (tree != null) {
             tree.close();
         }
-        if (sessions != null) {
-            sessions.close();
-        }
+        sessions.close();
         if (own != null && !busy) {
             async.deleteGuaranteed(own);
         }

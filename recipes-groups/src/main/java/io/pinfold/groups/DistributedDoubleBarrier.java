@@ -217,7 +217,8 @@ public final class DistributedDoubleBarrier {
 
         /** The process that completes the number notices it, because it counts after its arrival. */
         private void openIfComplete() {
-            others().thenCompose(now -> now.members().size() < parties ? completed(now) : living(now))
+            others().thenCompose(now ->
+                            now.members().size() < parties ? CompletableFuture.completedFuture(now) : living(now))
                     .thenCompose(now -> {
                         if (!now.open() && now.members().size() >= parties) {
                             return ready.create(now.members().subList(0, parties))
@@ -383,11 +384,7 @@ public final class DistributedDoubleBarrier {
     }
 
     private static CompletableFuture<Boolean> done() {
-        return completed(true);
-    }
-
-    private static <T> CompletableFuture<T> completed(T result) {
-        return CompletableFuture.completedFuture(result);
+        return CompletableFuture.completedFuture(true);
     }
 
     @Override

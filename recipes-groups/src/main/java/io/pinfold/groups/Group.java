@@ -20,6 +20,7 @@ import io.pinfold.framework.TreeSnapshot;
 import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
 import io.pinfold.internal.ListenerHandle;
+import io.pinfold.internal.Timers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -68,6 +69,7 @@ public final class Group<T> implements AutoCloseable {
     private final Predicate<Node> isMember;
 
     private final WatchedTree tree;
+    private final Joining<T> joining;
     private volatile @Nullable Seen<T> seen;
     private volatile boolean closed;
 
@@ -81,6 +83,7 @@ public final class Group<T> implements AutoCloseable {
         this.path = ZnodePath.check(path);
         this.codec = requireNonNull(codec, "codec");
         this.isMember = node -> node.stat().isEphemeral() || isPersistentMember.test(node);
+        this.joining = new Joining<>(client, path, codec);
         this.tree = WatchedTree.builder(client, path).maxDepth(1).build();
     }
 
@@ -117,7 +120,7 @@ public final class Group<T> implements AutoCloseable {
     public Membership<T> join(String id, T payload) throws InterruptedException {
         Blocking.failIfInterrupted();
         requireOpen();
-        return Joining.await(client, path, codec, id, payload, null);
+        return joining.await(id, payload, null);
     }
 
     /**
@@ -138,7 +141,7 @@ public final class Group<T> implements AutoCloseable {
         requireNonNull(patience, "patience");
         Blocking.failIfInterrupted();
         requireOpen();
-        return Joining.await(client, path, codec, id, payload, patience);
+        return joining.await(id, payload, patience);
     }
 
     /**
@@ -153,7 +156,7 @@ public final class Group<T> implements AutoCloseable {
         if (closed) {
             return CompletableFuture.failedFuture(isClosed());
         }
-        return Joining.toFuture(client, path, codec, id, payload, null, joined -> joined);
+        return joining.toFuture(id, payload, null, joined -> joined);
     }
 
     /**
@@ -170,7 +173,7 @@ public final class Group<T> implements AutoCloseable {
         if (closed) {
             return CompletableFuture.failedFuture(isClosed());
         }
-        return Joining.toFuture(client, path, codec, id, payload, patience, joined -> joined);
+        return joining.toFuture(id, payload, patience, joined -> joined);
     }
 
     /**
@@ -367,15 +370,12 @@ public final class Group<T> implements AutoCloseable {
             if (timer != null) {
                 timer.cancel();
             }
-            timer = client.runtime()
-                    .schedule(
-                            quiet,
-                            () -> calls.execute(() -> {
-                                if (asked == round) {
-                                    timer = null;
-                                    views.next(members(), listener);
-                                }
-                            }));
+            timer = Timers.schedule(client.runtime(), quiet, calls, () -> {
+                if (asked == round) {
+                    timer = null;
+                    views.next(members(), listener);
+                }
+            });
         }
 
         private void unsubscribe() {

@@ -166,18 +166,15 @@ final class InstanceJson implements Codec<ServiceInstance> {
             json.writeStringField("@class", SPRING);
             json.writeStringField("id", instance.id());
             json.writeStringField("name", instance.service());
-            json.writeObjectFieldStart("metadata");
-            writeMetadata(json, (instance.enabled() ? instance : instance.withMeta(STATUS, OUT_OF_SERVICE)).metadata());
-            json.writeEndObject();
+            writeMetadataField(
+                    json, (instance.enabled() ? instance : instance.withMeta(STATUS, OUT_OF_SERVICE)).metadata());
             json.writeEndObject();
         } else if (typed != null && instance.metadata().containsKey(PAYLOAD_KEY)) {
             TreeMap<String, String> others = new TreeMap<>(instance.metadata());
             json.writeFieldName("payload");
             json.writeRawValue(requireOneValue(others.remove(PAYLOAD_KEY)));
             if (!others.isEmpty()) {
-                json.writeObjectFieldStart("metadata");
-                writeMetadata(json, others);
-                json.writeEndObject();
+                writeMetadataField(json, others);
             }
         } else if (instance.metadata().isEmpty()) {
             json.writeNullField("payload");
@@ -188,9 +185,7 @@ final class InstanceJson implements Codec<ServiceInstance> {
             json.writeEndObject();
         } else {
             json.writeNullField("payload");
-            json.writeObjectFieldStart("metadata");
-            writeMetadata(json, instance.metadata());
-            json.writeEndObject();
+            writeMetadataField(json, instance.metadata());
         }
     }
 
@@ -210,6 +205,12 @@ final class InstanceJson implements Codec<ServiceInstance> {
     /** Spring Cloud disables an instance through its metadata. */
     private static boolean isUp(Map<String, String> metadata) {
         return UP.equalsIgnoreCase(metadata.getOrDefault(STATUS, UP));
+    }
+
+    private static void writeMetadataField(JsonGenerator json, Map<String, String> metadata) throws IOException {
+        json.writeObjectFieldStart("metadata");
+        writeMetadata(json, metadata);
+        json.writeEndObject();
     }
 
     private static void writeMetadata(JsonGenerator json, Map<String, String> metadata) throws IOException {

@@ -16,17 +16,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the membership of a process, whether or not it watches the group. Stateless. */
-final class Joining {
-    private Joining() {}
+/** Creates the membership of a process, whether or not it watches the group. Immutable. */
+record Joining<T>(RecipeClient client, String group, Codec<T> codec) {
 
     /**
      * Starts to join.
      *
      * @param waits whether to wait while another member has the id
      */
-    private static <T> PendingAcquire<Membership<T>> begin(
-            RecipeClient client, String group, Codec<T> codec, String id, T payload, boolean waits) {
+    private PendingAcquire<Membership<T>> begin(String id, T payload, boolean waits) {
         requireNonNull(id, "id");
         String path = ChildPath.of(group, id);
         CompletableFuture<OwnedNode> node = new CompletableFuture<>();
@@ -62,11 +60,9 @@ final class Joining {
      *
      * @param timeout how long to wait while another member has the id; null fails at once
      */
-    static <T> Membership<T> await(
-            RecipeClient client, String group, Codec<T> codec, String id, T payload, @Nullable Duration timeout)
-            throws InterruptedException {
-        PendingAcquire<Membership<T>> joining = begin(client, group, codec, id, payload, timeout != null);
-        return orTaken(timeout == null ? joining.await() : joining.await(timeout), group, id);
+    Membership<T> await(String id, T payload, @Nullable Duration timeout) throws InterruptedException {
+        PendingAcquire<Membership<T>> joining = begin(id, payload, timeout != null);
+        return orTaken(timeout == null ? joining.await() : joining.await(timeout), id);
     }
 
     /**
@@ -75,23 +71,17 @@ final class Joining {
      * @param timeout how long to wait while another member has the id; null fails at once
      * @param map converts the membership for the caller
      */
-    static <T, R> CompletableFuture<R> toFuture(
-            RecipeClient client,
-            String group,
-            Codec<T> codec,
-            String id,
-            T payload,
-            @Nullable Duration timeout,
-            Function<Membership<T>, R> map) {
-        PendingAcquire<Membership<T>> joining = begin(client, group, codec, id, payload, timeout != null);
+    <R> CompletableFuture<R> toFuture(
+            String id, T payload, @Nullable Duration timeout, Function<Membership<T>, R> map) {
+        PendingAcquire<Membership<T>> joining = begin(id, payload, timeout != null);
         if (timeout != null) {
             joining.within(timeout);
         }
-        return joining.toFuture(joined -> map.apply(orTaken(joined, group, id)));
+        return joining.toFuture(joined -> map.apply(orTaken(joined, id)));
     }
 
     /** {@return the membership; throws an exception if there is none} */
-    private static <T> Membership<T> orTaken(Optional<Membership<T>> joined, String group, String id) {
+    private Membership<T> orTaken(Optional<Membership<T>> joined, String id) {
         return joined.orElseThrow(() -> new DuplicateMemberException(id, ChildPath.of(group, id)));
     }
 }

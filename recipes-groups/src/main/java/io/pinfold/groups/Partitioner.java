@@ -71,7 +71,7 @@ public final class Partitioner implements AutoCloseable {
     private final SortedMap<String, PartitionClaim> claims = new TreeMap<>();
     private Set<String> members = Set.of();
     private @Nullable Membership<String> membership;
-    private @Nullable Subscription changes;
+    private Subscription changes = () -> {};
     private boolean leaving;
 
     private Partitioner(Builder builder, String id) {
@@ -130,9 +130,7 @@ public final class Partitioner implements AutoCloseable {
                 return;
             }
             leaving = true;
-            if (changes != null) {
-                changes.close();
-            }
+            changes.close();
             group.close();
             Membership<String> mine = membership;
             CompletableFuture<Void> gone = mine == null ? CompletableFuture.completedFuture(null) : mine.closeAsync();

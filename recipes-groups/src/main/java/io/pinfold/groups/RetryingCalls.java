@@ -1,7 +1,6 @@
 package io.pinfold.groups;
 
 import io.pinfold.ErrorCode;
-import io.pinfold.Stat;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Children;
 import io.pinfold.client.ClientRuntime;
@@ -10,9 +9,9 @@ import io.pinfold.client.Watcher;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Timers;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -35,11 +34,6 @@ final class RetryingCalls {
         CompletableFuture<List<String>> names =
                 throughOutages(runtime, () -> async.children(path, null).thenApply(Children::names));
         return Failures.ifRefused(names, ErrorCode.NO_NODE, List.of());
-    }
-
-    /** {@return the metadata of a znode, however long an outage lasts; empty if it is missing} */
-    static CompletableFuture<Optional<Stat>> stat(ClientRuntime runtime, AsyncClient async, String path) {
-        return throughOutages(runtime, () -> async.exists(path, null));
     }
 
     /**
@@ -65,13 +59,8 @@ final class RetryingCalls {
             ClientRuntime runtime, int pauses, Supplier<CompletableFuture<T>> call) {
         return call.get()
                 .exceptionallyCompose(failure -> Failures.mayPass(Failures.causeOf(failure))
-                        ? pause(runtime, pauses).thenCompose(over -> throughOutages(runtime, pauses + 1, call))
+                        ? Timers.delay(runtime, Backoff.delay(PAUSE_FIRST, PAUSE_MAX, pauses))
+                                .thenCompose(over -> throughOutages(runtime, pauses + 1, call))
                         : CompletableFuture.failedFuture(failure));
-    }
-
-    private static CompletableFuture<Void> pause(ClientRuntime runtime, int pauses) {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        runtime.schedule(Backoff.delay(PAUSE_FIRST, PAUSE_MAX, pauses), () -> over.complete(null));
-        return over;
     }
 }

@@ -109,7 +109,7 @@ public final class ServiceRegistry {
     public Registration register(ServiceInstance instance) throws InterruptedException {
         Blocking.failIfInterrupted();
         ServiceInstance dated = dated(instance);
-        return new Registration(Joining.await(client, path(dated.service()), json, dated.id(), dated, null), dated);
+        return new Registration(joining(dated).await(dated.id(), dated, null), dated);
     }
 
     /**
@@ -131,7 +131,7 @@ public final class ServiceRegistry {
         requireNonNull(timeout, "timeout");
         Blocking.failIfInterrupted();
         ServiceInstance dated = dated(instance);
-        return new Registration(Joining.await(client, path(dated.service()), json, dated.id(), dated, timeout), dated);
+        return new Registration(joining(dated).await(dated.id(), dated, timeout), dated);
     }
 
     /**
@@ -161,14 +161,11 @@ public final class ServiceRegistry {
 
     private CompletableFuture<Registration> registering(ServiceInstance instance, @Nullable Duration timeout) {
         ServiceInstance dated = dated(instance);
-        return Joining.toFuture(
-                client,
-                path(dated.service()),
-                json,
-                dated.id(),
-                dated,
-                timeout,
-                membership -> new Registration(membership, dated));
+        return joining(dated).toFuture(dated.id(), dated, timeout, membership -> new Registration(membership, dated));
+    }
+
+    private Joining<ServiceInstance> joining(ServiceInstance instance) {
+        return new Joining<>(client, path(instance.service()), json);
     }
 
     private ServiceInstance dated(ServiceInstance instance) {

@@ -18,7 +18,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param <L> the kind of lease
  */
-final class ContentionLock<L extends Lease> implements Acquirable<L> {
+record ContentionLock<L extends Lease>(RecipeClient client, PlaceTerms options, LeaseKind<L> kind)
+        implements Acquirable<L> {
     /**
      * The differences between the kinds of leases. Called by the caller's thread or, for futures, on the client's
      * callback executor.
@@ -34,16 +35,6 @@ final class ContentionLock<L extends Lease> implements Acquirable<L> {
         default L grantedToThread(Lease place) {
             return granted(place);
         }
-    }
-
-    private final RecipeClient client;
-    private final PlaceTerms options;
-    private final LeaseKind<L> kind;
-
-    ContentionLock(RecipeClient client, PlaceTerms options, LeaseKind<L> kind) {
-        this.client = client;
-        this.options = options;
-        this.kind = kind;
     }
 
     @Override

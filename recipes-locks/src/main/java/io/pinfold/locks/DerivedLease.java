@@ -38,27 +38,14 @@ final class DerivedLease extends ForwardingLease {
     private final SharedFuture<LeaseLost> lost = new SharedFuture<>();
 
     /**
-     * Creates a derived lease.
+     * Creates a derived lease. The caller {@linkplain #lose reports} the loss of the original lease, because a long lease
+     * may have many short ones.
      *
      * @param client the client that has the other lease
      * @param original the lease that owns the place
      * @param longest how long it may last; null for no limit
      * @param release called once, without blocking, when this lease ends
      * @param gone completes when the release is done
-     */
-    static DerivedLease of(
-            RecipeClient client,
-            Lease original,
-            @Nullable Duration longest,
-            Runnable release,
-            CompletableFuture<Void> gone) {
-        DerivedLease derived = new DerivedLease(client, original, longest, release, gone);
-        SharedFuture.beforeCallers(original.lost(), derived::lose);
-        return derived;
-    }
-
-    /**
-     * Like {@link #of}, but the caller reports the loss of the original lease: a long lease may have many short ones.
      */
     DerivedLease(
             RecipeClient client,

@@ -302,12 +302,10 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
         }
 
         private SemaphoreOptions options() {
-            String count = sharedCount;
-            SemaphoreSize size = count == null
+            SemaphoreSize size = sharedCount == null
                     ? new SemaphoreSize(path, SemaphoreSize.Format.TEXT, permits)
-                    : new SemaphoreSize(count, SemaphoreSize.Format.SHARED_COUNT, permits);
-            String text = owner;
-            byte[] data = (text == null ? client.runtime().processName() : text).getBytes(StandardCharsets.UTF_8);
+                    : new SemaphoreSize(sharedCount, SemaphoreSize.Format.SHARED_COUNT, permits);
+            byte[] data = (owner == null ? client.runtime().processName() : owner).getBytes(StandardCharsets.UTF_8);
             return new SemaphoreOptions(path, size, data, acl);
         }
     }

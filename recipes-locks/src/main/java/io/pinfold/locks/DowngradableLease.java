@@ -15,7 +15,6 @@ import io.pinfold.client.Session;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.ForwardingLease;
 import io.pinfold.framework.Lease;
-import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.LeasedNodes;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
@@ -83,8 +82,7 @@ final class DowngradableLease extends ForwardingLease implements WriteLease {
 
     private void goOnAsReader(Session session, GuardedCreation.Made made, CompletableFuture<Lease> answer) {
         Lease reader = LeasedNodes.hold(client, session, made.paths(), fencingToken());
-        LeaseState state = state();
-        if (state == LeaseState.LOST || state == LeaseState.RELEASED || session.id() != made.owner()) {
+        if (isOver() || session.id() != made.owner()) {
             reader.close();
             answer.completeExceptionally(gone());
         } else if (answer.isDone()) {

@@ -11,6 +11,7 @@ import io.pinfold.Stat;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
+import io.pinfold.client.Children;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
@@ -18,6 +19,7 @@ import io.pinfold.client.SessionState;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.internal.SyncedRead;
+import io.pinfold.internal.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,7 +125,7 @@ final class GuardedCreation {
     /** The server may have deleted the directory, if it is an empty container. */
     private CompletableFuture<List<String>> names() {
         return Failures.ifRefused(
-                async.children(directory, null).thenApply(children -> children.names()), ErrorCode.NO_NODE, List.of());
+                async.children(directory, null).thenApply(Children::names), ErrorCode.NO_NODE, List.of());
     }
 
     /**
@@ -136,9 +138,7 @@ final class GuardedCreation {
         if (sessionIsOver || cause instanceof LeaseLostException || !isHidden && !Failures.mayPass(cause)) {
             return CompletableFuture.failedFuture(cause);
         }
-        CompletableFuture<Void> pause = new CompletableFuture<>();
-        runtime.schedule(PAUSE, () -> pause.complete(null));
-        return pause.thenCompose(over -> resolveOutcome());
+        return Timers.delay(runtime, PAUSE).thenCompose(over -> resolveOutcome());
     }
 
     private CompletableFuture<Made> identify(List<String> paths) {

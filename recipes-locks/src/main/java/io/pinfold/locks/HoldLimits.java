@@ -5,6 +5,7 @@ import io.pinfold.client.ClientRuntime.Cancellable;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.framework.SharedFuture;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -34,8 +35,9 @@ record HoldLimits(@Nullable Duration longest, @Nullable Duration alarmAfter, Con
             return granted;
         }
         CompletableFuture<Void> gone = new CompletableFuture<>();
-        DerivedLease limited = DerivedLease.of(
+        DerivedLease limited = new DerivedLease(
                 client, granted, longest, () -> granted.closeAsync().thenRun(() -> gone.complete(null)), gone);
+        SharedFuture.beforeCallers(granted.lost(), limited::lose);
         ClientRuntime runtime = client.runtime();
         SerialExecutor callbacks = new SerialExecutor(runtime.callbackExecutor());
         at(runtime, longest, limited::timeUp, gone);

@@ -1,6 +1,7 @@
 package io.pinfold.locks;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
 
 import io.pinfold.Acl;
 import io.pinfold.LeaseLostException;
@@ -84,7 +85,7 @@ public final class JobGuard {
                 builder.clock,
                 builder.atMostOnce,
                 builder.holdAtLeast,
-                builder.ownerOrDefault(),
+                requireNonNullElseGet(builder.owner, client.runtime()::processName),
                 builder.acl);
         String running = ZnodePath.child(builder.path, "running");
         this.place = PlaceTerms.exclusive(running, NAMES)
@@ -339,11 +340,6 @@ public final class JobGuard {
                 throw new IllegalStateException("The job " + path + " has no period. Set one with period(...)");
             }
             return new JobGuard(this, new JobSchedule(slots, catchUp));
-        }
-
-        private String ownerOrDefault() {
-            String text = owner;
-            return text == null ? client.runtime().processName() : text;
         }
     }
 }

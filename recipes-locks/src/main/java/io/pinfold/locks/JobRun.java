@@ -7,6 +7,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.Futures;
 import io.pinfold.mistakes.LeaseTracker;
 import java.time.Duration;
 import java.time.Instant;
@@ -98,13 +99,7 @@ public final class JobRun implements AutoCloseable {
     public CompletableFuture<Void> completeAsync() {
         CompletableFuture<Void> mine = new CompletableFuture<>();
         if (recorded.compareAndSet(null, mine)) {
-            recording.writeFinished(lease, slot).whenComplete((done, failure) -> {
-                if (failure == null) {
-                    mine.complete(null);
-                } else {
-                    mine.completeExceptionally(Failures.innermost(failure));
-                }
-            });
+            recording.writeFinished(lease, slot).whenComplete((done, failure) -> Futures.complete(mine, null, failure));
         }
         CompletableFuture<Void> first = recorded.get();
         return (first == null ? mine : first).copy();

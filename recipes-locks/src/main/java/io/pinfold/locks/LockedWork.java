@@ -2,9 +2,9 @@ package io.pinfold.locks;
 
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.UserCode;
-import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.Futures;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.locks.Acquirable.Computation;
@@ -50,13 +50,7 @@ final class LockedWork {
         CompletableFuture<L> attempt = lock.acquireAsync();
         // The grant may have arrived already, and the code must not block the caller.
         var unused = attempt.thenComposeAsync(granted -> start(runner, nested, granted, code, result), callbacks)
-                .whenComplete((value, failure) -> {
-                    if (failure == null) {
-                        result.complete(value);
-                    } else {
-                        result.completeExceptionally(Failures.innermost(failure));
-                    }
-                });
+                .whenComplete((value, failure) -> Futures.complete(result, value, failure));
         var unusedWithdrawal = result.whenComplete((value, failure) -> attempt.cancel(false));
         return result;
     }

@@ -23,6 +23,7 @@ import io.pinfold.framework.LeasedNodes;
 import io.pinfold.framework.LivePlaces;
 import io.pinfold.framework.PendingAcquire;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -249,8 +250,7 @@ final class PermitAttempt {
                 }
             });
         } else {
-            releaseQueueLock(); // another client deleted the size
-            agree();
+            queueAgain(); // another client deleted the size
         }
     }
 
@@ -266,8 +266,7 @@ final class PermitAttempt {
     private void judge(PermitState seen) {
         SemaphoreSize.Stored stored = options.size().read(seen.size().data());
         if (stored == null) {
-            releaseQueueLock();
-            agree();
+            queueAgain();
             return;
         }
         check(stored); // a caller that waits for more permits than exist would block all others
@@ -297,15 +296,22 @@ final class PermitAttempt {
         });
     }
 
-    /** @param isConfirmed whether the server must confirm each permit, even if the client knew it a moment ago */
+    /**
+     * {@return a future of whether enough permits are free} Znodes with such names that no process has do not count.
+     *
+     * @param isConfirmed whether the server must confirm each permit, even if the client knew it a moment ago
+     */
     private CompletableFuture<Boolean> areFree(SemaphoreSize.Stored stored, Children granted, boolean isConfirmed) {
-        return options.areFree(
-                wanted,
-                stored.now(),
-                granted,
-                names -> isConfirmed
-                        ? livePlaces.among(async, options.leases(), names)
-                        : livePlaces.lately(async, options.leases(), names));
+        List<String> names = granted.names().stream()
+                .filter(name -> SemaphoreOptions.LEASE_NAMES.sequence(name).isPresent())
+                .toList();
+        if (names.size() + wanted <= stored.now()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<List<String>> held = isConfirmed
+                ? livePlaces.among(async, options.leases(), names)
+                : livePlaces.lately(async, options.leases(), names);
+        return held.thenApply(places -> places.size() + wanted <= stored.now());
     }
 
     private void changed() {
@@ -383,14 +389,11 @@ final class PermitAttempt {
             }
             step = step == Step.CREATING ? Step.READING : step;
             int paused = ++round;
-            client.runtime()
-                    .schedule(
-                            PAUSE,
-                            () -> executor.execute(() -> {
-                                if (paused == round && !isOver()) {
-                                    again.run();
-                                }
-                            }));
+            Timers.schedule(client.runtime(), PAUSE, executor, () -> {
+                if (paused == round && !isOver()) {
+                    again.run();
+                }
+            });
         } else {
             fail(cause);
         }

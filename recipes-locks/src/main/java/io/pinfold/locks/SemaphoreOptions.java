@@ -2,12 +2,9 @@ package io.pinfold.locks;
 
 import io.pinfold.Acl;
 import io.pinfold.ZnodePath;
-import io.pinfold.client.Children;
 import io.pinfold.framework.PlaceNames;
 import io.pinfold.framework.PlaceTerms;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * The paths and options of a semaphore, in Apache Curator's layout. Immutable.
@@ -33,23 +30,6 @@ record SemaphoreOptions(String path, SemaphoreSize size, byte[] owner, List<Acl>
     /** {@return the directory of the granted permits} */
     String leases() {
         return ZnodePath.child(path, "leases");
-    }
-
-    /**
-     * {@return a future of whether so many more permits are free}
-     *
-     * @param children those of {@link #leases()}
-     * @param size the number of permits of the semaphore
-     * @param held tells the znodes of processes from others with such names
-     */
-    CompletableFuture<Boolean> areFree(
-            int wanted, int size, Children children, Function<List<String>, CompletableFuture<List<String>>> held) {
-        List<String> granted = children.names().stream()
-                .filter(name -> LEASE_NAMES.sequence(name).isPresent())
-                .toList();
-        return granted.size() + wanted <= size
-                ? CompletableFuture.completedFuture(true)
-                : held.apply(granted).thenApply(places -> places.size() + wanted <= size);
     }
 
     PlaceTerms queue() {

@@ -61,11 +61,9 @@ record SemaphoreSize(String path, Format format, OptionalInt declared) {
 
     /** Throws an exception if this process is configured with another size. */
     void compare(Stored stored) {
-        if (declared.isPresent()) {
-            int configured = declared.getAsInt();
-            if (configured != stored.now() && configured != stored.initial()) {
-                throw new SizeMismatchException(path, stored.now(), stored.initial(), configured);
-            }
+        int configured = declared.orElse(stored.now());
+        if (configured != stored.now() && configured != stored.initial()) {
+            throw new SizeMismatchException(path, stored.now(), stored.initial(), configured);
         }
     }
 

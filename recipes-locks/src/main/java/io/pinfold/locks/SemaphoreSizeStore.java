@@ -12,51 +12,39 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.locks.SemaphoreSize.Stored;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads, stores and changes the size of a semaphore by compare-and-set. Immutable. */
 record SemaphoreSizeStore(AsyncClient async, SemaphoreOptions options) {
     /** {@return the stored size; stores the configured one first if there is none} */
     CompletableFuture<Stored> readOrCreate() {
-        return IdempotentWrite.repeat(this::tryToReadOrCreate);
-    }
-
-    private CompletableFuture<Stored> tryToReadOrCreate() {
-        return read().thenCompose(node -> {
-            Stored stored = node == null ? null : size().read(node.data());
-            return stored != null
-                    ? CompletableFuture.completedFuture(stored)
-                    : write(node, size().write(size().toBegin(), null), this::tryToReadOrCreate);
-        });
+        return IdempotentWrite.repeat(() -> store(OptionalInt.empty()));
     }
 
     /** {@return a future that completes when a size is stored} */
     CompletableFuture<Stored> change(int to) {
-        return IdempotentWrite.repeat(() -> tryToChange(to));
+        return IdempotentWrite.repeat(() -> store(OptionalInt.of(to)));
     }
 
-    private CompletableFuture<Stored> tryToChange(int to) {
-        return read().thenCompose(node -> {
-            Stored stored = node == null ? null : size().read(node.data());
-            return stored != null && stored.now() == to
-                    ? CompletableFuture.completedFuture(stored)
-                    : write(node, size().write(to, stored), () -> tryToChange(to));
-        });
+    /** Stores a size unless it is stored already. Without one, any stored size stays. */
+    private CompletableFuture<Stored> store(OptionalInt wanted) {
+        return Failures.ifRefused(async.get(size().path(), null), ErrorCode.NO_NODE, null)
+                .thenCompose(node -> {
+                    Stored stored = node == null ? null : size().read(node.data());
+                    return stored != null && stored.now() == wanted.orElse(stored.now())
+                            ? CompletableFuture.completedFuture(stored)
+                            : write(node, size().write(wanted.orElseGet(size()::toBegin), stored), wanted);
+                });
     }
 
     private SemaphoreSize size() {
         return options.size();
     }
 
-    private CompletableFuture<@Nullable Node> read() {
-        return Failures.ifRefused(async.get(size().path(), null), ErrorCode.NO_NODE, null);
-    }
-
     /** Writes the size, and starts again after a concurrent change. */
-    private CompletableFuture<Stored> write(
-            @Nullable Node before, byte[] data, Supplier<CompletableFuture<Stored>> beginAgain) {
+    private CompletableFuture<Stored> write(@Nullable Node before, byte[] data, OptionalInt wanted) {
         CompletableFuture<?> write = before == null
                 ? async.create(
                         size().path(),
@@ -66,7 +54,7 @@ record SemaphoreSizeStore(AsyncClient async, SemaphoreOptions options) {
         return write.thenApply(done -> Objects.requireNonNull(size().read(data)))
                 .exceptionallyCompose(failure -> {
                     PinfoldException cause = Failures.causeOf(failure);
-                    return isOvertaken(cause) ? beginAgain.get() : CompletableFuture.failedFuture(cause);
+                    return isOvertaken(cause) ? store(wanted) : CompletableFuture.failedFuture(cause);
                 });
     }
 

@@ -4,6 +4,7 @@ import io.pinfold.LeaseLostException;
 import io.pinfold.client.Blocking;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
+import io.pinfold.framework.LeasedCode;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -163,17 +164,12 @@ public final class ThreadOwnedLock implements Lock {
         return mine == null;
     }
 
-    /** Acquires the distributed lock; empty if it is not available. */
-    private interface Acquisition<X extends Exception> {
-        Optional<? extends Lease> acquire() throws X;
-    }
-
     /** Acquires the lease for a thread's first hold. {@return whether it holds the lock} If not, its local turn ends. */
-    private <X extends Exception> boolean hold(Acquisition<X> acquisition) throws X {
+    private <X extends Exception> boolean hold(LeasedCode.Code<Optional<? extends Lease>, X> acquisition) throws X {
         boolean holds = false;
         try {
             if (isFirstHold()) {
-                lease = acquisition.acquire().orElse(null);
+                lease = acquisition.call().orElse(null);
             }
             holds = lease != null;
             return holds;

@@ -69,17 +69,11 @@ public final class ElectionMeters {
                     .register(registry));
         }
         meters.add(TimeGauge.builder(
-                        "pinfold.election.led",
-                        election,
-                        TimeUnit.MILLISECONDS,
-                        each -> each.stats().led().toMillis())
+                        "pinfold.election.led", () -> election.stats().led().toMillis(), TimeUnit.MILLISECONDS)
                 .tag(TAG, name)
-                .strongReference(true)
                 .register(registry));
-        meters.add(Gauge.builder(
-                        "pinfold.election.leading", election, each -> each.state() == ElectionState.LEADING ? 1 : 0)
+        meters.add(Gauge.builder("pinfold.election.leading", () -> election.state() == ElectionState.LEADING ? 1 : 0)
                 .tag(TAG, name)
-                .strongReference(true)
                 .register(registry));
         return meters;
     }
@@ -96,18 +90,14 @@ public final class ElectionMeters {
         return registry -> {
             Gauge term = Gauge.builder(
                             "pinfold.election.term",
-                            observer,
-                            each -> each.leader().map(Leader::term).orElse(0L))
+                            () -> observer.leader().map(Leader::term).orElse(0L))
                     .tag(TAG, name)
-                    .strongReference(true)
                     .register(registry);
             TimeGauge withoutLeader = TimeGauge.builder(
                             "pinfold.election.without.leader",
-                            observer,
-                            TimeUnit.MILLISECONDS,
-                            each -> each.leaderlessTime().toMillis())
+                            () -> observer.leaderlessTime().toMillis(),
+                            TimeUnit.MILLISECONDS)
                     .tag(TAG, name)
-                    .strongReference(true)
                     .register(registry);
             removeAtEnd(registry, observer.closed(), List.of(term, withoutLeader));
         };
