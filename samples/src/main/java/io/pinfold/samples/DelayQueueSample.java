@@ -61,8 +61,8 @@ public final class DelayQueueSample {
                     "sets reminders, one of them twice: the second one is "
                             + (second.duplicate() ? "refused" : "there"));
             check(second.id().equals(first.id()), "a key allows only one reminder");
-            adas.put("the tea is ready", PutOptions.DEFAULT.withDelay(TEA));
             adas.put("the toast is ready", PutOptions.DEFAULT.withDelay(TOAST));
+            adas.put("the tea is ready", PutOptions.DEFAULT.withDelay(TEA));
             say.accept("ada", "sets two more for later");
 
             say.accept("fault", "ada's session ends");
