@@ -20,14 +20,14 @@ import picocli.CommandLine.Spec;
 /** {@code pinfold backup}: from the files of a running server to a file. Confined to the thread that runs it. */
 @Command(
         name = "backup",
-        description = "Writes all znodes, or a subtree, as they are at one point in time to a file.",
+        description = "Writes a point-in-time copy of all znodes, or of a subtree, to a file.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         footer = {
             "",
-            "Ephemeral znodes and /zookeeper are left out. Bring a backup back with: pinfold restore",
+            "Ephemeral znodes and /zookeeper are left out. Restore a backup with: pinfold restore",
             "",
-            "The server keeps running. The backup can contain writes of the last moment that were never"
+            "The server keeps running. The backup can contain very recent writes that were never"
                     + " acknowledged. The file gets its name when it is complete and has been read again.",
             "To see whether the member's files are up to date, the command opens a session in the ensemble of"
                     + " --connect, and waits until the files have it. If that ensemble cannot be asked, the file is"

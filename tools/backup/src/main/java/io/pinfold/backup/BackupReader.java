@@ -38,7 +38,7 @@ final class BackupReader implements AutoCloseable {
             this.header = readHeader();
             opened = true;
         } catch (EOFException e) {
-            throw new IOException(path + " is no backup of Pinfold, or has lost its end", e);
+            throw new IOException(path + " is not a Pinfold backup, or is truncated", e);
         } catch (MalformedFrameException e) {
             throw damaged(e);
         } finally {
@@ -50,7 +50,7 @@ final class BackupReader implements AutoCloseable {
 
     private BackupHeader readHeader() throws IOException, MalformedFrameException {
         if (in.readLong() != BackupFormat.MAGIC) {
-            throw new IOException(path + " is no backup of Pinfold");
+            throw new IOException(path + " is not a Pinfold backup");
         }
         int version = in.readInt();
         if (version != BackupFormat.VERSION) {
@@ -89,7 +89,7 @@ final class BackupReader implements AutoCloseable {
             lastBytes = before - block.remaining();
             return node;
         } catch (EOFException e) {
-            throw new IOException("the backup " + path + " has lost its end", e);
+            throw new IOException("the backup " + path + " is truncated", e);
         } catch (MalformedFrameException e) {
             throw damaged(e);
         }
@@ -107,7 +107,7 @@ final class BackupReader implements AutoCloseable {
             long count = in.readLong();
             int all = (int) checked.getChecksum().getValue();
             if (count != znodes || in.readInt() != all || in.read() >= 0) {
-                throw new MalformedFrameException("Its end does not fit the rest");
+                throw new MalformedFrameException("Its trailer does not match its contents");
             }
             return null;
         }
@@ -120,7 +120,7 @@ final class BackupReader implements AutoCloseable {
             throw new EOFException();
         }
         if (BackupFormat.check(bytes, length) != check) {
-            throw new MalformedFrameException("A checksum is wrong behind znode " + znodes);
+            throw new MalformedFrameException("A checksum is wrong after znode " + znodes);
         }
         return new JuteReader(bytes);
     }

@@ -24,8 +24,8 @@ final class DataDirectoryOption {
             names = "--server",
             paramLabel = "URL",
             description = {
-                "A member on another machine: its port for operators, such as https://one.example:8080.",
-                "It gives its files to the super user, who is named by --auth-file or --tls-cert."
+                "A member on another machine: its admin port, such as https://one.example:8080.",
+                "It serves its files to the super user, identified by --auth-file or --tls-cert."
             })
     private @Nullable String server;
 
@@ -68,8 +68,8 @@ final class DataDirectoryOption {
         if (directory == null) {
             throw new BadArgumentsException(
                     null,
-                    "say whose files to read: --data DIR, the dataDir of a server on this machine, or --server URL, the"
-                            + " port for operators of another member");
+                    "specify whose files to read: --data DIR, the dataDir of a server on this machine, or --server URL, the"
+                            + " admin port of another member");
         }
         return DataDirectory.read(directory, reading);
     }

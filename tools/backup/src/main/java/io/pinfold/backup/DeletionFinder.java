@@ -66,7 +66,7 @@ final class DeletionFinder {
         if (found != null && later != null) {
             throw new IOException(String.format(
                     "%s was deleted at %s and created again, and znodes below it were deleted until %s; say which state"
-                            + " you want: --at 0x%x is that before the latest deletions, --at 0x%x that before %1$s was"
+                            + " you want: --at 0x%x is the state before the latest deletions, --at 0x%x the state before %1$s was"
                             + " deleted",
                     selection.top(),
                     Instant.ofEpochMilli(found.timeMillis()),

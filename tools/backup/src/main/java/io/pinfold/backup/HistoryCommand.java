@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "The log has sessions, not users. With --server, the member adds the users of its sessions, and of the last"
-                    + " 1,000 that left it; its audit log has all."
+                    + " 1,000 that left it; its audit log has all of them."
         })
 final class HistoryCommand implements Callable<Integer> {
     private final Connector connector;
@@ -46,7 +46,7 @@ final class HistoryCommand implements Callable<Integer> {
             description = "Also show changes of all znodes below it.")
     private boolean isRecursive;
 
-    @Option(names = "--json", description = "Print JSON, one object in each line.")
+    @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean isJson;
 
     @Parameters(index = "0", paramLabel = "PATH", description = "The znode.")

@@ -106,7 +106,7 @@ final class HttpExchange {
         Piece piece = body.poll(SILENT_SECONDS, TimeUnit.SECONDS);
         if (piece == null || piece.isBroken()) {
             throw new CommandFailure(
-                    HttpResponseStatus.BAD_REQUEST, "nothing was changed, because the request broke off");
+                    HttpResponseStatus.BAD_REQUEST, "nothing was changed, because the request was aborted");
         }
         return piece;
     }

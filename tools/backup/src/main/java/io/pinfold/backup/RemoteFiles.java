@@ -82,7 +82,7 @@ final class RemoteFiles {
             // the message is the same
         }
         throw new BadArgumentsException(
-                null, "--server needs the URL of a port for operators, such as https://one.example:8080, not " + url);
+                null, "--server needs the URL of an admin port, such as https://one.example:8080, not " + url);
     }
 
     /**

@@ -20,21 +20,21 @@ import picocli.CommandLine.Spec;
 /** {@code pinfold restore}: from a backup to a running ensemble. Confined to the thread that runs it. */
 @Command(
         name = "restore",
-        description = "Brings the znodes of a backup, or a subtree of them, into a running ensemble.",
+        description = "Restores the znodes of a backup, or a subtree of them, into a running ensemble.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         footer = {
             "",
-            "If it breaks off, run it again with the same login: it continues.",
+            "If it is interrupted, run it again with the same login: it continues.",
             "",
             "Znodes keep their data, access control lists and kinds. Znodes that the backup does not have"
                     + " always stay. If another client changes a znode of the backup meanwhile, the restore stops and"
                     + " names it.",
             "While --replace changes a znode, only clients that both access control lists admit can use it."
-                    + " If the restore breaks off there, the list has the entry ip:0.0.0.0 until the next restore;"
+                    + " If the restore is interrupted there, the list has the entry ip:0.0.0.0 until the next restore;"
                     + " without a login, only the super user can continue.",
             "So that no sequence number repeats, the restore creates and deletes znodes named"
-                    + " pinfold-restore, which watches can see. If more than some hundred are needed, other clients get"
+                    + " pinfold-restore, which watches can see. If more than a few hundred are needed, other clients get"
                     + " NOAUTH when they create children there meanwhile.",
             "The restore refuses an ensemble whose clocks would make fencing tokens repeat."
         })

@@ -25,15 +25,15 @@ final class RestoreOptions {
     @ArgGroup
     private Existing existing = new Existing();
 
-    @Option(names = "--dry-run", description = "Only say what would be done, or why it would be refused.")
+    @Option(names = "--dry-run", description = "Only report what would be done, or why it would be refused.")
     private boolean isDryRun;
 
     /** Only one of them has a meaning. */
     private static final class Existing {
-        @Option(names = "--keep", description = "Leave znodes that exist with another content, and create the others.")
+        @Option(names = "--keep", description = "Leave znodes that exist with different content, and create the others.")
         private boolean isKept;
 
-        @Option(names = "--replace", description = "Overwrite znodes that exist with another content.")
+        @Option(names = "--replace", description = "Overwrite znodes that exist with different content.")
         private boolean isReplaced;
     }
 
@@ -64,13 +64,13 @@ final class RestoreOptions {
         }
         ExistingPolicy policy = policy();
         if (isDryRun) {
-            print(out, "%,d znodes to create, %,d exist unchanged, %,d exist with another content", survey);
-            survey.examples().forEach(path -> out.println("another content: " + path));
+            print(out, "%,d znodes to create, %,d exist unchanged, %,d exist with different content", survey);
+            survey.examples().forEach(path -> out.println("different content: " + path));
         }
         if (survey.different() > 0 && policy == ExistingPolicy.REFUSE) {
             throw new IOException(String.format(
                     Locale.ROOT,
-                    "nothing was changed, because %,d znodes exist with another content, such as %s; --keep leaves"
+                    "nothing was changed, because %,d znodes exist with different content, such as %s; --keep leaves"
                             + " them, --replace overwrites them",
                     survey.different(),
                     survey.examples().get(0)));
@@ -81,7 +81,7 @@ final class RestoreOptions {
             return survey.missing() > 0;
         }
         String last = policy == ExistingPolicy.REPLACE ? "overwriting %,d" : "keeping %,d";
-        print(out, "Creating %,d znodes; %,d exist unchanged; " + last + " with another content", survey);
+        print(out, "Creating %,d znodes; %,d exist unchanged; " + last + " with different content", survey);
         SubtreeRestore restore = new SubtreeRestore(client, selection, policy, survey, reports(survey, out));
         long placed;
         try {
@@ -98,7 +98,7 @@ final class RestoreOptions {
         }
         Verdict verdict = checks.verdict();
         if (!verdict.isGood()) {
-            throw new IOException(selection.top() + " is not restored as a whole: " + verdict.reason());
+            throw new IOException(selection.top() + " is only partly restored: " + verdict.reason());
         }
         out.println(selection.top() + " is restored");
         return false;

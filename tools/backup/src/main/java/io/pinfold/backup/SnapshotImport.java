@@ -107,7 +107,7 @@ final class SnapshotImport {
         if (different > 0 || others > 0) {
             throw conflict(String.format(
                     Locale.ROOT,
-                    "the ensemble has %,d znodes with another content, and %,d that are not in the snapshot; start all members"
+                    "the ensemble has %,d znodes with different content, and %,d that are not in the snapshot; start all members"
                             + " with empty directories, or add existing=keep or existing=replace, which delete no znodes",
                     different,
                     others));

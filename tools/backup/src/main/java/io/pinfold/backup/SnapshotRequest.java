@@ -172,7 +172,7 @@ final class SnapshotRequest {
         } catch (PinfoldException e) {
             client.close();
             throw new CommandFailure(
-                    HttpResponseStatus.SERVICE_UNAVAILABLE, "this member serves no clients now; /readyz says why");
+                    HttpResponseStatus.SERVICE_UNAVAILABLE, "this member is not serving clients; /readyz says why");
         }
     }
 }

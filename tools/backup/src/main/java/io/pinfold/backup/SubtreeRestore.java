@@ -164,7 +164,7 @@ final class SubtreeRestore {
 
     static IOException givesOldTokens(long zxid, BackupHeader header) {
         return new IOException(String.format(
-                "nothing was restored: this ensemble is at zxid 0x%x, before 0x%x of the backup, so locks would give out"
+                "nothing was restored: this ensemble is at zxid 0x%x, before 0x%x of the backup, so locks would issue"
                         + " old fencing tokens again; restart its leader, whose zxids depend on the time of its election. If that"
                         + " does not help, correct the clocks of the servers, and start them with empty directories",
                 zxid, header.zxid()));

@@ -23,15 +23,15 @@ import picocli.CommandLine.Spec;
 /** {@code pinfold undo}: from the log of a server back into its ensemble. Confined to the thread that runs it. */
 @Command(
         name = "undo",
-        description = "Brings back a znode that was deleted, with all that was deleted below it.",
+        description = "Restores a deleted znode, together with everything that was deleted below it.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         footer = {
             "",
-            "It reads the log of a member. If it breaks off, run it again: it continues.",
+            "It reads the log of a member. If it is interrupted, run it again: it continues.",
             "",
-            "It brings back what the same session deleted below PATH without doing anything else or pausing"
-                    + " for a minute. If more was deleted before, it names the state for --at that has that, too."
+            "It restores what the same session deleted below PATH without doing anything else or pausing"
+                    + " for a minute. If more was deleted before, it prints the value of --at that restores that too."
                     + " Existing znodes and sequence numbers are treated as by pinfold restore."
         })
 final class UndoCommand implements Callable<Integer> {
@@ -79,7 +79,7 @@ final class UndoCommand implements Callable<Integer> {
                             ? extract(storage, selection, file)
                             : extract(wanted, storage, selection, file));
             if (found.isEmpty()) {
-                throw new IOException("the state of --at has not come yet");
+                throw new IOException("the time or zxid of --at is in the future");
             }
             out.println(found);
             options.restore(file, selection, connector, client, out, checks);
@@ -110,7 +110,7 @@ final class UndoCommand implements Callable<Integer> {
         if (!deletion.isWhole()) {
             throw new IOException(String.format(
                     "nothing was changed, because the log in %s may not go back to the beginning of this deletion; use a"
-                            + " member whose log does, or a backup. --at 0x%x brings back what this log has",
+                            + " member whose log does, or a backup. --at 0x%x restores what this log contains",
                     data.location(), deletion.firstZxid()));
         }
         PastState.write(storage, selection, deletion.lastZxid(), deletion, file);

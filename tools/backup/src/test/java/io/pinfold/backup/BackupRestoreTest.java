@@ -211,13 +211,13 @@ class BackupRestoreTest extends BackupScene {
         byte[] changed = good.clone();
         changed[good.length / 2]++;
         assertRefused(changed, "is damaged");
-        assertRefused(Arrays.copyOf(good, good.length - 17), "has lost its end");
+        assertRefused(Arrays.copyOf(good, good.length - 17), "is truncated");
         assertRefused(Arrays.copyOf(good, good.length + 1), "is damaged");
         byte[] later = good.clone();
         later[11] = 2;
         assertRefused(later, "has the format 2");
-        assertRefused("something else entirely".getBytes(UTF_8), "is no backup");
-        assertRefused(new byte[0], "is no backup");
+        assertRefused("something else entirely".getBytes(UTF_8), "is not a Pinfold backup");
+        assertRefused(new byte[0], "is not a Pinfold backup");
         assertTrue(client.exists("/app").isEmpty());
 
         Files.write(file(), good);

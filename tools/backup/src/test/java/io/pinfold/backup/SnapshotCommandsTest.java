@@ -155,7 +155,7 @@ class SnapshotCommandsTest extends BackupScene {
             paths.forEach(path -> assertEquals(onlyAda, reader.getAcl(path), path));
 
             reader.setAcl("/zookeeper/quota", Acl.OPEN);
-            assertAnswer(409, "1 znodes with another content", restore(empty, "", snapshot));
+            assertAnswer(409, "1 znodes with different content", restore(empty, "", snapshot));
             assertAnswer(200, "restore", restore(empty, "?existing=replace", snapshot));
             assertEquals(onlyAda, reader.getAcl("/zookeeper/quota"));
         }
@@ -190,9 +190,9 @@ class SnapshotCommandsTest extends BackupScene {
         client.delete("/lost");
         client.create("/newer", null);
 
-        assertAnswer(409, "0 znodes with another content, and 1 that are not", restore(server, "", snapshot));
+        assertAnswer(409, "0 znodes with different content, and 1 that are not", restore(server, "", snapshot));
         client.set("/app", "new".getBytes(UTF_8));
-        assertAnswer(409, "1 znodes with another content", restore(server, "", snapshot));
+        assertAnswer(409, "1 znodes with different content", restore(server, "", snapshot));
         assertAnswer(400, "refuse, keep, replace", restore(server, "?existing=drop", snapshot));
         assertFalse(client.exists("/lost").isPresent());
 
@@ -213,7 +213,7 @@ class SnapshotCommandsTest extends BackupScene {
         byte[] snapshot = snapshot(server);
         client.set(limits, "count=99,bytes=-1".getBytes(UTF_8));
 
-        assertAnswer(409, "1 znodes with another content", restore(server, "", snapshot));
+        assertAnswer(409, "1 znodes with different content", restore(server, "", snapshot));
         assertAnswer(200, "restore", restore(server, "?existing=replace", snapshot));
         assertEquals("count=3,bytes=-1", new String(client.get(limits).data(), UTF_8));
     }

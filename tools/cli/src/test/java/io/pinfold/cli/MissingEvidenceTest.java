@@ -197,7 +197,7 @@ class MissingEvidenceTest {
 
             EMPTY_DIRECTORY
             1    | is not a Pinfold data directory    | backup, history, undo, export
-            1    | is no backup of Pinfold            | backup --verify, restore --dry-run
+            1    | is not a Pinfold backup            | backup --verify, restore --dry-run
             1    | neither a snapshot nor a log       | import
             1    | has not taken over from ZooKeeper  | move verify
             -    | reads no directory                 | status, status HOST:PORT, why, ls, get, stat, tree, find, watch, bench, lock, elect, move status, move check, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
