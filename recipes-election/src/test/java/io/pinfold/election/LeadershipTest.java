@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -75,6 +76,20 @@ class LeadershipTest extends ElectionScene {
         network.loseRequest(SET_DATA, 1);
         leadership.proclaim("three");
         assertEquals(3, other.get(leadership.path()).version());
+    }
+
+    @Test
+    void leaderThatIsDeposedWhileItsRequestIsLostGetsLeaseLost() throws Exception {
+        Leadership leadership = candidate(client, "a").build().campaign();
+        network.stallReplies(); // so that the leader does not hear of the deletion
+        other.delete(leadership.path());
+        CompletableFuture<Void> lost = network.loseRequest(SET_DATA, 1);
+        CompletableFuture<Void> late = leadership.proclaimAsync("late");
+        get(lost);
+        network.restore();
+
+        ExecutionException failed = assertThrows(ExecutionException.class, () -> late.get(60, TimeUnit.SECONDS));
+        assertEquals(LeaseLostException.class, failed.getCause().getClass());
     }
 
     @Test
