@@ -81,11 +81,11 @@ class LeadershipTest extends ElectionScene {
     @Test
     void leaderThatIsDeposedWhileItsRequestIsLostGetsLeaseLost() throws Exception {
         Leadership leadership = candidate(client, "a").build().campaign();
-        network.stallReplies(); // so that the leader does not hear of the deletion
-        other.delete(leadership.path());
+        network.refuse(true);
         CompletableFuture<Void> lost = network.loseRequest(SET_DATA, 1);
         CompletableFuture<Void> late = leadership.proclaimAsync("late");
         get(lost);
+        other.delete(leadership.path());
         network.restore();
 
         ExecutionException failed = assertThrows(ExecutionException.class, () -> late.get(60, TimeUnit.SECONDS));
