@@ -108,7 +108,7 @@ class PagesBrowserTest {
             quoteCharacter = '"',
             value = {
                 "everything | locks    | \"\" | No lock, semaphore or election is in use.",
-                "everything | queues   | \"\" | There is no work queue.",
+                "everything | queues   | \"\" | There are no work queues.",
                 "everything | tree     | \"\" | 1 child",
                 "everything | sessions | \"\" | 0 sessions",
                 "everything | changes  | \"\" | Nothing has changed here since then.",
@@ -119,7 +119,7 @@ class PagesBrowserTest {
                 "permission | sessions | \"\" | 1 session",
                 "permission | ensemble | \"\" | 1 of 1 member up",
                 "a member   | locks    | \"\" | No lock, semaphore or election is in use.",
-                "a member   | queues   | \"\" | There is no work queue.",
+                "a member   | queues   | \"\" | There are no work queues.",
                 "a member   | tree     | \"\" | known",
                 "a member   | sessions | \"\" | session",
                 "a member   | changes  | \"\" | Nothing has changed here since then.",

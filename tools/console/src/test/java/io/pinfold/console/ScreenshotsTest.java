@@ -47,9 +47,9 @@ class ScreenshotsTest {
                 PinfoldServer first = start(1, members);
                 PinfoldServer second = start(2, members);
                 PinfoldServer third = start(3, members);
-                PinfoldClient billing = PinfoldClient.connect(second.connectString());
-                PinfoldClient shipping = PinfoldClient.connect(first.connectString());
-                WorkQueue<String> mail = WorkQueue.at(shipping, "/queues/mail", Codec.TEXT);
+                PinfoldClient billing = PinfoldClient.connect(first.connectString());
+                PinfoldClient shipping = PinfoldClient.connect(second.connectString());
+                WorkQueue<String> mail = WorkQueue.at(billing, "/queues/mail", Codec.TEXT);
                 WorkQueue<String> thumbnails = WorkQueue.at(shipping, "/queues/thumbnails", Codec.TEXT)) {
             assertTrue(third.awaitServing(Duration.ofMinutes(1)));
             String console = "http://localhost:" + first.adminAddress().getPort() + "/console/#/";
@@ -62,7 +62,7 @@ class ScreenshotsTest {
             await().atMost(Duration.ofMinutes(10))
                     .pollInterval(Duration.ofSeconds(1))
                     .until(() -> minutesRecorded(browser)
-                            >= Double.parseDouble(System.getProperty(DIRECTORY + ".minutes", "4.5")));
+                            >= Double.parseDouble(System.getProperty(DIRECTORY + ".minutes", "4.6")));
             shoot(browser, console + "overview", "Healthy", "overview");
 
             deadlock(billing, shipping);
@@ -78,7 +78,7 @@ class ScreenshotsTest {
             browser.evaluate("location.reload()");
             shoot(browser, console + "queues?path=/queues/mail", "backlog", "queues");
             shoot(browser, console + "locks", "long wait", "locks");
-            shoot(browser, console + "overview", "Alarm raised: queue-backlog", "alarms");
+            shoot(browser, console + "overview", "Alarm raised: deadlock", "alarms");
             shoot(browser, console + "ensemble", "follower", "ensemble");
         } finally {
             workload.shutdownNow();
@@ -95,8 +95,8 @@ class ScreenshotsTest {
                 admin.serverPort=0
                 pinfold.jmx=false
                 pinfold.console=write
-                pinfold.electionTimeout=5000
-                pinfold.alarmDelaySeconds=5
+                pinfold.electionTimeout=2000
+                pinfold.alarmDelaySeconds=40
                 pinfold.alarmWaitSeconds=10
                 dataDir=""" + data)));
     }

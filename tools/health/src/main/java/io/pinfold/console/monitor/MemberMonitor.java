@@ -217,7 +217,7 @@ final class MemberMonitor implements MonitorProvider.Monitor {
             }
         }
         underWay = null;
-        return survey.result();
+        return survey.isAbandoned() ? null : survey.result();
     }
 
     private <T> T ask(BiFunction<EngineView, Long, T> question)

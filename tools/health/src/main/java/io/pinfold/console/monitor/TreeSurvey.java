@@ -83,6 +83,7 @@ final class TreeSurvey implements TreeWalk.Visitor, Scan {
     private final Map<AlarmKind, Set<String>> tokens = new EnumMap<>(AlarmKind.class);
     private final Set<String> unchecked = new LinkedHashSet<>();
     private int stalledHolders;
+    private boolean isAbandoned;
     private boolean hasIgnoredFullQuota;
     private @Nullable Znode root;
     private @Nullable RecipeScan reading;
@@ -113,12 +114,14 @@ final class TreeSurvey implements TreeWalk.Visitor, Scan {
         nowMillis = leaderMillis;
         nowNanos = engineNanos;
         Znode now = view.znode(ZnodePath.ROOT);
-        if (root != null && !root.equals(now)) {
-            unchecked.add("Locks, queues and quotas are checked again, because a snapshot replaced the tree.");
-            return false;
-        }
+        isAbandoned = root != null && !root.equals(now);
         root = now;
-        return slice(view);
+        return !isAbandoned && slice(view);
+    }
+
+    /** {@return whether it has no result, because a snapshot replaced the tree} */
+    boolean isAbandoned() {
+        return isAbandoned;
     }
 
     @Override
