@@ -5,7 +5,6 @@ import io.pinfold.server.tree.Limit;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Counts and logs the rejections at each {@link Limit}, and finds the data limit of the ensemble. Confined to the node loop. */
@@ -13,7 +12,7 @@ public final class Limits {
     /** The data limit of a member that has none, such as one of an earlier version. */
     public static final long UNLIMITED = Long.MAX_VALUE;
 
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long LOG_INTERVAL_NANOS = 10_000_000_000L;
 
     private final Effects effects;
     private final Map<Limit, Rejections> rejections = new EnumMap<>(Limit.class);

@@ -38,6 +38,8 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     /** A connection with at most this many may use a reserve above the limit, so that its locks and queues keep working. */
     private static final int FEW_WATCHES = 64;
 
+    private static final int MAX_RESERVED_PATH = 1000;
+
     private static final int PERSISTENT = 0;
     private static final int PERSISTENT_RECURSIVE = 1;
 
@@ -79,7 +81,9 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
         if (!index.isBeyond(limit, paths)) {
             return false;
         }
-        long allowed = (long) limit + (index.sizeOf(connection) + paths.size() <= FEW_WATCHES ? limit / 16 : 0);
+        boolean isModest = index.sizeOf(connection) + paths.size() <= FEW_WATCHES
+                && paths.stream().allMatch(path -> path.length() <= MAX_RESERVED_PATH);
+        long allowed = (long) limit + (isModest ? limit / 16 : 0);
         boolean beyond = index.isBeyond(allowed, paths);
         while (beyond && index.isSweeping()) {
             index.sweep(SWEPT_AT_ONCE);

@@ -30,7 +30,8 @@ class FailedRequestTest {
     private static DataTree treeWithFailingZnode() {
         DataTree tree = new DataTree();
         Acl bug = mock(Acl.class);
-        when(bug.scheme()).thenThrow(new IllegalStateException("a bug"));
+        when(bug.scheme()).thenReturn("digest");
+        when(bug.id()).thenReturn("user:hash");
         when(bug.permissions()).thenReturn(Acl.ALL);
         List<Acl> failing = List.of(bug);
         for (Txn.Create create : List.of(
@@ -38,6 +39,7 @@ class FailedRequestTest {
                 new Txn.Create("/sound", new byte[0], Acl.OPEN, NodeKind.PERSISTENT, 2, 0))) {
             tree.apply(new Txn(tree.lastZxid() + 1, 0, 0, 0, create), TreeListener.NONE);
         }
+        when(bug.scheme()).thenThrow(new IllegalStateException("a bug"));
         return tree;
     }
 
