@@ -165,7 +165,7 @@ class BrowserTest {
 
             browser.await("document.querySelector('section td')?.textContent === 'Waiting'");
             browser.await(
-                    "document.querySelector('section .alarm')?.textContent.includes('no server of the ensemble leads')");
+                    "document.querySelector('section .alarm')?.textContent.includes('the ensemble has no leader')");
         }
     }
 
