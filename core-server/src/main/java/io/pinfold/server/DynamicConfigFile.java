@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,7 @@ final class DynamicConfigFile {
 
     private final Path file;
     private final int self;
+    private final ReentrantLock writing = new ReentrantLock();
     private volatile @Nullable ClusterMembership latest;
     private @Nullable ClusterMembership written;
 
@@ -44,7 +46,16 @@ final class DynamicConfigFile {
     }
 
     /** Replaces the file atomically, if it is outdated. Blocks. */
-    synchronized void write() {
+    void write() {
+        writing.lock();
+        try {
+            writeLatest();
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    private void writeLatest() {
         ClusterMembership membership = latest;
         if (membership == null || membership.equals(written)) {
             return;

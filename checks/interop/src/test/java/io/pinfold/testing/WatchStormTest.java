@@ -31,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 class WatchStormTest {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final Duration SESSION = Duration.ofSeconds(30);
-    private static final String SETTINGS = "4lw.commands.whitelist=mntr,srvr\nmaxCnxns=11000\npinfold.dataLimit=1048576\n";
+    private static final String SETTINGS =
+            "4lw.commands.whitelist=mntr,srvr\nmaxCnxns=11000\npinfold.dataLimit=1048576\n";
     private static final List<String> SMALL = List.of("-Xmx64m", "-XX:+ExitOnOutOfMemoryError");
     private static final int KINDS = 4;
     private static final int CLIENTS = 8500;

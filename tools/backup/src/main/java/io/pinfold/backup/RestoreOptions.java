@@ -30,7 +30,9 @@ final class RestoreOptions {
 
     /** Only one of them has a meaning. */
     private static final class Existing {
-        @Option(names = "--keep", description = "Leave znodes that exist with different content, and create the others.")
+        @Option(
+                names = "--keep",
+                description = "Leave znodes that exist with different content, and create the others.")
         private boolean isKept;
 
         @Option(names = "--replace", description = "Overwrite znodes that exist with different content.")
