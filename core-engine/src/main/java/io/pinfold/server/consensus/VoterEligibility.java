@@ -32,7 +32,7 @@ final class VoterEligibility {
         this.joined = recovered.joined();
         this.admitted = recovered.admitted()
                 || recovered.membershipLogged() && recovered.membership().incarnationOf(self) == ownIncarnation
-                || memberships.newlyNames(self, ownIncarnation);
+                || isNamed(); // a crash may have lost the record of the admission
     }
 
     /** {@return whether the directory belongs to a cluster} */
@@ -59,13 +59,15 @@ final class VoterEligibility {
      * @return whether it was admitted just now
      */
     boolean admit() {
-        boolean isNamed = memberships.committedIncarnation(self) == ownIncarnation
-                || memberships.newlyNames(self, ownIncarnation);
-        if (admitted || !joined || !isNamed) {
+        if (admitted || !joined || !isNamed()) {
             return false;
         }
         admitted = true;
         return true;
+    }
+
+    private boolean isNamed() {
+        return memberships.committedIncarnation(self) == ownIncarnation || memberships.newlyNames(self, ownIncarnation);
     }
 
     /** The directory belongs to a cluster now, perhaps as one of those that were there in the beginning. */
