@@ -84,7 +84,7 @@ class MemberDiskTest {
 
         client.create(path, new byte[0]);
 
-        assertStopped(follower, "force", "Input/output error");
+        assertStopped(follower, "sync", "Input/output error");
         assertEquals(leader, ensemble.awaitLeader(SOON));
         comesBack(follower);
     }
@@ -96,7 +96,7 @@ class MemberDiskTest {
 
         client.create(path, new byte[0]);
 
-        assertStopped(leader, "force", "Input/output error");
+        assertStopped(leader, "sync", "Input/output error");
         client.create(path + "-after", new byte[0]);
         assertNotEquals(leader, ensemble.awaitLeader(SOON));
         comesBack(leader);
