@@ -166,6 +166,11 @@ public final class EngineView {
         return options.policy().authorizer();
     }
 
+    /** {@return whether hard quotas reject writes} */
+    public boolean enforcesQuotas() {
+        return options.policy().quotasEnforced();
+    }
+
     /**
      * Expires a session.
      *

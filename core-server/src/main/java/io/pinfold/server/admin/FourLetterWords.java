@@ -115,6 +115,7 @@ public record FourLetterWords(MemberInfo info, AdminHttpServer.Member member) {
                 + "\nHeap limit MB: " + (runtime.maxMemory() >> 20)
                 + (request.info().dataDir() == null ? "" : "\nDisk free MB: " + (free < 0 ? "unknown" : free >> 20))
                 + "\nData free: " + (request.view().dataLimit() - request.view().dataSize())
+                + "\nQuotas enforced: " + request.view().enforcesQuotas()
                 + "\nSessions: " + request.view().sessions().size()
                 + "\nEnsemble: " + request.view().ensemble()
                 + "\nMember: " + request.info().memberId()

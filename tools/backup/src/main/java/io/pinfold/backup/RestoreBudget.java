@@ -14,10 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Adds up what a restore needs, and compares its peak with the hard quotas and the ensemble's data limit. Confined to one thread. */
 final class RestoreBudget {
@@ -29,6 +29,9 @@ final class RestoreBudget {
     private final Map<String, Quota> quotas = new TreeMap<>();
 
     private final Amount growth;
+    private final @Nullable Boolean enforcesQuotas;
+    private final List<String> unchecked = new ArrayList<>();
+    private boolean seesAllQuotas = true;
 
     private record Quota(Amount znodes, Amount bytes) {}
 
@@ -64,11 +67,20 @@ final class RestoreBudget {
         }
     }
 
-    /** @param freeBytes how much the data may grow; empty if the servers have no data limit or do not tell it */
-    RestoreBudget(PinfoldClient client, OptionalLong freeBytes) {
+    /**
+     * @param freeBytes how much the data may grow; null if the servers do not report it
+     * @param enforcesQuotas null if the servers do not report it
+     */
+    RestoreBudget(PinfoldClient client, @Nullable Long freeBytes, @Nullable Boolean enforcesQuotas) {
         this.client = client;
-        this.growth = new Amount("bytes", freeBytes.isPresent() ? Math.max(0, freeBytes.getAsLong()) : -1, 0);
-        findQuotas("");
+        this.growth = new Amount("bytes", freeBytes == null ? -1 : Math.max(0, freeBytes), 0);
+        this.enforcesQuotas = enforcesQuotas;
+        if (freeBytes == null) {
+            unchecked.add("the data limit, because the servers have none or do not answer the four-letter word load");
+        }
+        if (!Boolean.FALSE.equals(enforcesQuotas)) {
+            findQuotas("");
+        }
     }
 
     private void findQuotas(String subtree) {
@@ -87,9 +99,21 @@ final class RestoreBudget {
             names.stream()
                     .filter(name -> !name.equals(SystemZnodes.LIMITS) && !name.equals(SystemZnodes.STATS))
                     .forEach(name -> findQuotas(subtree + "/" + name));
-        } catch (NoNodeException | NoAuthException e) {
-            // The quota was just deleted, or this client may not read it. If it stops the restore, the restore says so.
+        } catch (NoNodeException e) {
+            // The quota was deleted a moment ago.
+        } catch (NoAuthException e) {
+            seesAllQuotas = false;
+            unchecked.add("the quotas in " + directory + ", because this login may not read them");
         }
+    }
+
+    boolean seesAllQuotas() {
+        return seesAllQuotas;
+    }
+
+    /** {@return the limits that could stop the restore although nothing was found, each with the reason} */
+    List<String> unchecked() {
+        return unchecked;
     }
 
     private String text(String path) {
@@ -142,34 +166,42 @@ final class RestoreBudget {
         }
     }
 
-    /** Servers enforce quotas only with {@code enforceQuota=true}, which a client can find out only by exceeding one. */
     private void requireUnenforced(String subtree, Amount amount, long znodes, long bytes) throws IOException {
-        String prefix = ZnodePath.child(subtree, SequenceCounter.COUNTED);
-        long bytesPerZnode = prefix.getBytes(UTF_8).length + 64L;
-        String condition = ", if the servers enforce quotas";
-        if (bytes <= MAX_TRIAL_BYTES && znodes <= (MAX_TRIAL_BYTES - bytes) / bytesPerZnode) {
-            List<Op> ops = new ArrayList<>();
-            if (client.exists(subtree).isEmpty()) {
-                ops.add(Op.create(subtree, new byte[0]));
-            }
-            for (int i = 0; i < znodes; i++) {
-                ops.add(Op.create(prefix + i, new byte[(int) bytes]));
-            }
-            try {
-                TrialTransaction.run(client, ops);
-                return;
-            } catch (TransactionFailedException e) {
-                condition = e.code() == ErrorCode.QUOTA_EXCEEDED ? "" : condition;
-            }
-        }
-        throw new IOException(String.format(
+        String excess = String.format(
                 Locale.ROOT,
-                "nothing was changed, because %s would need %,d %s and its hard quota allows %,d%s; raise the limit with"
-                        + " setquota, or delete what is not needed",
+                "%s would need %,d %s and its hard quota allows %,d",
                 subtree,
                 amount.peak,
                 amount.unit,
-                amount.limit,
-                condition));
+                amount.limit);
+        Boolean isEnforced = enforcesQuotas != null ? enforcesQuotas : tryToExceed(subtree, znodes, bytes);
+        if (isEnforced == null) {
+            unchecked.add("whether the servers enforce quotas; " + excess);
+        } else if (isEnforced) {
+            throw new IOException("nothing was changed, because " + excess
+                    + "; raise the limit with setquota, or delete what is not needed");
+        }
+    }
+
+    /** {@return whether the servers would reject so much growth because of a quota; null if no trial can show that} */
+    private @Nullable Boolean tryToExceed(String subtree, long znodes, long bytes) {
+        String prefix = ZnodePath.child(subtree, SequenceCounter.COUNTED);
+        long bytesPerZnode = prefix.getBytes(UTF_8).length + 64L;
+        if (bytes > MAX_TRIAL_BYTES || znodes > (MAX_TRIAL_BYTES - bytes) / bytesPerZnode) {
+            return null;
+        }
+        List<Op> ops = new ArrayList<>();
+        if (client.exists(subtree).isEmpty()) {
+            ops.add(Op.create(subtree, new byte[0]));
+        }
+        for (int i = 0; i < znodes; i++) {
+            ops.add(Op.create(prefix + i, new byte[(int) bytes]));
+        }
+        try {
+            TrialTransaction.run(client, ops);
+            return false;
+        } catch (TransactionFailedException e) {
+            return e.code() == ErrorCode.QUOTA_EXCEEDED ? Boolean.TRUE : null;
+        }
     }
 }

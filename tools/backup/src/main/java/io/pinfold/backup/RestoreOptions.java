@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.OptionalLong;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
@@ -77,8 +77,9 @@ final class RestoreOptions {
                     survey.different(),
                     survey.examples().get(0)));
         }
-        new RestoreRehearsal(client, selection, policy, survey, new RestoreBudget(client, freeBytes(connector)))
-                .run(file);
+        RestoreBudget budget = budget(connector, client);
+        new RestoreRehearsal(client, selection, policy, survey, budget).run(file);
+        budget.unchecked().forEach(limit -> out.println("not checked in advance: " + limit));
         if (isDryRun) {
             return survey.missing() > 0;
         }
@@ -106,9 +107,12 @@ final class RestoreOptions {
         return false;
     }
 
-    private static OptionalLong freeBytes(Connector connector) {
-        String free = EnsembleStatus.firstAnswer(connector).get("Data free");
-        return free == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(free));
+    private static RestoreBudget budget(Connector connector, PinfoldClient client) {
+        Map<String, String> facts = EnsembleStatus.firstAnswer(connector);
+        String free = facts.get("Data free");
+        String enforced = facts.get("Quotas enforced");
+        return new RestoreBudget(
+                client, free == null ? null : Long.valueOf(free), enforced == null ? null : Boolean.valueOf(enforced));
     }
 
     private static void print(PrintWriter out, String format, RestoreSurvey survey) {

@@ -177,7 +177,8 @@ final class RestoreRehearsal {
                 throw SubtreeRestore.lacksTimeToLive(e);
             }
             // The restore itself handles what other clients change meanwhile, and the budget handles quotas.
-            if (!SubtreeRestore.RACES.contains(e.code()) && e.code() != ErrorCode.QUOTA_EXCEEDED) {
+            boolean isBudgeted = e.code() == ErrorCode.QUOTA_EXCEEDED && budget.seesAllQuotas();
+            if (!SubtreeRestore.RACES.contains(e.code()) && !isBudgeted) {
                 throw TrialTransaction.rejection("nothing was changed, because the servers would reject", e);
             }
         }

@@ -7,6 +7,7 @@ import io.pinfold.PinfoldException;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.server.tree.ZnodeState;
@@ -16,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Creates the znodes and quotas of a snapshot in the ensemble of the member in whose process it runs. Confined to one thread. */
 final class SnapshotImport {
@@ -55,8 +55,8 @@ final class SnapshotImport {
         if (policy != ExistingPolicy.KEEP) {
             requireSameKinds();
         }
-        RestoreBudget budget =
-                new RestoreBudget(client, member.ask(view -> OptionalLong.of(view.dataLimit() - view.dataSize())));
+        RestoreBudget budget = new RestoreBudget(
+                client, member.ask(view -> view.dataLimit() - view.dataSize()), member.ask(EngineView::enforcesQuotas));
         new RestoreRehearsal(client, ALL, policy, survey, budget).run(backup);
         system.protect();
         SubtreeRestore restore = new SubtreeRestore(client, ALL, policy, survey, done -> {});

@@ -37,7 +37,9 @@ final class TrialTransaction {
     /** {@return the same failure, described by its znode and reason; which transaction failed means nothing to an operator} */
     static TransactionFailedException rejection(String beginning, TransactionFailedException e) {
         String path = e.path().orElse(null);
-        String reason = String.valueOf(e.getMessage()).replaceFirst("^The transaction .*? failed: ", "");
+        String reason = String.valueOf(e.getMessage())
+                .replaceFirst("^The transaction .*? failed: ", "")
+                .replace("; nothing was changed", "");
         return new TransactionFailedException(e.failedOp(), e.codes(), path, beginning + " " + path + ": " + reason);
     }
 }

@@ -1,6 +1,7 @@
 package io.pinfold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -97,8 +98,33 @@ class RestoreObstaclesTest extends BackupScene {
     }
 
     @Test
+    void quotaThatTheClientMayNotReadIsReportedAsUnchecked() {
+        backUpAndLoseData();
+        setQuota("count=-1,bytes=-1=;countHardLimit=1502");
+        client.setAcl("/zookeeper/quota/app", List.of(new Acl(Acl.ALL, "digest", "ada:hash")));
+
+        Run dry = run("restore", file().toString(), "--dry-run");
+
+        assertTrue(dry.out().contains("not checked in advance: the quotas in /zookeeper/quota/app"), dry.out());
+    }
+
+    @Test
+    void trialShowsThatAQuotaIsEnforcedIfTheServerDoesNotSaySo() {
+        setQuota("count=-1,bytes=-1=;countHardLimit=1600;byteHardLimit=2000000");
+        RestoreBudget small = new RestoreBudget(client, null, null);
+        small.add("/app/new", 100, 0, 0);
+        RestoreBudget large = new RestoreBudget(client, null, null);
+        large.add("/app/new", 1, 3_000_000, 0);
+
+        assertThrows(IOException.class, small::requireRoom);
+        assertDoesNotThrow(large::requireRoom);
+        assertTrue(large.unchecked().toString().contains("whether the servers enforce quotas"));
+    }
+
+    @Test
     void dataLimit() throws IOException {
-        client.set("/app/0", new byte[900_000]);
+        client.set("/app/0", new byte[450_000]);
+        client.set("/app/1", new byte[450_000]);
         backUpAndLoseData();
         int port = server.clientPort();
         server.close();
