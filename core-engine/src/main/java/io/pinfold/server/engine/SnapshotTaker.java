@@ -41,6 +41,7 @@ final class SnapshotTaker {
     private long appliedBytes;
     private long fewestLogBytes = FEWEST_LOG_BYTES;
     private int underWay;
+    private long sizeAtStart;
 
     SnapshotTaker(DataTree tree, Effects effects, int every, BooleanSupplier durable) {
         this.durable = durable;
@@ -66,14 +67,21 @@ final class SnapshotTaker {
     }
 
     /** Continues the current snapshot, or begins one that is due. */
-    void turn() {
+    void turn(long dataLimit) {
+        if (capture != null
+                && tree.dataSize() + capture.backlogBytes() - dataLimit / 8 > Math.max(dataLimit, sizeAtStart)) {
+            abandon(); // clients overwrite faster than the disk writes, and the heap cannot hold both states
+            wanted = true;
+        }
         if (capture == null) {
             if (committing || !isDue() || !durable.getAsBoolean()) {
                 return;
             }
             begin();
         }
-        step();
+        do {
+            step();
+        } while (capture != null && capture.backlogBytes() > 0 && underWay < BLOCKS_UNDER_WAY);
     }
 
     private boolean isDue() {
@@ -100,11 +108,12 @@ final class SnapshotTaker {
         applied = 0;
         appliedBytes = 0;
         wanted = false;
+        sizeAtStart = tree.dataSize();
         effects.beginSnapshot(tree.lastZxid());
         capture = tree.beginCapture();
     }
 
-    /** Abandons the current snapshot, because another state replaced the tree. */
+    /** Abandons the current snapshot, for example because another state replaced the tree. */
     void abandon() {
         if (capture != null) {
             capture.abort();

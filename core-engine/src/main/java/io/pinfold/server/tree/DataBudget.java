@@ -8,7 +8,7 @@ import java.util.List;
  *
  * <p>Above the limit lies a reserve of one sixteenth of it, for the small writes that locks, elections and the consumers of queues
  * need. A client that floods the server with ephemeral znodes or containers must not exhaust it. So such a write may use only half of
- * the reserve, another quarter if the znode has few siblings, and another quarter if its session owns few ephemeral znodes.
+ * the reserve, another quarter if the znode has few siblings, and another quarter if it is ephemeral and its session owns few.
  */
 final class DataBudget {
     private static final int MAX_RESERVED_WRITE_BYTES = 8 * 1024;
@@ -55,8 +55,9 @@ final class DataBudget {
         boolean writesOther = false;
         boolean holdsLease = false;
         for (Txn.Body op : ops) {
-            if (op instanceof Txn.Create create
-                    && (create.kind() == NodeKind.EPHEMERAL || create.kind() == NodeKind.CONTAINER)) {
+            if (op instanceof Txn.Create create && create.kind() == NodeKind.CONTAINER) {
+                quarters = Math.min(quarters, quartersAt(create.path())); // containers have no owner to count them for
+            } else if (op instanceof Txn.Create create && create.kind() == NodeKind.EPHEMERAL) {
                 quarters = Math.min(quarters, quartersFor(create.path(), sessionId));
             } else if (op instanceof Txn.SetData set && isSmallEphemeral(set.path())) {
                 quarters = Math.min(quarters, quartersFor(set.path(), sessionId));
@@ -75,10 +76,14 @@ final class DataBudget {
     }
 
     private int quartersFor(String path, long sessionId) {
-        NodeView parent = pending.view(ZnodePath.parent(path));
         int owned = tree.sessions().ephemeralCount(sessionId)
                 + pending.sessions().pendingEphemerals(sessionId).size();
-        return 2 + (parent != null && parent.childCount() <= FEW ? 1 : 0) + (owned <= FEW ? 1 : 0);
+        return quartersAt(path) + (owned <= FEW ? 1 : 0);
+    }
+
+    private int quartersAt(String path) {
+        NodeView parent = pending.view(ZnodePath.parent(path));
+        return parent != null && parent.childCount() <= FEW ? 3 : 2;
     }
 
     private boolean isSmallEphemeral(String path) {

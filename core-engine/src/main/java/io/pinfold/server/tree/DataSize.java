@@ -17,7 +17,14 @@ public final class DataSize {
 
     private static final int ACL_ENTRY = 128;
 
+    /** G1 gives an array of half a region or more whole regions of its own, and its smallest regions have 1 MiB. */
+    private static final int HUMONGOUS = 500_000;
+
     private DataSize() {}
+
+    static long ofData(int length) {
+        return length < HUMONGOUS ? length : 2L * length;
+    }
 
     static long of(String path, NodeView node) {
         return of(path, node.dataLength(), node.acl(), node.kind());
@@ -25,7 +32,7 @@ public final class DataSize {
 
     /** {@return the size of a znode without its children} */
     public static long of(String path, int dataLength, List<Acl> acl, NodeKind kind) {
-        long size = (long) ZNODE + dataLength + of(acl);
+        long size = (long) ZNODE + ofData(dataLength) + of(acl);
         for (int i = path.length() - 1; i >= 0 && path.charAt(i) != '/'; i--) {
             char c = path.charAt(i);
             size += c < 0x80 ? 1 : c < 0x800 ? 2 : 3;

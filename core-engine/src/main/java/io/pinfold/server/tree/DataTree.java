@@ -295,6 +295,8 @@ public final class DataTree {
         int lengthBefore = node.dataLength();
         node.data(op.data());
         dataSize += node.dataLength() - lengthBefore;
+        overhead +=
+                DataSize.ofData(node.dataLength()) - DataSize.ofData(lengthBefore) - (node.dataLength() - lengthBefore);
         quotas.count(node, 0, node.dataLength() - lengthBefore, this);
         node.version = op.version();
         node.mzxid = txn.zxid();

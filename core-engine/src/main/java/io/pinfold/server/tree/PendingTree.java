@@ -178,7 +178,7 @@ final class PendingTree {
     void setData(String path, NodeView seen, int dataLength, int version) {
         PendingNode node = change(path, seen);
         quotas.note(path, 0, dataLength - node.dataLength);
-        growth += dataLength - node.dataLength;
+        growth += DataSize.ofData(dataLength) - DataSize.ofData(node.dataLength);
         node.dataLength = dataLength;
         node.version = version;
     }

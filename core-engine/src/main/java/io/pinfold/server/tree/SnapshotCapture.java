@@ -1,6 +1,7 @@
 package io.pinfold.server.tree;
 
 import io.pinfold.wire.JuteWriter;
+import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,10 @@ public final class SnapshotCapture {
     private final short generation;
     /** Records of znodes that changed since the last step; the next step writes them first. */
     private final JuteWriter early = new JuteWriter();
+    /** Older such records, in pieces, so that many changes at once are not copied into ever larger buffers. */
+    private final ArrayDeque<byte[]> backlog = new ArrayDeque<>();
 
+    private long backlogBytes;
     private final int sessionCount;
     private final int nodeCount;
     private int captured;
@@ -48,6 +52,11 @@ public final class SnapshotCapture {
         return zxid;
     }
 
+    /** {@return the memory that holds former states of changed znodes until further steps write them} */
+    public long backlogBytes() {
+        return backlogBytes;
+    }
+
     /**
      * Appends the next records.
      *
@@ -57,6 +66,12 @@ public final class SnapshotCapture {
     public boolean step(int maxNodes, JuteWriter out) {
         if (over) {
             throw new IllegalStateException("The capture is over");
+        }
+        byte[] piece = backlog.poll();
+        if (piece != null) {
+            backlogBytes -= piece.length;
+            out.writeRaw(piece, 0, piece.length);
+            return true;
         }
         out.writeRaw(early.array(), 0, early.size());
         early.reset();
@@ -87,10 +102,15 @@ public final class SnapshotCapture {
 
     void beforeChange(Znode node) {
         take(node, early);
+        if (early.size() >= STEP_BYTES) {
+            backlog.add(early.toByteArray());
+            backlogBytes += early.size();
+            early.reset();
+        }
     }
 
     void beforeDelete(Znode node) {
-        take(node, early);
+        beforeChange(node);
         if (node == next) {
             next = node.nextOutside();
         }

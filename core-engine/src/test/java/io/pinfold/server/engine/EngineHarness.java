@@ -35,6 +35,7 @@ final class EngineHarness extends InMemoryEffects {
     long nowMillis;
     long wallOffsetMillis;
     boolean answersCommits = true;
+    boolean answersBlocks = true;
     /** Whether a test makes requests fail in ways that no code expects. */
     boolean failuresExpected;
 
@@ -207,7 +208,9 @@ final class EngineHarness extends InMemoryEffects {
     @Override
     public void snapshotBlock(byte[] bytes) {
         snapshotBlocks.add(bytes);
-        engine.onSnapshotBlock();
+        if (answersBlocks) {
+            engine.onSnapshotBlock();
+        }
     }
 
     @Override
@@ -216,6 +219,11 @@ final class EngineHarness extends InMemoryEffects {
         if (answersCommits) {
             engine.onSnapshotDone();
         }
+    }
+
+    @Override
+    public void abandonSnapshot() {
+        snapshotCalls.add("abandon");
     }
 
     @Override

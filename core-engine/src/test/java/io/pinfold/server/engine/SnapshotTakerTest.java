@@ -147,6 +147,59 @@ class SnapshotTakerTest {
         assertNotNull(restored(harness).get("/large19"));
     }
 
+    @Test
+    void formerStatesWaitForASlowDiskInsteadOfPilingUpBehindIt() throws MalformedFrameException {
+        EngineHarness harness = snapshotOnAStalledDisk();
+        Client client = harness.session();
+        int handedOver = harness.snapshotBlocks.size();
+        for (int i = 0; i < 100; i++) {
+            client.send(new Request.Delete("/large" + i, -1));
+        }
+        harness.settle();
+        harness.answersBlocks = true;
+        harness.engine.onSnapshotBlock();
+        harness.answersBlocks = false;
+        harness.settle();
+        assertEquals(handedOver + 1, harness.snapshotBlocks.size());
+
+        harness.answersBlocks = true;
+        harness.engine.onSnapshotBlock();
+        harness.settle();
+
+        assertEquals(2, harness.snapshotCalls.size());
+        assertNotNull(restored(harness).get("/large99"));
+    }
+
+    @Test
+    void snapshotBeginsAgainIfTheHeapCannotHoldBothStates() {
+        EngineHarness harness = snapshotOnAStalledDisk();
+        Client client = harness.session();
+        for (int i = 0; i < 100; i++) {
+            client.send(new Request.SetData("/large" + i, new byte[100_000], -1));
+            harness.settle();
+        }
+
+        assertEquals("abandon", harness.snapshotCalls.get(1));
+        assertTrue(harness.snapshotCalls.get(2).startsWith("begin"));
+    }
+
+    /** {@return a member at its data limit, whose disk has stalled in the middle of a snapshot} */
+    private static EngineHarness snapshotOnAStalledDisk() {
+        EngineHarness harness = every(0);
+        Client client = harness.session();
+        for (int i = 0; i < 100; i++) {
+            client.send(new Request.Create(
+                    OpCode.CREATE, "/large" + i, new byte[100_000], Acl.OPEN, CreateMode.PERSISTENT.flag(), -1));
+            harness.settle();
+        }
+        harness.engine.limitData(harness.tree.dataSize(), zxid -> new DataTree());
+        harness.answersBlocks = false;
+        harness.engine.inspect().takeSnapshot();
+        harness.settle();
+        assertEquals(1, harness.snapshotCalls.size());
+        return harness;
+    }
+
     private static void write(EngineHarness harness, Client client, int from, int to) {
         for (int i = from; i < to; i++) {
             client.create("/n" + i);

@@ -112,7 +112,25 @@ class DataBudgetTest {
         fill();
         flood(i -> create("/data/" + i + "/child", 0, CreateMode.CONTAINER));
 
+        assertTrue(
+                write(create("/queue/lock-", 50, CreateMode.EPHEMERAL_SEQUENTIAL)), "containers leave room for locks");
+        flood(i -> {
+            session = openSession();
+            return create("/data/" + i + "/ephemeral", 0, CreateMode.EPHEMERAL);
+        });
+
         assertTrue(tree.dataSize() > LIMIT + RESERVE - 1000 && tree.dataSize() <= LIMIT + RESERVE);
+    }
+
+    @Test
+    void aValueThatTakesWholeRegionsOfTheHeapCountsTwice() {
+        long before = tree.dataSize();
+
+        assertFalse(write(create("/large", 530_000, CreateMode.PERSISTENT)));
+        assertTrue(write(new Request.SetData("/data", new byte[510_000], -1)));
+        assertEquals(before + 1_020_000, tree.dataSize());
+        assertTrue(write(new Request.SetData("/data", new byte[0], -1)));
+        assertEquals(before, tree.dataSize());
     }
 
     @Test
