@@ -43,10 +43,10 @@ class DiskFailureTest {
     @ParameterizedTest
     @ValueSource(strings = {"write log-", "force log-"})
     void nothingIsAcknowledgedAfterTheDiskFailed(String call) throws Exception {
+        String action = call.startsWith("write") ? "write" : "sync";
         assertStops(
                 () -> disk.fail(call),
-                "the log cannot be written: could not " + call.substring(0, 5) + " the log in " + dir
-                        + ": Input/output error");
+                "the log cannot be written: could not " + action + " the log in " + dir + ": Input/output error");
     }
 
     @ParameterizedTest

@@ -240,7 +240,7 @@ class MissingEvidenceTest {
             -    | follows no ensemble                | move status, move check
 
             CLOCK_AHEAD
-            1    | give out old fencing tokens again  | restore --dry-run
+            1    | issue old fencing tokens again     | restore --dry-run
             0    | healthy: one server                | status
             0    | nothing is wrong                   | why
             0    | last change:                       | backup
