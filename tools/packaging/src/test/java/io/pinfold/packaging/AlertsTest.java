@@ -52,8 +52,12 @@ class AlertsTest {
     private static final Duration ONE = Duration.ofMinutes(1);
 
     /** The states that also raise an alarm, or keep a member from checking. */
-    private static final Set<String> ALSO_ALARMS =
-            Set.of("PinfoldNotServing", "PinfoldMemberMissing", "PinfoldDiskNearlyFull", "PinfoldDiskSpaceUnknown");
+    private static final Set<String> ALSO_ALARMS = Set.of(
+            "PinfoldNotServing",
+            "PinfoldMemberMissing",
+            "PinfoldDiskNearlyFull",
+            "PinfoldDiskSpaceUnknown",
+            "PinfoldClientsRejected");
 
     private final AlertRules rules;
 

@@ -105,6 +105,7 @@ class PackagesTest {
                     List.of(),
                     files.map(Path::toString)
                             .filter(name -> name.endsWith(".class") && !name.startsWith("/io/pinfold/"))
+                            .filter(name -> !name.startsWith("/com/example/apps/")) // our sample applications
                             .filter(name ->
                                     name.contains("telnet") || listed.stream().noneMatch(name::contains))
                             .toList());
