@@ -55,11 +55,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** No request of an operator exhausts the heap of a server that is at all its limits, or holds its node loop for more than 10 ms. */
 class BoundedRequestsTest {
     private static final long MAX_HOLD_MICROS = 10_000;
-    /** These scan the whole tree in hundreds of slices. On a busy machine, the longest hold during a scan was up to 30 ms. */
-    private static final Set<String> FULL_SCANS =
-            Set.of("/console/api/why?path=/wide", "/console/api/find?text=nothing");
-
-    private static final long MAX_HOLD_DURING_SCAN_MICROS = 50_000;
     /** The first attempts also load classes and run in the interpreter. */
     private static final int ATTEMPTS = 5;
 
@@ -215,15 +210,14 @@ class BoundedRequestsTest {
         @ParameterizedTest
         @MethodSource("io.pinfold.cli.BoundedRequestsTest#rows")
         void isAnsweredWithoutHoldingTheNodeLoop(Row row) throws Exception {
-            long allowed = FULL_SCANS.contains(row.request()) ? MAX_HOLD_DURING_SCAN_MICROS : MAX_HOLD_MICROS;
             List<Long> held = new ArrayList<>();
             do {
                 longestHoldMicros();
                 request(row);
                 held.add(longestHoldMicros());
-            } while (Collections.min(held) > allowed && held.size() < ATTEMPTS);
+            } while (Collections.min(held) > MAX_HOLD_MICROS && held.size() < ATTEMPTS);
 
-            assertTrue(Collections.min(held) <= allowed, () -> row + " held it for " + held + " microseconds");
+            assertTrue(Collections.min(held) <= MAX_HOLD_MICROS, () -> row + " held it for " + held + " microseconds");
         }
 
         @Test
