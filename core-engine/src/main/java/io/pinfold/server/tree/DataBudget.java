@@ -8,7 +8,8 @@ import java.util.List;
  *
  * <p>Above the limit lies a reserve of one sixteenth of it, for the small writes that locks, elections and the consumers of queues
  * need. A client that floods the server with ephemeral znodes or containers must not exhaust it. So such a write may use only half of
- * the reserve, another quarter if the znode has few siblings, and another quarter if it is ephemeral and its session owns few.
+ * the reserve, another quarter if the znode has few siblings, and another quarter if its session owns few ephemeral znodes.
+ * Containers have no owner that they could count for, so they never get the last eighth.
  */
 final class DataBudget {
     private static final int MAX_RESERVED_WRITE_BYTES = 8 * 1024;
@@ -28,12 +29,12 @@ final class DataBudget {
     void setLimit(long bytes) {
         if (bytes != limit) {
             limit = bytes;
-            reserveStart = tree.dataSize() - limit > reserve(4) ? tree.dataSize() : limit;
+            reserveStart = tree.dataSize() - limit > reserve(8) ? tree.dataSize() : limit;
         }
     }
 
-    private long reserve(int quarters) {
-        return limit / 64 * quarters;
+    private long reserve(int eighths) {
+        return limit / 128 * eighths;
     }
 
     /** {@return whether the transaction that the pending tree has just received may be committed} */
@@ -45,22 +46,22 @@ final class DataBudget {
         }
         reserveStart = Math.max(limit, Math.min(reserveStart, size - growth));
         List<Txn.Body> ops = body instanceof Txn.Multi multi ? multi.ops() : List.of(body);
-        return growth <= MAX_RESERVED_WRITE_BYTES && size <= reserveStart + reserve(quartersFor(ops, sessionId));
+        return growth <= MAX_RESERVED_WRITE_BYTES && size <= reserveStart + reserve(eighthsFor(ops, sessionId));
     }
 
-    /** {@return how many quarters of the reserve a transaction may use} */
-    private int quartersFor(List<Txn.Body> ops, long sessionId) {
-        int quarters = 4;
+    /** {@return how many eighths of the reserve a transaction may use} */
+    private int eighthsFor(List<Txn.Body> ops, long sessionId) {
+        int eighths = 8;
         int addedPersistent = 0;
         boolean writesOther = false;
         boolean holdsLease = false;
         for (Txn.Body op : ops) {
-            if (op instanceof Txn.Create create && create.kind() == NodeKind.CONTAINER) {
-                quarters = Math.min(quarters, quartersAt(create.path())); // containers have no owner to count them for
-            } else if (op instanceof Txn.Create create && create.kind() == NodeKind.EPHEMERAL) {
-                quarters = Math.min(quarters, quartersFor(create.path(), sessionId));
+            if (op instanceof Txn.Create create
+                    && (create.kind() == NodeKind.EPHEMERAL || create.kind() == NodeKind.CONTAINER)) {
+                eighths = Math.min(eighths, eighthsFor(create.path(), sessionId));
+                eighths = Math.min(eighths, create.kind() == NodeKind.CONTAINER ? 7 : 8);
             } else if (op instanceof Txn.SetData set && isSmallEphemeral(set.path())) {
-                quarters = Math.min(quarters, quartersFor(set.path(), sessionId));
+                eighths = Math.min(eighths, eighthsFor(set.path(), sessionId));
             } else if (op instanceof Txn.Delete delete) {
                 holdsLease |= isEphemeral(delete.path());
                 addedPersistent -= isEphemeral(delete.path()) ? 0 : 1;
@@ -72,18 +73,14 @@ final class DataBudget {
             }
         }
         // The holder of a lock or of a claim may update and move persistent znodes, but not add any.
-        return !writesOther ? quarters : holdsLease && addedPersistent <= 0 ? Math.min(quarters, 3) : 0;
+        return !writesOther ? eighths : holdsLease && addedPersistent <= 0 ? Math.min(eighths, 6) : 0;
     }
 
-    private int quartersFor(String path, long sessionId) {
+    private int eighthsFor(String path, long sessionId) {
+        NodeView parent = pending.view(ZnodePath.parent(path));
         int owned = tree.sessions().ephemeralCount(sessionId)
                 + pending.sessions().pendingEphemerals(sessionId).size();
-        return quartersAt(path) + (owned <= FEW ? 1 : 0);
-    }
-
-    private int quartersAt(String path) {
-        NodeView parent = pending.view(ZnodePath.parent(path));
-        return parent != null && parent.childCount() <= FEW ? 3 : 2;
+        return 4 + (parent != null && parent.childCount() <= FEW ? 2 : 0) + (owned <= FEW ? 2 : 0);
     }
 
     private boolean isSmallEphemeral(String path) {
