@@ -41,7 +41,6 @@ final class SnapshotTaker {
     private long appliedBytes;
     private long fewestLogBytes = FEWEST_LOG_BYTES;
     private int underWay;
-    private long sizeAtStart;
 
     SnapshotTaker(DataTree tree, Effects effects, int every, BooleanSupplier durable) {
         this.durable = durable;
@@ -68,8 +67,7 @@ final class SnapshotTaker {
 
     /** Continues the current snapshot, or begins one that is due. */
     void turn(long dataLimit) {
-        if (capture != null
-                && tree.dataSize() + capture.backlogBytes() - dataLimit / 8 > Math.max(dataLimit, sizeAtStart)) {
+        if (capture != null && capture.hasOverflowed()) {
             abandon(); // clients overwrite faster than the disk writes, and the heap cannot hold both states
             wanted = true;
         }
@@ -77,7 +75,7 @@ final class SnapshotTaker {
             if (committing || !isDue() || !durable.getAsBoolean()) {
                 return;
             }
-            begin();
+            begin(dataLimit);
         }
         do {
             step();
@@ -104,13 +102,15 @@ final class SnapshotTaker {
         }
     }
 
-    private void begin() {
+    private void begin(long dataLimit) {
         applied = 0;
         appliedBytes = 0;
         wanted = false;
-        sizeAtStart = tree.dataSize();
         effects.beginSnapshot(tree.lastZxid());
         capture = tree.beginCapture();
+        if (dataLimit != Limits.UNLIMITED) {
+            capture.limitTo(Math.max(dataLimit, tree.dataSize()) + dataLimit / 8);
+        }
     }
 
     /** Abandons the current snapshot, for example because another state replaced the tree. */

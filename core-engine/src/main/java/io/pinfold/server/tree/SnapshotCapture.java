@@ -27,6 +27,8 @@ public final class SnapshotCapture {
     private final ArrayDeque<byte[]> backlog = new ArrayDeque<>();
 
     private long backlogBytes;
+    private long maxBytes = Long.MAX_VALUE;
+    private boolean hasOverflowed;
     private final int sessionCount;
     private final int nodeCount;
     private int captured;
@@ -50,6 +52,16 @@ public final class SnapshotCapture {
     /** {@return the zxid of the state that is being written down} */
     public long zxid() {
         return zxid;
+    }
+
+    /** Limits the size of the data and of the backlog together. The capture is abandoned above it, even within a transaction. */
+    public void limitTo(long bytes) {
+        maxBytes = bytes;
+    }
+
+    /** {@return whether the capture was abandoned at its limit} */
+    public boolean hasOverflowed() {
+        return hasOverflowed;
     }
 
     /** {@return the memory that holds former states of changed znodes until further steps write them} */
@@ -106,6 +118,11 @@ public final class SnapshotCapture {
             backlog.add(early.toByteArray());
             backlogBytes += early.size();
             early.reset();
+            if (tree.dataSize() + backlogBytes > maxBytes) {
+                hasOverflowed = true;
+                backlog.clear();
+                abort();
+            }
         }
     }
 

@@ -9,10 +9,15 @@ import io.pinfold.Acl;
 import io.pinfold.CreateMode;
 import io.pinfold.server.engine.EngineHarness.Client;
 import io.pinfold.server.tree.DataTree;
+import io.pinfold.server.tree.NodeKind;
+import io.pinfold.server.tree.SnapshotCapture;
 import io.pinfold.server.tree.SnapshotRestore;
+import io.pinfold.server.tree.TreeListener;
+import io.pinfold.server.tree.Txn;
 import io.pinfold.wire.MalformedFrameException;
 import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -181,6 +186,24 @@ class SnapshotTakerTest {
 
         assertEquals("abandon", harness.snapshotCalls.get(1));
         assertTrue(harness.snapshotCalls.get(2).startsWith("begin"));
+    }
+
+    @Test
+    void oneTransactionThatTouchesEveryZnodeEndsTheCaptureAtOnce() {
+        DataTree tree = new DataTree();
+        List<Txn.Body> touches = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            Txn.Body create = new Txn.Create("/n" + i, new byte[100_000], Acl.OPEN, NodeKind.PERSISTENT, i + 1, 0);
+            tree.apply(new Txn(i + 1, 0, 0, 0, create), TreeListener.NONE);
+            touches.add(new Txn.Create("/n" + i + "/child", null, Acl.OPEN, NodeKind.PERSISTENT, 1, 0));
+        }
+        SnapshotCapture capture = tree.beginCapture();
+        capture.limitTo(tree.dataSize() + 1_000_000);
+
+        tree.apply(new Txn(101, 0, 0, 0, new Txn.Multi(touches)), TreeListener.NONE);
+
+        assertTrue(capture.hasOverflowed());
+        assertTrue(capture.backlogBytes() < 1_500_000);
     }
 
     /** {@return a member at its data limit, whose disk has stalled in the middle of a snapshot} */

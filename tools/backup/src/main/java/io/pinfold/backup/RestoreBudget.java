@@ -78,9 +78,7 @@ final class RestoreBudget {
         if (freeBytes == null) {
             unchecked.add("the data limit, because the servers have none or do not answer the four-letter word load");
         }
-        if (!Boolean.FALSE.equals(enforcesQuotas)) {
-            findQuotas("");
-        }
+        findQuotas("");
     }
 
     private void findQuotas(String subtree) {
@@ -174,7 +172,8 @@ final class RestoreBudget {
                 amount.peak,
                 amount.unit,
                 amount.limit);
-        Boolean isEnforced = enforcesQuotas != null ? enforcesQuotas : tryToExceed(subtree, znodes, bytes);
+        // The leader decides, and its setting may differ from that of the member that answered.
+        Boolean isEnforced = Boolean.TRUE.equals(enforcesQuotas) ? enforcesQuotas : tryToExceed(subtree, znodes, bytes);
         if (isEnforced == null) {
             unchecked.add("whether the servers enforce quotas; " + excess);
         } else if (isEnforced) {
