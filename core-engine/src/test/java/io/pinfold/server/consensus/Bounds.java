@@ -5,6 +5,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What the {@link ModelChecker} explores: a beginning, and how often each kind of event may happen after it. Messages, disk
@@ -41,6 +42,17 @@ record Bounds(String name, List<String> beginning, Map<Event, Integer> limits, S
             of("3 voters", THREE, "write restart compact", ""),
             of("3 voters remove one", THREE, "change restart", "voters 1 2"),
             of("3 voters, one with a new disk", THREE + "; crash 3; wipe 3; start 3; link all", "wipe", ""));
+
+    /** The bounds that take too long for CI. {@code -Dbounds=large} explores them. */
+    static final List<Bounds> LARGE = List.of(of(
+            "3 voters and a learner, with a joint membership in flight",
+            THREE + "; start 4; change 1 voters 1 2 3 4; settle; link 2-4 3-4; block 1>2 1>3; link 1-4; run 100; unblock 1>2 1>3",
+            "restart",
+            ""));
+
+    static List<Bounds> all() {
+        return Stream.concat(STANDARD.stream(), LARGE.stream()).toList();
+    }
 
     enum Event {
         TIMEOUT,

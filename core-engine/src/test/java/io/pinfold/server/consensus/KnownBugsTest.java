@@ -76,7 +76,7 @@ class KnownBugsTest {
                 return found.violation().property + " in history " + search.histories();
             }
         }
-        for (Bounds bounds : Bounds.STANDARD) {
+        for (Bounds bounds : Bounds.all()) {
             Counterexample found = ModelChecker.check(faulty, bounds).counterexample();
             if (found != null && Counterexample.play(control.get(), found.commands()) == null) {
                 return found.violation().property + " within " + bounds.name();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Runs the {@link ModelChecker} to completion. */
 class ModelCheckerTest {
@@ -17,6 +18,12 @@ class ModelCheckerTest {
     @Tag("slow")
     void everyStateWithinTheBoundsIsSafeAndRecovers() {
         Bounds.STANDARD.forEach(ModelCheckerTest::check);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "bounds", matches = "large")
+    void everyStateWithinTheLargeBoundsIsSafeAndRecovers() {
+        Bounds.LARGE.forEach(ModelCheckerTest::check);
     }
 
     private static void check(Bounds bounds) {
