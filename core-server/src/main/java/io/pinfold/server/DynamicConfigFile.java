@@ -3,7 +3,6 @@ package io.pinfold.server;
 import io.pinfold.server.config.OperatorFile;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
-import io.pinfold.server.consensus.MemberText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,19 +92,17 @@ final class DynamicConfigFile {
     /** {@return the line that a member needs; null if the listed one is still right} */
     private @Nullable String newLine(ClusterMember agreed, @Nullable MemberAddress listed) {
         if (listed == null) {
-            return MemberText.line(agreed);
+            return agreed.line();
         }
         // This member's own addresses say where to listen, so a change could keep it from starting.
         ClusterMember former = written == null || agreed.id() == self ? null : written.find(agreed.id());
         if (former != null
-                && !MemberText.line(former.withRole(agreed.observer())).equals(MemberText.line(agreed))) {
-            return MemberText.line(agreed);
+                && !former.withRole(agreed.observer()).line().equals(agreed.line())) {
+            return agreed.line();
         }
         if (listed.observer() == agreed.observer()) {
             return null;
         }
-        return MemberText.line(
-                ServerConfigMapper.member(listed).withRole(agreed.observer()),
-                listed.others().stream().map(ServerConfigMapper::member).toList());
+        return ServerConfigMapper.member(listed).withRole(agreed.observer()).line(listed.others().stream().map(ServerConfigMapper::member).toList());
     }
 }

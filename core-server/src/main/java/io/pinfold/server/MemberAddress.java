@@ -1,7 +1,7 @@
 package io.pinfold.server;
 
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.consensus.MemberText;
+import io.pinfold.server.engine.MemberParser;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -97,7 +97,7 @@ public record MemberAddress(
      */
     public static MemberAddress parse(int id, String value) {
         try {
-            List<ClusterMember> all = MemberText.parseAll(id, value);
+            List<ClusterMember> all = MemberParser.parseAll(id, value);
             return of(
                     all.get(0),
                     all.stream().skip(1).map(other -> of(other, List.of())).toList());

@@ -1,5 +1,9 @@
 package io.pinfold.server.consensus;
 
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /**
  * A member of the cluster, with its addresses and its data directory. Immutable.
  *
@@ -46,5 +50,18 @@ public record ClusterMember(
     public int clientPort() {
         String digits = clients.substring(clients.lastIndexOf(':') + 1);
         return digits.matches("\\d{1,5}") ? Integer.parseInt(digits) : 0;
+    }
+
+    /** {@return this member as a line {@code server.N=host:peerPort:electionPort:role;clients} of a configuration file} */
+    public String line() {
+        return line(List.of());
+    }
+
+    /** {@return the line of this member with further peer addresses after its own} */
+    public String line(List<ClusterMember> others) {
+        String peers = Stream.concat(Stream.of(this), others.stream())
+                .map(at -> (at.host.contains(":") ? "[" + at.host + "]" : at.host) + ":" + at.peerPort + ":" + at.electionPort)
+                .collect(Collectors.joining("|", "server." + id + "=", observer ? ":observer" : ":participant"));
+        return clients.isEmpty() ? peers : peers + ";" + clients;
     }
 }

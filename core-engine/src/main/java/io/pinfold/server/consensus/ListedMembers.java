@@ -108,7 +108,7 @@ final class ListedMembers {
         for (ClusterMember member : agreed.members()) {
             if (configured.find(member.id()) == null && agreed.isMember(member.id())) {
                 parts.add("server." + member.id() + " is a member, but is not listed: add the line "
-                        + MemberText.line(member) + ", or remove the member with reconfig -remove " + member.id());
+                        + member.line() + ", or remove the member with reconfig -remove " + member.id());
             }
         }
         return String.join("; ", parts);
@@ -132,7 +132,7 @@ final class ListedMembers {
     }
 
     private static String value(ClusterMember member) {
-        String line = MemberText.line(member);
+        String line = member.line();
         return line.substring(line.indexOf('=') + 1);
     }
 

@@ -2,7 +2,6 @@ package io.pinfold.server.engine;
 
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
-import io.pinfold.server.consensus.MemberText;
 import io.pinfold.server.storage.LogEntry;
 import io.pinfold.wire.MalformedFrameException;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +38,7 @@ public final class MembershipText {
                 return "";
             }
             if (membership.voters().contains(member.id()) || member.observer()) {
-                text.append(MemberText.line(member)).append('\n');
+                text.append(member.line()).append('\n');
             }
         }
         return text.toString();

@@ -5,7 +5,6 @@ import io.pinfold.AuthId;
 import io.pinfold.ErrorCode;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
-import io.pinfold.server.consensus.MemberText;
 import io.pinfold.server.consensus.Replica;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.Znode;
@@ -109,7 +108,7 @@ record Reconfiguration(Policy policy, Replica replica, DataTree tree) {
             if (line.startsWith("version=")) {
                 continue;
             }
-            ClusterMember member = MemberText.parse(line);
+            ClusterMember member = MemberParser.parse(line);
             if (member.id() < 1
                     || member.id() > 254
                     || !isPort(member.peerPort())

@@ -2,7 +2,6 @@ package io.pinfold.server.learner;
 
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
-import io.pinfold.server.consensus.MemberText;
 import io.pinfold.server.migration.TakeoverFile;
 import io.pinfold.server.storage.ChainHash;
 import io.pinfold.server.storage.LogEntry;
@@ -33,7 +32,7 @@ public record FutureMember(int id, long incarnation, List<ClusterMember> members
 
     /** {@return the members as one line, by which servers see that they list the same ones} */
     String membersText() {
-        return members.stream().map(MemberText::line).sorted().collect(Collectors.joining(","));
+        return members.stream().map(ClusterMember::line).sorted().collect(Collectors.joining(","));
     }
 
     /** {@return this server without any other, as the payload of a log entry} */

@@ -1,7 +1,7 @@
 package io.pinfold.server.learner;
 
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.consensus.MemberText;
+import io.pinfold.server.engine.MemberParser;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.ConnectException;
@@ -79,7 +79,7 @@ public record OldEnsemble(
             for (Map.Entry<String, String> entry : entries.entrySet()) {
                 if (entry.getKey().startsWith(SERVER)) {
                     int id = Integer.parseInt(entry.getKey().substring(SERVER.length()));
-                    ClusterMember at = MemberText.parseAll(id, entry.getValue()).get(0);
+                    ClusterMember at = MemberParser.parseAll(id, entry.getValue()).get(0);
                     int port = at.clientPort() > 0
                             ? at.clientPort()
                             : Integer.parseInt(entries.getOrDefault("clientPort", "0"));

@@ -5,7 +5,6 @@ import static io.pinfold.server.admin.AdminRequest.hex;
 import io.netty.util.NetUtil;
 import io.pinfold.server.consensus.ClientAddresses;
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.consensus.MemberText;
 import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.SizeStats;
@@ -349,7 +348,7 @@ public record FourLetterWords(MemberInfo info, AdminHttpServer.Member member) {
                 + "\nquorumPort=" + (self == null ? -1 : self.peerPort())
                 + "\npeerType=" + (self != null && self.observer() ? 1 : 0)
                 + "\nmembership: \n"
-                + members.stream().map(member -> MemberText.line(member) + "\n").collect(Collectors.joining())
+                + members.stream().map(member -> member.line() + "\n").collect(Collectors.joining())
                 + "version=" + Long.toHexString(request.view().membershipVersion());
     }
 }

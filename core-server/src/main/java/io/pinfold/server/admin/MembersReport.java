@@ -1,7 +1,6 @@
 package io.pinfold.server.admin;
 
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.consensus.MemberText;
 import io.pinfold.server.consensus.Role;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.MemberStatus;
@@ -20,7 +19,7 @@ final class MembersReport {
         if (request.info().ensemble()) {
             for (ClusterMember member : view.membership().members()) {
                 boolean up = member.id() == request.info().memberId() || view.isLinked(member.id());
-                text.append('\n').append(MemberText.line(member)).append(up ? " is up" : " cannot be reached");
+                text.append('\n').append(member.line()).append(up ? " is up" : " cannot be reached");
             }
             String difference = view.configurationDifference();
             text.append('\n')

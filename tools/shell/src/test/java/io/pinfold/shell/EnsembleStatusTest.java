@@ -9,7 +9,7 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.session.ServerAddress;
 import io.pinfold.server.Ensemble;
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.consensus.MemberText;
+import io.pinfold.server.engine.MemberParser;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -195,7 +195,7 @@ class EnsembleStatusTest {
                 "a:1:2|b:1:2:participant;2181"
             })
     void memberLinesAreReadAsTheServerReadsThem(String value) {
-        ClusterMember member = MemberText.parseAll(7, value).get(0);
+        ClusterMember member = MemberParser.parseAll(7, value).get(0);
         String host = member.clientHost().isEmpty() ? member.host() : member.clientHost();
         String expected = member.clientPort() == 0 ? "" : new ServerAddress(host, member.clientPort()).toString();
 

@@ -2,7 +2,7 @@ package io.pinfold.move.observers;
 
 import io.pinfold.server.config.OperatorFile;
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.consensus.MemberText;
+import io.pinfold.server.engine.MemberParser;
 import io.pinfold.server.learner.OldEnsemble;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -81,7 +81,7 @@ public record ObserverConfig(
     private static List<ClusterMember> addresses(String value, String line) throws IOException {
         String malformed = line + " needs HOST:PORT:PORT, not " + value;
         try {
-            List<ClusterMember> addresses = MemberText.parseAll(0, value);
+            List<ClusterMember> addresses = MemberParser.parseAll(0, value);
             if (addresses.stream().anyMatch(address -> address.electionPort() == 0)) {
                 throw new IOException(malformed);
             }

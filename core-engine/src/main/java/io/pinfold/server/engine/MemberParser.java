@@ -1,18 +1,18 @@
-package io.pinfold.server.consensus;
+package io.pinfold.server.engine;
 
+import io.pinfold.server.consensus.ClusterMember;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads and writes a member as a line {@code server.N=host:peerPort:electionPort:role;clients}, as in Apache ZooKeeper's files
- * and {@code /zookeeper/config}. Stateless.
+ * Parses a line {@code server.N=host:peerPort:electionPort:role;clients}, as in Apache ZooKeeper's files
+ * and {@code /zookeeper/config}. {@link ClusterMember#line()} writes it. Stateless.
  */
-public final class MemberText {
+public final class MemberParser {
     private static final String KEY = "server.";
 
-    private MemberText() {}
+    private MemberParser() {}
 
     /**
      * {@return the member of a whole line}
@@ -99,21 +99,5 @@ public final class MemberText {
     private static IllegalArgumentException malformed(int id, String value) {
         return new IllegalArgumentException("server." + id + "=" + value
                 + " is not of the form host:peerPort:electionPort[:participant|:observer][;[clientHost:]clientPort]");
-    }
-
-    /** {@return the line of a member, without its end} */
-    public static String line(ClusterMember member) {
-        return line(member, List.of());
-    }
-
-    /** {@return the line of a member that has further addresses} */
-    public static String line(ClusterMember member, List<ClusterMember> others) {
-        return KEY + member.id() + "="
-                + Stream.concat(Stream.of(member), others.stream())
-                        .map(at -> (at.host().contains(":") ? "[" + at.host() + "]" : at.host()) + ":" + at.peerPort()
-                                + ":" + at.electionPort())
-                        .collect(Collectors.joining("|"))
-                + (member.observer() ? ":observer" : ":participant")
-                + (member.clients().isEmpty() ? "" : ";" + member.clients());
     }
 }
