@@ -1,6 +1,11 @@
 package io.pinfold.framework;
 
 import io.pinfold.ClientClosedException;
+import io.pinfold.CreateMode;
+import io.pinfold.Op;
+import io.pinfold.OpResult;
+import io.pinfold.framework.KnownDirectories.Prediction;
+import java.util.ArrayList;
 import io.pinfold.ErrorCode;
 import io.pinfold.NoNodeException;
 import io.pinfold.OutcomeUnknownException;
@@ -41,6 +46,7 @@ final class ContenderCalls implements ContenderActions {
     private static final Duration PAUSE_FIRST = Duration.ofMillis(50);
     private static final Duration PAUSE_MAX = Duration.ofMillis(1600);
     private static final byte[] NO_DATA = {};
+    private static final String FIRST_SEQUENCE = "0000000000";
 
     private final RecipeClient client;
     private final PlaceTerms placeOptions;
@@ -49,6 +55,7 @@ final class ContenderCalls implements ContenderActions {
     private final LocalPlaces places;
     private final LivePlaces livePlaces;
     private final EntryLimiter entries;
+    private final KnownDirectories directories;
 
     private final ClientRuntime runtime;
     private final Contender contender;
@@ -97,6 +104,7 @@ final class ContenderCalls implements ContenderActions {
         this.places = LocalPlaces.of(client);
         this.livePlaces = LivePlaces.of(client);
         this.entries = EntryLimiter.of(client);
+        this.directories = KnownDirectories.of(client);
         this.runtime = client.runtime();
         this.contender = new Contender(placeOptions.names(), placeOptions.ranking(), waits, runtime::newGuid, this);
         this.steps = new SerialExecutor(isInline ? Runnable::run : runtime.callbackExecutor());
@@ -174,11 +182,49 @@ final class ContenderCalls implements ContenderActions {
     }
 
     private CompletableFuture<Created> create(String guid, String request, int round) {
-        CompletableFuture<Created> creation = async.create(path(request), placeOptions.data(), options);
-        CompletableFuture<PlaceListing> listing = listings.list(placeOptions.directory());
+        Prediction prediction = directories.predict(placeOptions.directory());
+        CompletableFuture<Created> creation = prediction.missing().isEmpty()
+                ? createAndList(prediction, request, round)
+                : createWithDirectories(prediction, request, round);
         creation.whenComplete((created, failure) -> inputs.execute(() -> onCreated(guid, created, failure)));
-        takeListing(listing, round);
         return creation;
+    }
+
+    private CompletableFuture<Created> createAndList(Prediction prediction, String request, int round) {
+        CompletableFuture<Created> creation = async.create(path(request), placeOptions.data(), options);
+        takeListing(listings.list(placeOptions.directory()), round);
+        return creation.thenApply(created -> {
+            directories.used(prediction, created.path().endsWith(FIRST_SEQUENCE));
+            return created;
+        });
+    }
+
+    /** A directory that the same transaction creates has no other children, so it needs no listing. */
+    private CompletableFuture<Created> createWithDirectories(Prediction prediction, String request, int round) {
+        List<Op> ops = new ArrayList<>();
+        for (String directory : prediction.missing()) {
+            ops.add(new Op.Create(directory, NO_DATA, options.acl(), CreateMode.CONTAINER, -1));
+        }
+        ops.add(new Op.Create(path(request), placeOptions.data(), options.acl(), options.mode(), -1));
+        return async.multi(ops)
+                .thenApply(results -> {
+                    directories.confirmed(prediction);
+                    OpResult.Created node = (OpResult.Created) results.get(ops.size() - 1);
+                    Stat stat = node.stat();
+                    if (stat == null) { // from a server before 3.7.2; the contender then looks the node up
+                        throw new OutcomeUnknownException(node.path(), "The reply has no metadata");
+                    }
+                    inputs.execute(() -> contender.listed(round, List.of(ZnodePath.name(node.path()))));
+                    return new Created(node.path(), stat);
+                })
+                .exceptionallyCompose(failure -> {
+                    PinfoldException cause = Failures.causeOf(failure);
+                    if (cause instanceof OutcomeUnknownException || Failures.mayPass(cause)) {
+                        return CompletableFuture.failedFuture(cause);
+                    }
+                    directories.refuted(prediction, cause);
+                    return createAndList(prediction, request, round);
+                });
     }
 
     @Override

@@ -16,7 +16,8 @@ import java.util.function.Function;
  * the background from {@link #enter} until its caller has a lease, is refused, or cancels. Without a lease it then
  * deletes its znode, also in the background.
  *
- * <p>A free place costs one round trip: the creation and a listing are sent together. A waiting contender keeps two
+ * <p>A free place costs one round trip: the creation and a listing are sent together, or one transaction creates the znode
+ * and its new directory. A waiting contender keeps two
  * watches, on its own znode and on the one before it. A holder keeps the first.
  *
  * <p>Thread-safe: the contender's steps run one at a time, on any thread that delivers an input; {@link PendingAcquire}

@@ -54,7 +54,7 @@ final class GuardedCreation {
      * @param guard the lease that must be held
      * @param directory the directory of the znodes
      * @param guidPrefix the unique prefix of their names
-     * @param creations the operations that create the znodes, and further conditions
+     * @param creations the operations that create the znodes and perhaps the directory, and further conditions
      */
     GuardedCreation(
             RecipeClient client,
@@ -88,7 +88,7 @@ final class GuardedCreation {
         List<String> paths = new ArrayList<>();
         Stat stat = null;
         for (OpResult result : results) {
-            if (result instanceof OpResult.Created created) {
+            if (result instanceof OpResult.Created created && !created.path().equals(directory)) {
                 paths.add(created.path());
                 stat = created.stat();
             }

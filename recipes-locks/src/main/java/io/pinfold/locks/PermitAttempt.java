@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,8 @@ final class PermitAttempt {
     private static final Duration PAUSE = Duration.ofMillis(100);
     /** How long a caller with an expired timeout may still wait for its turn while enough permits seem to be free. */
     private static final Duration TURN = Duration.ofSeconds(1);
+
+    private static final Set<ErrorCode> CONFLICTS = Set.of(ErrorCode.NO_NODE, ErrorCode.NODE_EXISTS, ErrorCode.BAD_VERSION);
 
     private enum Step {
         /** The size is being read, or stored for the first time. */
@@ -166,7 +169,7 @@ final class PermitAttempt {
      */
     private void compareWithSize(SemaphoreSize.Stored stored) {
         async.children(options.leases(), null)
-                .thenCompose(children -> areFree(stored, children, false))
+                .thenCompose(children -> areFree(stored, children.names(), false))
                 .whenComplete((free, failure) -> {
                     if (Boolean.FALSE.equals(free)) {
                         pending.queued();
@@ -216,8 +219,11 @@ final class PermitAttempt {
         stale = false;
         int asked = ++round;
         CompletableFuture<Node> size = async.get(options.size().path(), watcher);
-        CompletableFuture<Children> granted = async.children(options.leases(), watcher);
-        size.thenCombine(granted, (node, children) -> new PermitState(node, children))
+        CompletableFuture<Optional<List<String>>> granted = Failures.ifRefused(
+                async.children(options.leases(), watcher).thenApply(children -> Optional.of(children.names())),
+                ErrorCode.NO_NODE,
+                Optional.empty());
+        size.thenCombine(granted, PermitState::new)
                 .whenComplete((seen, failure) -> {
                     if (asked != round || step != Step.READING) {
                         return;
@@ -230,27 +236,14 @@ final class PermitAttempt {
                 });
     }
 
-    private record PermitState(Node size, Children granted) {}
+    /** @param granted the names of the permits; empty if their directory is missing */
+    private record PermitState(Node size, Optional<List<String>> granted) {}
 
     private void stateNotRead(PinfoldException cause) {
-        if (!(cause instanceof NoNodeException)) {
-            setback(cause, this::readStateAgain);
-        } else if (cause.path().equals(Optional.of(options.leases()))) {
-            CreateOptions container = CreateOptions.of(CreateMode.CONTAINER).withAcl(options.acl());
-            int asked = round;
-            async.create(options.leases(), null, container.withParents()).whenComplete((made, failure) -> {
-                if (asked != round) {
-                    return; // the lock of the queue has been lost
-                }
-                PinfoldException problem = failure == null ? null : Failures.causeOf(failure);
-                if (problem == null || problem.code() == ErrorCode.NODE_EXISTS) {
-                    readState();
-                } else {
-                    setback(problem, this::readStateAgain);
-                }
-            });
-        } else {
+        if (cause instanceof NoNodeException) {
             queueAgain(); // another client deleted the size
+        } else {
+            setback(cause, this::readStateAgain);
         }
     }
 
@@ -275,14 +268,14 @@ final class PermitAttempt {
 
     private void compareWithGranted(PermitState seen, SemaphoreSize.Stored stored, boolean isConfirmed) {
         int asked = round;
-        areFree(stored, seen.granted(), isConfirmed).whenComplete((free, failure) -> {
+        areFree(stored, seen.granted().orElse(List.of()), isConfirmed).whenComplete((free, failure) -> {
             if (asked != round || step != Step.READING) {
                 return;
             }
             if (free == null) {
                 setback(Failures.causeOf(failure), this::readStateAgain);
             } else if (free) {
-                createPermits(seen.size().version());
+                createPermits(seen);
             } else if (!isConfirmed) {
                 pending.queued(); // ends the wait of a caller without patience
                 if (!pending.isDone()) {
@@ -301,8 +294,8 @@ final class PermitAttempt {
      *
      * @param isConfirmed whether the server must confirm each permit, even if the client knew it a moment ago
      */
-    private CompletableFuture<Boolean> areFree(SemaphoreSize.Stored stored, Children granted, boolean isConfirmed) {
-        List<String> names = granted.names().stream()
+    private CompletableFuture<Boolean> areFree(SemaphoreSize.Stored stored, List<String> granted, boolean isConfirmed) {
+        List<String> names = granted.stream()
                 .filter(name -> SemaphoreOptions.LEASE_NAMES.sequence(name).isPresent())
                 .toList();
         if (names.size() + wanted <= stored.now()) {
@@ -322,7 +315,7 @@ final class PermitAttempt {
     }
 
     /** Creates the permits if the size has not changed since it was read. */
-    private void createPermits(int sizeVersion) {
+    private void createPermits(PermitState seen) {
         Lease mine = queueLock;
         if (mine == null) {
             throw new IllegalStateException("Creating permits without the lock of the queue");
@@ -338,7 +331,10 @@ final class PermitAttempt {
                 CreateMode.EPHEMERAL_SEQUENTIAL,
                 -1);
         List<Op> ops = new ArrayList<>(Collections.nCopies(wanted, creation));
-        ops.add(Op.check(options.size().path(), sizeVersion));
+        if (seen.granted().isEmpty()) {
+            ops.add(0, new Op.Create(options.leases(), null, options.acl(), CreateMode.CONTAINER, -1));
+        }
+        ops.add(Op.check(options.size().path(), seen.size().version()));
         new GuardedCreation(client, async, mine, options.leases(), prefix, ops)
                 .start()
                 .whenComplete((made, failure) -> executor.execute(() -> {
@@ -368,8 +364,8 @@ final class PermitAttempt {
         if (cause instanceof LeaseLostException) {
             queueAgain();
         } else if (cause instanceof TransactionFailedException
-                && (cause.code() == ErrorCode.NO_NODE || cause.code() == ErrorCode.BAD_VERSION)) {
-            readState(); // the server deleted the empty container, or the size changed
+                && CONFLICTS.contains(cause.code())) {
+            readState(); // the container was deleted or created, or the size changed
         } else {
             setback(cause, this::readStateAgain);
         }
