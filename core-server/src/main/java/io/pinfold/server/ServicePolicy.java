@@ -218,7 +218,8 @@ public final class ServicePolicy {
     /**
      * {@return the same, looking for containers and znodes to delete at another interval}
      *
-     * @param interval 1 ms or more; {@code znode.container.checkIntervalMs} of ZooKeeper, a minute unless set
+     * @param interval 1 ms or more; {@code znode.container.checkIntervalMs} of ZooKeeper. Unless this or
+     *     the rate is set, the leader checks once a minute, and also whenever many new containers have accumulated
      */
     public ServicePolicy withRemovalInterval(Duration interval) {
         return with(Setting.REMOVAL_INTERVAL, Setting.REMOVAL_INTERVAL.check(interval));
@@ -227,7 +228,7 @@ public final class ServicePolicy {
     /**
      * {@return the same, deleting containers and znodes whose time is over at another rate}
      *
-     * @param perMinute 1 or more; {@code znode.container.maxPerMinute} of ZooKeeper, 10000 unless set
+     * @param perMinute 1 or more; {@code znode.container.maxPerMinute} of ZooKeeper; no limit unless set
      */
     public ServicePolicy withRemovalsPerMinute(int perMinute) {
         return with(Setting.REMOVAL_RATE, Setting.REMOVAL_RATE.check(perMinute));

@@ -80,7 +80,7 @@ class Setting<T extends @Nullable Object> {
     static final Setting<Boolean> RECONFIG = flag("reconfigEnabled", FILE, false);
     static final Setting<Boolean> READ_ONLY = flag("readonlymode.enabled", BARE, false);
     static final Range REMOVAL_INTERVAL = new Range("znode.container.checkIntervalMs", BARE, 60_000, 1, MAX);
-    static final Range REMOVAL_RATE = new Range("znode.container.maxPerMinute", BARE, 10_000, 1, MAX);
+    static final Range REMOVAL_RATE = new Range("znode.container.maxPerMinute", BARE, MAX, 1, MAX);
     static final Range UNUSED_AGE = new Range("znode.container.maxNeverUsedIntervalMs", BARE, 0, 0, MAX);
 
     // ---- logins ----

@@ -34,7 +34,7 @@ public record Policy(
         Removal removal) {
     /** The default: access lists are enforced, and there is no super user, no time to live and no enforced quota. */
     public static final Policy DEFAULT =
-            new Policy(true, Login.DEFAULT, false, false, false, false, new Removal(60_000, 10_000, 0));
+            new Policy(true, Login.DEFAULT, false, false, false, false, new Removal(60_000, Integer.MAX_VALUE, 0));
 
     private static final Authorizer ENFORCED = new AccessControl();
 

@@ -104,6 +104,11 @@ public final class DataTree {
         return top == null ? 0 : top.descendants() + itself;
     }
 
+    /** {@return the number of containers and znodes with a time to live} */
+    public int removableCount() {
+        return removable.size();
+    }
+
     /** {@return the first znode behind this path that the server may delete by itself, or {@code null}} */
     public @Nullable Znode nextRemovable(String path) {
         Map.Entry<String, Znode> next = removable.higherEntry(path);

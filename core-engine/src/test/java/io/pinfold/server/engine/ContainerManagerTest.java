@@ -227,6 +227,33 @@ class ContainerManagerTest {
     }
 
     @Test
+    void byDefaultContainersAreDeletedAsFastAsTheyAreCreated() {
+        assertTrue(containersLeftOf(10_000, Policy.DEFAULT.removal()) <= 3_000);
+    }
+
+    @Test
+    void configuredIntervalOrRateIsRespectedHoweverManyContainersAccumulate() {
+        assertEquals(3_000, containersLeftOf(3_000, new Policy.Removal(2 * MINUTE, Integer.MAX_VALUE, 0)));
+        assertEquals(3_000, containersLeftOf(3_000, new Policy.Removal(MINUTE, 10_000, 0)));
+    }
+
+    /** Uses containers at a rate of 50,000 per second. */
+    private static int containersLeftOf(int count, Policy.Removal removal) {
+        EngineHarness busy = harness(removal);
+        Client alone = busy.session();
+        for (int i = 1; i <= count; i++) {
+            container(alone, "/c" + i);
+            alone.create("/c" + i + "/lock");
+            alone.send(new Request.Delete("/c" + i + "/lock", -1));
+            if (i % 50 == 0) {
+                busy.settle();
+                tick(busy, alone, 1);
+            }
+        }
+        return busy.tree.removableCount();
+    }
+
+    @Test
     void deletionsAreTransactionsWithoutASession() {
         ttl(client, "/t", 1);
         harness.settle();
