@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The watches of one connection, the events that it received, and those that it must still receive. Confined to the
@@ -106,7 +107,16 @@ final class ExpectedWatchEvents {
     }
 
     /** Missed events must arrive at once, in the order of the request; the other paths are watched again. */
-    void restore(State state, long seen, List<String> dataPaths, List<String> existPaths, List<String> childPaths) {
+    void restore(
+            @Nullable State state,
+            long seen,
+            List<String> dataPaths,
+            List<String> existPaths,
+            List<String> childPaths) {
+        if (state == null) { // the member lags further behind than the model remembers
+            lost = true;
+            return;
+        }
         List<Due> missed = new ArrayList<>();
         for (String path : dataPaths) {
             ModelNode node = state.node(path);

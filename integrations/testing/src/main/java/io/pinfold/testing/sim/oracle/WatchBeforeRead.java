@@ -4,6 +4,7 @@ import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client gets the events of a change, and of all earlier ones, before a reply that shows the change, and no
@@ -33,9 +34,7 @@ final class WatchBeforeRead implements Invariant {
         ExpectedWatchEvents expected = ledger(requestRecord.connectionHistory.connection);
         expected.advance(history.model(), requestRecord.header.zxid(), false);
         State state = history.model().at(requestRecord.header.zxid());
-        if (state != null) {
-            answered(expected, requestRecord, requestRecord.header.err(), state);
-        }
+        answered(expected, requestRecord, requestRecord.header.err(), state);
         expected.requireNothingMore();
     }
 
@@ -43,7 +42,8 @@ final class WatchBeforeRead implements Invariant {
         return ledgers.computeIfAbsent(connection, id -> new ExpectedWatchEvents(id, name()));
     }
 
-    private static void answered(ExpectedWatchEvents expected, RequestRecord requestRecord, int error, State state) {
+    private static void answered(
+            ExpectedWatchEvents expected, RequestRecord requestRecord, int error, @Nullable State state) {
         Request request = requestRecord.request;
         if (request instanceof Request.Exists read && read.watch()) {
             if (error == 0 || error == io.pinfold.ErrorCode.NO_NODE.number()) {
