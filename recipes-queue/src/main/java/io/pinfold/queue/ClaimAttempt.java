@@ -5,10 +5,11 @@ import io.pinfold.ErrorCode;
 import io.pinfold.Op;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
+import io.pinfold.ReadOp;
+import io.pinfold.ReadResult;
 import io.pinfold.Stat;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.client.AsyncClient;
-import io.pinfold.client.Node;
 import io.pinfold.client.Session;
 import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
@@ -16,12 +17,12 @@ import io.pinfold.internal.Backoff;
 import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to claim an item. The transaction and the reads of its results are sent together. After a lost reply,
+ * One attempt to claim an item. The transaction and one read of its results are sent together. After a lost reply,
  * reads after a {@code sync} show the outcome, because the name of a claim is never used again. Confined to the queue's
  * executor.
  */
@@ -39,14 +40,6 @@ final class ClaimAttempt {
 
         void failed(Item item, PinfoldException cause);
     }
-
-    /**
-     * What is read after a claim.
-     *
-     * @param item the znode of the item
-     * @param pausedSince see {@link DeliverySwitch#pausedSince}
-     */
-    private record Found(Node item, long pausedSince) {}
 
     private final QueueContext context;
     private final AsyncClient async;
@@ -90,12 +83,17 @@ final class ClaimAttempt {
         ops.add(context.create(claimPath, QueueContext.NOTHING, CreateMode.EPHEMERAL));
         ops.add(Op.check(itemPath));
         CompletableFuture<?> claim = async.multi(ops);
-        CompletableFuture<Found> data = readItem();
-        CompletableFuture<Optional<Stat>> stat = async.exists(claimPath, null);
+        CompletableFuture<List<ReadResult>> reads = read();
         claim.whenComplete((results, failure) -> {
             PinfoldException cause = failure == null ? null : Failures.causeOf(failure);
             if (cause == null) {
-                data.whenComplete((found, trouble) -> stat.whenComplete((own, more) -> read(found, own)));
+                reads.whenComplete((found, trouble) -> {
+                    if (trouble == null) {
+                        examine(found);
+                    } else {
+                        readClaim();
+                    }
+                });
             } else if (cause instanceof OutcomeUnknownException) {
                 readClaim();
             } else if (cause instanceof TransactionFailedException refusal
@@ -127,38 +125,45 @@ final class ClaimAttempt {
                 || place > 0 && refusal.code() == ErrorCode.NO_NODE;
     }
 
-    /** A transaction cannot check that a znode is absent, and this consumer may not have heard of a pause yet. */
-    private CompletableFuture<Found> readItem() {
-        return async.get(itemPath, null).thenCombine(new DeliverySwitch(context).pausedSince(), Found::new);
+    /** Also reads the pause: a transaction cannot check that a znode is absent, and this consumer may not have heard of it yet. */
+    private CompletableFuture<List<ReadResult>> read() {
+        String pause = new DeliverySwitch(context).path();
+        return async.multiRead(Stream.of(claimPath, itemPath, pause)
+                .<ReadOp>map(ReadOp.GetData::new)
+                .toList());
     }
 
-    private void read(@Nullable Found found, @Nullable Optional<Stat> own) {
-        if (found != null && own != null && own.isPresent()) {
-            made(found, own.get());
+    /** Finds out whether the claim exists. */
+    private void readClaim() {
+        SyncedRead.of(async, claimPath, this::read).whenComplete((found, failure) -> {
+            if (failure == null) {
+                examine(found);
+            } else {
+                readFailed(failure);
+            }
+        });
+    }
+
+    private void examine(List<ReadResult> found) {
+        if (!(found.get(0) instanceof ReadResult.Data own)) {
+            ifMissing(found.get(0), claimPath, this::readMarker);
+        } else if (!(found.get(1) instanceof ReadResult.Data node)) {
+            ifMissing(
+                    found.get(1), itemPath, () -> giveUp(own.stat())); // a program that knows no claims has deleted it
         } else {
-            readClaim();
+            made(
+                    node,
+                    own.stat(),
+                    DeliverySwitch.wasPaused(found.get(2), own.stat().czxid()));
         }
     }
 
-    /** Reads whether the claim exists, and its item. */
-    private void readClaim() {
-        SyncedRead.exists(async, claimPath).whenComplete((own, failure) -> {
-            if (failure != null) {
-                readFailed(failure);
-            } else if (own.isEmpty()) {
-                readMarker();
-            } else {
-                readItem().whenComplete((found, trouble) -> {
-                    if (trouble == null) {
-                        made(found, own.get());
-                    } else if (Failures.causeOf(trouble).code() == ErrorCode.NO_NODE) {
-                        giveUp(own.get()); // another program, which knows no claims, deleted the item
-                    } else {
-                        readFailed(trouble);
-                    }
-                });
-            }
-        });
+    private void ifMissing(ReadResult read, String path, Runnable then) {
+        if (read instanceof ReadResult.Failed failed && failed.code() != ErrorCode.NO_NODE) {
+            readFailed(PinfoldException.of(failed.code(), path));
+        } else {
+            then.run();
+        }
     }
 
     /** Somebody may have deleted the claim's own znode together with the item, but not the marker. */
@@ -246,8 +251,7 @@ final class ClaimAttempt {
         }
     }
 
-    private void made(Found found, Stat own) {
-        Node node = found.item();
+    private void made(ReadResult.Data node, Stat own, boolean wasPaused) {
         Session session = context.client().session();
         Stat stat = node.stat();
         byte[] data = node.data() == null ? QueueContext.NOTHING : node.data();
@@ -267,7 +271,7 @@ final class ClaimAttempt {
                 uncount(content);
             }
             outcome.undecided(item);
-        } else if (found.pausedSince() < own.czxid()) {
+        } else if (wasPaused) {
             Op uncount = problem == null ? context.layout().uncount(content).orElse(null) : null;
             remove(znodes, uncount, () -> outcome.undecided(item));
         } else {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Several consumers see the same items and would all try to claim the first one. After a lost race, a consumer skips
  * a random number of items in its next attempt; each success halves the range of that number. So a single consumer
- * keeps the exact order, and many rarely conflict.
+ * keeps the exact order. Under heavy load, a {@link BacklogPoller} chooses the items instead.
  *
  * <p>On the server a claim consists of two ephemeral znodes: the marker, which only one claim can have, and a znode below
  * the item with a unique name.
@@ -37,6 +37,7 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
     private final QueueContext context;
     private final ClaimableItems claimable;
     private final QueueWatcher watcher;
+    private final BacklogPoller poller;
 
     private final byte[] consumer;
     private final QueueOptions<T> options;
@@ -63,7 +64,7 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
         this.context = context;
         this.claimable = new ClaimableItems(context.layout()::parse);
         this.watcher = new QueueWatcher(context, claimable, heldClaims, this);
-
+        this.poller = new BacklogPoller(context, claimable, heldClaims, watcher, this::pump);
         this.work = new BackgroundWork(context.client(), context.layout().root(), context::step);
         this.options = options;
         this.consumer = options.consumer().getBytes(StandardCharsets.UTF_8);
@@ -109,7 +110,8 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
     void close() {
         closed = true;
         work.close();
-        watcher.close();
+        poller.close();
+        watcher.suspend();
         waiters.failAll(closed());
     }
 
@@ -124,16 +126,15 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
             claimable.timeIs(context.clock().atLeast(context.now()));
         }
         int waiting = waiters.count();
-        while (watcher.isCurrent() && !closed && !pausing && !isRefused && attempts < waiting) {
-            String guid = context.runtime().newGuid();
-            Optional<Item> item = claimable.begin(Math.floorMod(guid.hashCode(), spread));
+        while ((watcher.isCurrent() || poller.isActive()) && !closed && !pausing && !isRefused && attempts < waiting) {
+            Optional<Item> item = poller.isActive() ? poller.next() : claimable.begin(context.random(spread));
             if (item.isEmpty()) {
                 break;
             }
             attempts++;
             context.markers().begin(context.layout().marker(item.get()));
             context.reserve().complete();
-            new ClaimAttempt(context, item.get(), guid, consumer, this).start();
+            new ClaimAttempt(context, item.get(), context.runtime().newGuid(), consumer, this).start();
         }
         if (waiting == 0) {
             accepted(); // nobody is refused any more
@@ -220,6 +221,11 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
     @Override
     public void changed() {
         pump();
+    }
+
+    @Override
+    public void foreignClaim() {
+        poller.onForeignClaim();
     }
 
     @Override
@@ -310,7 +316,14 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
     @Override
     public void claimedByOther(Item item) {
         spread = Math.min(spread * 2, WIDEST_SPREAD);
-        undecided(item);
+        if (poller.isActive()) {
+            poller.onLostRace();
+        } else if (!claimable.isTaken(item)) {
+            undecided(item);
+            return;
+        }
+        ended(item);
+        pump();
     }
 
     @Override
@@ -365,6 +378,7 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
 
     private void deleteUsedUpBuckets() {
         for (int bucket : claimable.usedUp()) {
+            claimable.bucketRemoved(bucket); // if the deletion fails, the next listing shows the bucket again
             context.async().delete(context.layout().bucket(bucket), -1);
         }
     }

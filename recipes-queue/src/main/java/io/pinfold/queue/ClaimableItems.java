@@ -2,6 +2,7 @@ package io.pinfold.queue;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -16,7 +17,8 @@ import java.util.function.BiFunction;
 
 /**
  * A consumer's copy of the queue's state: which items exist and which of them are free, in the order of delivery.
- * Listings and events are applied in the order of the server, so the copy always equals an earlier state of the queue.
+ * Listings and events are applied in the order of the server. With watches, the copy always equals an earlier state of the queue;
+ * a {@link BacklogPoller} refreshes only parts of it.
  * Makes no calls. Confined to the queue's executor.
  *
  * <p>An item is free if it is due, unclaimed, not being claimed by this process, and the first one of its key, if it
@@ -28,7 +30,7 @@ final class ClaimableItems {
     private final Map<String, Item> byId = new HashMap<>();
     private final Map<String, TreeSet<Item>> byKey = new HashMap<>();
     private final Set<String> markers = new HashSet<>();
-    private final Set<Item> busy = new HashSet<>();
+    private final Set<Item> busy = new TreeSet<>(Item.BY_ARRIVAL);
     private final TreeSet<Item> delayed = new TreeSet<>(Item.BY_DUE);
     private final TreeSet<Item> free = new TreeSet<>(Item.BY_PRIORITY);
     private long now;
@@ -68,9 +70,11 @@ final class ClaimableItems {
 
     void itemAdded(int bucket, String name) {
         Map<String, Item> items = itemsOf(bucket);
-        Optional<Item> parsed = parser.apply(bucket, name);
-        if (parsed.isPresent() && items.putIfAbsent(name, parsed.get()) == null) {
-            remember(parsed.get());
+        if (!items.containsKey(name)) {
+            parser.apply(bucket, name).ifPresent(item -> {
+                items.put(name, item);
+                remember(item);
+            });
         }
     }
 
@@ -126,17 +130,15 @@ final class ClaimableItems {
 
     /** {@return a free item, after skipping this many if there are more} It is busy from now on. */
     Optional<Item> begin(int passOver) {
-        if (!hasFree()) {
-            return Optional.empty();
-        }
-        Iterator<Item> candidates = free.iterator();
-        Item chosen = candidates.next();
-        for (int i = 0; i < passOver && candidates.hasNext(); i++) {
-            chosen = candidates.next();
-        }
-        busy.add(chosen);
-        reconsider(chosen);
-        return Optional.of(chosen);
+        List<Item> first = first(passOver + 1);
+        return first.isEmpty()
+                ? Optional.empty()
+                : Optional.of(first.get(first.size() - 1)).filter(this::begin);
+    }
+
+    /** {@return whether the item was free} If so, it is busy from now on. */
+    boolean begin(Item item) {
+        return free.remove(item) && busy.add(item);
     }
 
     /** {@return whether the item was not busy before} It is busy until {@link #end}. */
@@ -156,6 +158,25 @@ final class ClaimableItems {
 
     boolean hasFree() {
         return !free.isEmpty() && !markers.contains(DeliverySwitch.PAUSED);
+    }
+
+    /** {@return the first free items, in the order of delivery} */
+    List<Item> first(int limit) {
+        List<Item> first = new ArrayList<>();
+        Iterator<Item> all = hasFree() ? free.iterator() : Collections.emptyIterator();
+        while (all.hasNext() && first.size() < limit) {
+            first.add(all.next());
+        }
+        return first;
+    }
+
+    /** {@return whether the item is known to be deleted or claimed} */
+    boolean isTaken(Item item) {
+        return !knows(item) || markers.contains(item.marker());
+    }
+
+    int lastBucket() {
+        return buckets.isEmpty() ? 0 : buckets.lastKey();
     }
 
     /** {@return the time when the next delayed item is due, by the leader's clock; empty if there is none} */

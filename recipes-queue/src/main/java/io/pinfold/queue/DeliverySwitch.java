@@ -3,7 +3,7 @@ package io.pinfold.queue;
 import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
-import io.pinfold.Stat;
+import io.pinfold.ReadResult;
 import io.pinfold.ZnodePath;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
@@ -19,11 +19,15 @@ record DeliverySwitch(QueueContext context) {
     /** No marker of an item or a key has this name. */
     static final String PAUSED = "paused";
 
-    /** {@return the zxid at which the present pause began; the largest one if there is none} */
-    CompletableFuture<Long> pausedSince() {
-        return context.async()
-                .exists(path(), null)
-                .thenApply(stat -> stat.map(Stat::czxid).orElse(Long.MAX_VALUE));
+    /**
+     * {@return whether the queue was paused before a transaction} A pause that this client may not read counts, too.
+     *
+     * @param read the result of reading {@link #path} after the transaction
+     */
+    static boolean wasPaused(ReadResult read, long zxid) {
+        return read instanceof ReadResult.Data pause
+                ? pause.stat().czxid() < zxid
+                : !read.equals(new ReadResult.Failed(ErrorCode.NO_NODE));
     }
 
     /** Pauses exactly once: repeated after a lost reply, it could pause a queue that was resumed since, for good. */
@@ -41,7 +45,7 @@ record DeliverySwitch(QueueContext context) {
         return IdempotentWrite.delete(context.async(), path()).thenApply(existed -> null);
     }
 
-    private String path() {
+    String path() {
         return ZnodePath.child(context.layout().claims(), PAUSED);
     }
 }

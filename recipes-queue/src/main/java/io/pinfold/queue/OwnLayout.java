@@ -4,7 +4,6 @@ import io.pinfold.Op;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
@@ -56,7 +55,8 @@ record OwnLayout(String root) implements Layout {
     /** {@return the path of a bucket: open in version 0, closed in every other} */
     @Override
     public String bucket(int number) {
-        return items() + String.format(Locale.ROOT, "/%010d", number);
+        String digits = Integer.toString(number); // String.format is too slow for each claim
+        return items() + "/" + "0".repeat(10 - digits.length()) + digits;
     }
 
     @Override

@@ -93,6 +93,11 @@ final class QueueContext {
         return runtime().nanoTime();
     }
 
+    /** {@return a random number below a limit, which a simulation can reproduce} */
+    int random(int limit) {
+        return limit == 1 ? 0 : Math.floorMod(runtime().newGuid().hashCode(), limit);
+    }
+
     /** Runs a task on the executor, in the calling thread if it is idle. */
     void step(Runnable task) {
         executor.executeInline(task);

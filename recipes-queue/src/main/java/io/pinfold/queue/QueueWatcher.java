@@ -25,6 +25,9 @@ final class QueueWatcher {
         /** The claimable items have changed. */
         void changed();
 
+        /** Another client has claimed an item. */
+        void foreignClaim();
+
         /** The servers refuse to let the client read the queue; the watcher has stopped. */
         void refused(PinfoldException cause);
     }
@@ -43,7 +46,7 @@ final class QueueWatcher {
     private final Backoff backoff = QueueContext.newBackoff();
     private final List<Subscription> watches = new ArrayList<>();
     private boolean started;
-    private boolean closed;
+    private boolean isSuspended;
     private boolean itemsListed;
     /** The number of listings of the items so far; only the latest one counts. */
     private int listings;
@@ -65,7 +68,7 @@ final class QueueWatcher {
 
     /** Starts watching, unless it has started already. */
     void start() {
-        if (!started) {
+        if (!started && !isSuspended) {
             started = true;
             watch(items);
             watch(claims);
@@ -80,9 +83,15 @@ final class QueueWatcher {
         return itemsListed && claimsListed && current;
     }
 
-    void close() {
-        closed = true;
+    /** Stops watching until {@link #resume}. */
+    void suspend() {
+        isSuspended = true;
         stop();
+    }
+
+    void resume() {
+        isSuspended = false;
+        start();
     }
 
     /** The next waiter starts it again, which may succeed. */
@@ -101,7 +110,7 @@ final class QueueWatcher {
         async.watch(path, WatchMode.PERSISTENT_RECURSIVE, this::onEvent).whenComplete((watch, failure) -> {
             if (failure != null) {
                 again(failure, () -> watch(path));
-            } else if (closed) {
+            } else if (isSuspended) {
                 watch.close();
             } else {
                 watches.add(watch);
@@ -150,6 +159,9 @@ final class QueueWatcher {
             }
         } else if (created) {
             claimable.markerAdded(marker);
+            if (!context.markers().isUsed(path)) {
+                listener.foreignClaim();
+            }
         } else {
             heldClaims.markerGone(path);
             claimable.markerRemoved(marker);
@@ -194,15 +206,20 @@ final class QueueWatcher {
     // ---- listings --------------------------------------------------------------------------------------------------
 
     private void listClaims() {
-        context.children(claims).whenComplete((names, failure) -> {
+        listMarkers().whenComplete((done, failure) -> {
             if (failure != null) {
                 again(failure, this::listClaims);
                 return;
             }
-            claimable.markersListed(names.stream().filter(layout::isMarker).toList());
             claimsListed = true;
             listed();
         });
+    }
+
+    CompletableFuture<Void> listMarkers() {
+        return context.children(claims)
+                .thenAccept(names -> claimable.markersListed(
+                        names.stream().filter(layout::isMarker).toList()));
     }
 
     private void listBuckets() {
@@ -216,7 +233,10 @@ final class QueueWatcher {
             return; // another listing was started
         }
         Failures.ifRefused(new Buckets(context).numbers(), ErrorCode.NO_NODE, List.of())
-                .thenCompose(this::listItems)
+                .thenCompose(buckets -> {
+                    claimable.bucketsListed(buckets);
+                    return listItems(buckets);
+                })
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         again(failure, () -> listBuckets(turn));
@@ -228,8 +248,7 @@ final class QueueWatcher {
                 });
     }
 
-    private CompletableFuture<Void> listItems(List<Integer> buckets) {
-        claimable.bucketsListed(buckets);
+    CompletableFuture<Void> listItems(List<Integer> buckets) {
         CompletableFuture<?>[] all = buckets.stream().map(this::listItems).toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(all);
     }
@@ -245,7 +264,7 @@ final class QueueWatcher {
 
     private void again(@Nullable Throwable failure, Runnable step) {
         PinfoldException cause = Failures.causeOf(failure);
-        if (closed) {
+        if (isSuspended) {
             return;
         }
         if (Failures.mayPass(cause)) {

@@ -1,0 +1,159 @@
+package io.pinfold.queue;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pinfold.framework.Codec;
+import io.pinfold.testing.scene.Servers;
+import io.pinfold.testing.scene.TwoClients;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Consumers of the last release, compiled from the Git history with their own client, share a queue with current ones. */
+@Tag("long")
+class ReleasedConsumersTest extends TwoClients {
+    private static final String RELEASE = "7d469975";
+    private static final int KEYS = 1_000;
+    private static final int ITEMS_PER_KEY = 4;
+    private static final String CONSUMER = """
+            import io.pinfold.client.PinfoldClient;
+            import io.pinfold.framework.Codec;
+            import io.pinfold.queue.WorkQueue;
+            import java.time.Duration;
+            import java.util.function.BiConsumer;
+
+            public class Released {
+                public static AutoCloseable consume(String servers, String path, BiConsumer<String, Integer> handler) {
+                    PinfoldClient client = PinfoldClient.connect(servers);
+                    WorkQueue.builder(client, path, Codec.TEXT).redeliveryPause(Duration.ofMillis(1)).build()
+                            .consume(4, delivery -> handler.accept(delivery.item(), delivery.count()));
+                    return client;
+                }
+            }
+            """;
+
+    /** For each key, the deliveries as "number of the item/delivery count". */
+    private final Map<String, List<String>> deliveries = new ConcurrentHashMap<>();
+
+    private final AtomicInteger byReleased = new AtomicInteger();
+    private final AtomicInteger byCurrent = new AtomicInteger();
+
+    @Override
+    protected Servers.Kind kind() {
+        return Servers.Kind.PINFOLD;
+    }
+
+    @Test
+    void eachItemIsDeliveredOnceInTheOrderOfItsKeyAndFailuresAreCountedTogether(@TempDir Path directory)
+            throws Exception {
+        WorkQueue<String> queue = open(WorkQueue.at(other, path, Codec.TEXT));
+        Class<?> released = open(compileRelease(directory)).loadClass("Released");
+        queue.pause();
+        for (int round = 0; round < ITEMS_PER_KEY; round++) {
+            for (int key = 0; key < KEYS; key++) {
+                var unused = queue.putAsync(key + ":" + round, PutOptions.DEFAULT.withKey("k" + key));
+            }
+        }
+        eventually(() -> queue.size() == KEYS * ITEMS_PER_KEY);
+
+        String servers = "127.0.0.1:" + port;
+        for (int i = 0; i < 3; i++) {
+            open((AutoCloseable) released.getMethod("consume", String.class, String.class, BiConsumer.class)
+                    .invoke(null, servers, path, handler(byReleased)));
+            WorkQueue<String> current = open(WorkQueue.builder(connect(servers), path, Codec.TEXT)
+                    .redeliveryPause(Duration.ofMillis(1))
+                    .build());
+            open(current.consume(4, delivery -> handler(byCurrent).accept(delivery.item(), delivery.count())));
+        }
+        queue.resume();
+        eventually(() -> queue.size() == 0);
+
+        IntStream.range(0, KEYS)
+                .forEach(key -> assertEquals(
+                        key % 100 == 0
+                                ? List.of("0/1", "1/1", "1/2", "2/1", "3/1")
+                                : List.of("0/1", "1/1", "2/1", "3/1"),
+                        deliveries.get(Integer.toString(key)),
+                        "key " + key));
+        assertTrue(byReleased.get() > 0 && byCurrent.get() > 0, () -> byReleased + " and " + byCurrent + " deliveries");
+        assertEquals(List.of(), queue.inspect().claims());
+    }
+
+    /** The first delivery of a few items fails. */
+    private BiConsumer<String, Integer> handler(AtomicInteger counter) {
+        return (item, count) -> {
+            String[] parts = item.split(":", -1);
+            counter.incrementAndGet();
+            deliveries.merge(
+                    parts[0],
+                    List.of(parts[1] + "/" + count),
+                    (earlier, next) ->
+                            Stream.concat(earlier.stream(), next.stream()).toList());
+            if (Integer.parseInt(parts[0]) % 100 == 0 && parts[1].equals("1") && count == 1) {
+                throw new IllegalStateException("The test rejects this delivery");
+            }
+        };
+    }
+
+    private static URLClassLoader compileRelease(Path directory) throws IOException, InterruptedException {
+        Path sources = Files.createDirectory(directory.resolve("sources"));
+        Path classes = Files.createDirectory(directory.resolve("classes"));
+        String extract = "git -C .. archive " + RELEASE + " core-client/src/main/java/io recipes-queue/src/main/java/io"
+                + " | tar -x --strip-components=4 -C \"$0\"";
+        assertEquals(
+                0,
+                new ProcessBuilder("sh", "-c", extract, sources.toString())
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start()
+                        .waitFor(),
+                "The test needs the full Git history");
+
+        List<URL> urls = new ArrayList<>(List.of(classes.toUri().toURL()));
+        List<String> libraries = new ArrayList<>();
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            if (Path.of(entry).getFileName().toString().matches("(netty|slf4j-api|jspecify).*\\.jar")) {
+                libraries.add(entry);
+                urls.add(Path.of(entry).toUri().toURL());
+            }
+        }
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        int status = ToolProvider.getSystemJavaCompiler()
+                .run(
+                        null,
+                        errors,
+                        errors,
+                        "-proc:none",
+                        "-nowarn",
+                        "-encoding",
+                        "UTF-8",
+                        "-d",
+                        classes.toString(),
+                        "-sourcepath",
+                        sources.toString(),
+                        "-cp",
+                        String.join(File.pathSeparator, libraries),
+                        Files.writeString(sources.resolve("Released.java"), CONSUMER)
+                                .toString());
+        assertEquals(0, status, () -> errors.toString(StandardCharsets.UTF_8));
+        return new URLClassLoader(urls.toArray(new URL[0]), ClassLoader.getPlatformClassLoader());
+    }
+}
