@@ -9,10 +9,16 @@ import io.pinfold.framework.Lease;
 import io.pinfold.locks.DistributedLock;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.curator.framework.CuratorFramework;
@@ -42,6 +48,11 @@ final class LockTrials {
     private interface Client extends AutoCloseable {
         Turn contender(String path);
 
+        /** {@return the contenders of one thread, by path} */
+        default Function<String, Turn> contenders() {
+            return this::contender;
+        }
+
         @Override
         void close();
     }
@@ -56,6 +67,11 @@ final class LockTrials {
         comparison.row(
                 "lock: acquire and release",
                 with(connect -> (servers, path) -> new Alone(connect.to(servers), path, TURNS)));
+        for (int threads : new int[] {1, 64}) {
+            comparison.row(
+                    "lock: a new path each time, " + threads + (threads == 1 ? " thread" : " threads"),
+                    with(connect -> (servers, path) -> new NewPaths(connect.to(servers), path, threads)));
+        }
         for (int contenders : new int[] {2, 10, 100}) {
             int ofEach = 2 * TURNS / contenders;
             comparison.row(
@@ -90,6 +106,37 @@ final class LockTrials {
                 long start = System.nanoTime();
                 turn.hold().close();
                 round.record(System.nanoTime() - start);
+            }
+        }
+
+        @Override
+        public void close() {
+            client.close();
+        }
+    }
+
+    /** Threads of one client that lock each path only once, as with one lock for each order. Measures the total time per lock. */
+    private record NewPaths(Client client, String path, int threads) implements Trial {
+        @Override
+        public void run(Round round) throws Exception {
+            int locks = threads == 1 ? TURNS : 5 * TURNS;
+            AtomicInteger orders = new AtomicInteger();
+            Callable<Void> thread = () -> {
+                Function<String, Turn> contenders = client.contenders();
+                for (int order = orders.getAndIncrement(); order < locks; order = orders.getAndIncrement()) {
+                    contenders.apply(path + "/orders/" + order).hold().close();
+                }
+                return null;
+            };
+            ExecutorService pool = Executors.newFixedThreadPool(threads);
+            try {
+                long start = System.nanoTime();
+                for (Future<Void> ended : pool.invokeAll(Collections.nCopies(threads, thread))) {
+                    ended.get();
+                }
+                round.record(System.nanoTime() - start, locks);
+            } finally {
+                pool.shutdownNow();
             }
         }
 
@@ -225,10 +272,15 @@ final class LockTrials {
 
         @Override
         public Turn contender(String path) {
-            // One lease holds a lock once: each contender needs its own.
+            return contenders().apply(path);
+        }
+
+        /** One lease holds a lock only once, so each thread needs its own. */
+        @Override
+        public Function<String, Turn> contenders() {
             long own = client.getLeaseClient().grant(600).join().getID();
-            ByteSequence name = ByteSequence.from(path, UTF_8);
-            return () -> {
+            return path -> () -> {
+                ByteSequence name = ByteSequence.from(path, UTF_8);
                 ByteSequence key = client.getLockClient().lock(name, own).get().getKey();
                 return () -> client.getLockClient().unlock(key).get();
             };

@@ -152,7 +152,7 @@ final class QueueTrials {
         }
     }
 
-    private record Counting(CountDownLatch handled) implements QueueConsumer<String> {
+    record Counting(CountDownLatch handled) implements QueueConsumer<String> {
         @Override
         public void consumeMessage(String message) {
             handled.countDown();
@@ -162,7 +162,7 @@ final class QueueTrials {
         public void stateChanged(CuratorFramework client, ConnectionState state) {}
     }
 
-    private static final class Texts implements QueueSerializer<String> {
+    static final class Texts implements QueueSerializer<String> {
         @Override
         public byte[] serialize(String item) {
             return item.getBytes(UTF_8);

@@ -52,6 +52,7 @@ final class RecipesCommand implements Callable<Integer> {
             LockTrials.measure(comparison);
             ElectionTrials.measure(comparison);
             QueueTrials.measure(comparison);
+            BacklogTrials.measure(comparison);
             ConfigTrials.measure(comparison);
             GroupTrials.measure(comparison);
         }

@@ -1,0 +1,222 @@
+package io.pinfold.benchmarks;
+
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.Codec;
+import io.pinfold.queue.PutOptions;
+import io.pinfold.queue.WorkQueue;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.queue.DistributedQueue;
+import org.apache.curator.framework.recipes.queue.QueueBuilder;
+import org.apache.curator.retry.RetryOneTime;
+import org.redisson.api.RBatch;
+import org.redisson.api.RStream;
+import org.redisson.api.RedissonClient;
+import org.redisson.api.StreamMessageId;
+import org.redisson.api.stream.StreamAddArgs;
+import org.redisson.api.stream.StreamCreateGroupArgs;
+import org.redisson.api.stream.StreamReadGroupArgs;
+import org.redisson.client.codec.StringCodec;
+import org.redisson.config.Config;
+
+/** Measures how fast consumers, each with its own client, drain a full queue. jetcd has no queue. */
+final class BacklogTrials {
+    private static final int WORKERS = 4;
+    private static final int BATCH = 100;
+    private static final String PAYLOAD = "x".repeat(100);
+
+    private BacklogTrials() {}
+
+    static void measure(Comparison comparison) throws IOException, InterruptedException {
+        row(comparison, 10_000, 1);
+        row(comparison, 10_000, 10);
+        row(comparison, 10_000, 50);
+        row(comparison, 100_000, 10);
+    }
+
+    private static void row(Comparison comparison, int items, int consumers) throws IOException, InterruptedException {
+        comparison.row(
+                "backlog: " + items + " items, " + consumers + (consumers == 1 ? " consumer" : " consumers"),
+                Map.of(
+                        Library.PINFOLD, opening(Pinfold::new, items, consumers),
+                        Library.CURATOR, opening(Curator::new, items, consumers),
+                        Library.REDISSON, opening(Redisson::new, items, consumers)));
+    }
+
+    private static Trial.Opening opening(Supplier<Backlog> library, int items, int consumers) {
+        return (servers, path) -> library.get().prepare(servers, path, items, consumers);
+    }
+
+    /** A full queue, and connected consumers that have not started yet. */
+    private abstract static class Backlog implements Trial {
+        /** In the order of closing. */
+        private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+        private final Deque<Start> consumers = new ArrayDeque<>();
+        private int items;
+
+        /** Starts a consumer, which counts each item that it gets. */
+        interface Start {
+            void consume(CountDownLatch handled) throws Exception;
+        }
+
+        abstract void fill(String servers, String path, int items) throws Exception;
+
+        abstract Start connect(String servers, String path) throws Exception;
+
+        final Trial prepare(String servers, String path, int items, int count) throws Exception {
+            this.items = items;
+            fill(servers, path, items);
+            for (int i = 0; i < count; i++) {
+                consumers.add(connect(servers, path));
+            }
+            return this;
+        }
+
+        final <T extends AutoCloseable> T open(T resource) {
+            resources.push(resource);
+            return resource;
+        }
+
+        @Override
+        public final void run(Round round) throws Exception {
+            CountDownLatch handled = new CountDownLatch(items);
+            long start = System.nanoTime();
+            for (Start consumer : consumers) {
+                consumer.consume(handled);
+            }
+            handled.await();
+            round.record(System.nanoTime() - start, items);
+        }
+
+        @Override
+        public final void close() {
+            for (AutoCloseable resource : resources) {
+                try {
+                    resource.close();
+                } catch (Exception e) {
+                    System.err.println("A client could not be closed: " + e);
+                }
+            }
+        }
+    }
+
+    private static final class Pinfold extends Backlog {
+        @Override
+        void fill(String servers, String path, int items) throws InterruptedException {
+            WorkQueue<String> queue = queue(servers, path);
+            for (int i = 0; i < items; i += BATCH) {
+                queue.putAll(Collections.nCopies(BATCH, PAYLOAD), PutOptions.DEFAULT);
+            }
+        }
+
+        @Override
+        Start connect(String servers, String path) {
+            WorkQueue<String> queue = queue(servers, path);
+            return handled -> open(queue.consume(WORKERS, delivery -> handled.countDown()));
+        }
+
+        private WorkQueue<String> queue(String servers, String path) {
+            PinfoldClient client = open(PinfoldClient.connect(servers));
+            return open(WorkQueue.builder(client, path, Codec.TEXT).maxItems(0).build());
+        }
+    }
+
+    /** With a lock path, so that the items of a crashed consumer are redelivered, as with the others. */
+    private static final class Curator extends Backlog {
+        @Override
+        void fill(String servers, String path, int items) throws Exception {
+            DistributedQueue<String> queue =
+                    open(QueueBuilder.builder(client(servers), null, new QueueTrials.Texts(), path)
+                            .buildQueue());
+            queue.start();
+            for (int i = 0; i < items; i++) {
+                queue.put(PAYLOAD);
+            }
+            if (!queue.flushPuts(1, TimeUnit.MINUTES)) {
+                throw new IOException("The queue was not filled within a minute");
+            }
+        }
+
+        @Override
+        Start connect(String servers, String path) {
+            CuratorFramework client = client(servers);
+            return handled -> {
+                ExecutorService workers = Executors.newFixedThreadPool(WORKERS);
+                open(workers::shutdownNow);
+                open(QueueBuilder.builder(client, new QueueTrials.Counting(handled), new QueueTrials.Texts(), path)
+                                .lockPath(path + "-locks")
+                                .executor(workers)
+                                .buildQueue())
+                        .start();
+            };
+        }
+
+        private CuratorFramework client(String servers) {
+            CuratorFramework client = open(CuratorFrameworkFactory.newClient(servers, new RetryOneTime(100)));
+            client.start();
+            return client;
+        }
+    }
+
+    /** A stream with a consumer group. Each worker reads one entry and acknowledges it; the entry is not deleted. */
+    private static final class Redisson extends Backlog {
+        private static final String GROUP = "workers";
+
+        private int consumerNumber;
+
+        @Override
+        void fill(String servers, String path, int items) {
+            RedissonClient client = client(servers);
+            client.getStream(path).createGroup(StreamCreateGroupArgs.name(GROUP).makeStream());
+            for (int i = 0; i < items; i += BATCH) {
+                RBatch batch = client.createBatch();
+                for (int j = 0; j < BATCH; j++) {
+                    var unused =
+                            batch.getStream(path, StringCodec.INSTANCE).addAsync(StreamAddArgs.entry("item", PAYLOAD));
+                }
+                batch.execute();
+            }
+        }
+
+        @Override
+        Start connect(String servers, String path) {
+            RStream<String, String> stream = client(servers).getStream(path, StringCodec.INSTANCE);
+            String name = "consumer-" + consumerNumber++;
+            return handled -> {
+                for (int i = 0; i < WORKERS; i++) {
+                    work(stream, name, handled);
+                }
+            };
+        }
+
+        private static void work(RStream<String, String> stream, String name, CountDownLatch handled) {
+            var unused = stream.readGroupAsync(
+                            GROUP, name, StreamReadGroupArgs.neverDelivered().count(1))
+                    .thenAccept(entries -> {
+                        for (StreamMessageId id : entries.keySet()) {
+                            handled.countDown();
+                            var unusedAck = stream.ackAsync(GROUP, id).thenRun(() -> work(stream, name, handled));
+                        }
+                    });
+        }
+
+        private RedissonClient client(String servers) {
+            Config config = new Config().setNettyThreads(2);
+            config.useSingleServer().setAddress("redis://" + servers).setConnectionMinimumIdleSize(WORKERS);
+            RedissonClient client = org.redisson.Redisson.create(config);
+            open(() -> client.shutdown(0, 1, TimeUnit.SECONDS));
+            return client;
+        }
+    }
+}
