@@ -9,8 +9,6 @@ import io.pinfold.PinfoldException;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
-import io.pinfold.client.Children;
-import io.pinfold.client.CreateOptions;
 import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
@@ -52,7 +50,8 @@ final class PermitAttempt {
     /** How long a caller with an expired timeout may still wait for its turn while enough permits seem to be free. */
     private static final Duration TURN = Duration.ofSeconds(1);
 
-    private static final Set<ErrorCode> CONFLICTS = Set.of(ErrorCode.NO_NODE, ErrorCode.NODE_EXISTS, ErrorCode.BAD_VERSION);
+    private static final Set<ErrorCode> CONFLICTS =
+            Set.of(ErrorCode.NO_NODE, ErrorCode.NODE_EXISTS, ErrorCode.BAD_VERSION);
 
     private enum Step {
         /** The size is being read, or stored for the first time. */
@@ -223,17 +222,16 @@ final class PermitAttempt {
                 async.children(options.leases(), watcher).thenApply(children -> Optional.of(children.names())),
                 ErrorCode.NO_NODE,
                 Optional.empty());
-        size.thenCombine(granted, PermitState::new)
-                .whenComplete((seen, failure) -> {
-                    if (asked != round || step != Step.READING) {
-                        return;
-                    }
-                    if (seen != null) {
-                        guarded(() -> judge(seen));
-                    } else {
-                        stateNotRead(Failures.causeOf(failure));
-                    }
-                });
+        size.thenCombine(granted, PermitState::new).whenComplete((seen, failure) -> {
+            if (asked != round || step != Step.READING) {
+                return;
+            }
+            if (seen != null) {
+                guarded(() -> judge(seen));
+            } else {
+                stateNotRead(Failures.causeOf(failure));
+            }
+        });
     }
 
     /** @param granted the names of the permits; empty if their directory is missing */
@@ -363,8 +361,7 @@ final class PermitAttempt {
         }
         if (cause instanceof LeaseLostException) {
             queueAgain();
-        } else if (cause instanceof TransactionFailedException
-                && CONFLICTS.contains(cause.code())) {
+        } else if (cause instanceof TransactionFailedException && CONFLICTS.contains(cause.code())) {
             readState(); // the container was deleted or created, or the size changed
         } else {
             setback(cause, this::readStateAgain);

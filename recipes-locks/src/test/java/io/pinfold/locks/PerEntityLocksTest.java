@@ -31,7 +31,8 @@ class PerEntityLocksTest extends RecipeScene {
                 calls.add(call);
             }
         };
-        observed = open(PinfoldClient.builder("127.0.0.1:" + port).observer(observer).build());
+        observed = open(
+                PinfoldClient.builder("127.0.0.1:" + port).observer(observer).build());
     }
 
     @Test
@@ -72,7 +73,9 @@ class PerEntityLocksTest extends RecipeScene {
         // The size, the lock node and the permit.
         assertEquals(
                 List.of("Create", "Multi", "Multi"),
-                writes(requests).stream().filter(write -> !write.equals("Delete")).toList());
+                writes(requests).stream()
+                        .filter(write -> !write.equals("Delete"))
+                        .toList());
     }
 
     @Test
@@ -113,13 +116,16 @@ class PerEntityLocksTest extends RecipeScene {
             assertTrue(lost.isDone());
             assertEquals(
                     List.of(lease.path()),
-                    other.children(order).stream().map(name -> order + "/" + name).toList());
+                    other.children(order).stream()
+                            .map(name -> order + "/" + name)
+                            .toList());
             assertEquals(other.get(lease.path()).stat().czxid(), lease.fencingToken());
         }
     }
 
     /** {@return the requests for one more path, after the client has learned from a few} */
-    private List<String> requestsOnANewPath(Function<String, Acquirable<? extends AutoCloseable>> recipe) throws Exception {
+    private List<String> requestsOnANewPath(Function<String, Acquirable<? extends AutoCloseable>> recipe)
+            throws Exception {
         for (int i = 0; i < 3; i++) {
             use(recipe.apply(nextOrder()));
         }
@@ -136,7 +142,10 @@ class PerEntityLocksTest extends RecipeScene {
             observed.sync(path); // the watch on the lock node is requested after the grant
         }
         observed.sync(path); // is answered after the deletions
-        return calls.stream().map(ClientObserver.Call::kind).filter(call -> !call.equals("Sync")).toList();
+        return calls.stream()
+                .map(ClientObserver.Call::kind)
+                .filter(call -> !call.equals("Sync"))
+                .toList();
     }
 
     private static List<String> writes(List<String> requests) {
