@@ -1,5 +1,7 @@
 package io.pinfold.client;
 
+import static io.pinfold.wire.QuotaText.amount;
+
 import io.pinfold.ErrorCode;
 import io.pinfold.PinfoldException;
 import io.pinfold.QuotaExceededException;
@@ -11,14 +13,11 @@ import io.pinfold.wire.OpCode;
 import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.Request;
 import io.pinfold.wire.RequestCodec;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,21 +124,18 @@ final class QuotaLookup {
                 });
     }
 
-    private CompletableFuture<String> read(String znode) {
-        PendingCall<String> call = new PendingCall<String>(
-                        core,
-                        CallbackExecutor.DIRECT,
-                        znode,
-                        new Request.GetData(znode, false),
-                        body -> ReplyBodyCodec.readData(
-                                body, (data, stat) -> data == null ? "" : new String(data, StandardCharsets.UTF_8)))
-                .ifMissing("")
+    private CompletableFuture<byte[]> read(String znode) {
+        PendingCall.Decoder<byte[]> decoder =
+                body -> ReplyBodyCodec.readData(body, (data, stat) -> data == null ? new byte[0] : data);
+        PendingCall<byte[]> call = new PendingCall<>(
+                        core, CallbackExecutor.DIRECT, znode, new Request.GetData(znode, false), decoder)
+                .ifMissing(new byte[0])
                 .until(core.environment().nanoTime() + PATIENCE_NANOS);
         call.enter();
         return call;
     }
 
-    private @Nullable Found describe(String subtree, String limits, String use) {
+    private @Nullable Found describe(String subtree, byte[] limits, byte[] use) {
         List<String> parts = new ArrayList<>();
         long mostZnodes = amount(limits, "countHardLimit");
         long mostBytes = amount(limits, "byteHardLimit");
@@ -149,18 +145,12 @@ final class QuotaLookup {
         if (mostBytes >= 0) {
             parts.add(mostBytes + " bytes, of which " + amount(use, "bytes") + " are used");
         }
-        return parts.isEmpty() || use.isEmpty()
+        return parts.isEmpty() || use.length == 0
                 ? null
                 : new Found(
                         subtree,
                         "the quota of " + subtree + " allows " + String.join(", and ", parts),
                         core.environment().nanoTime());
-    }
-
-    /** {@return a number in a text like {@code count=5,bytes=-1=;byteHardLimit=7}; -1 if there is none} */
-    private static long amount(String text, String name) {
-        Matcher number = Pattern.compile("(?:^|[,;])" + name + "=(\\d{1,18})").matcher(text);
-        return number.find() ? Long.parseLong(number.group(1)) : -1;
     }
 
     private static PinfoldException with(PinfoldException failure, @Nullable Found found) {

@@ -96,13 +96,14 @@ final class DynamicConfigFile {
         }
         // This member's own addresses say where to listen, so a change could keep it from starting.
         ClusterMember former = written == null || agreed.id() == self ? null : written.find(agreed.id());
-        if (former != null
-                && !former.withRole(agreed.observer()).line().equals(agreed.line())) {
+        if (former != null && !former.withRole(agreed.observer()).line().equals(agreed.line())) {
             return agreed.line();
         }
         if (listed.observer() == agreed.observer()) {
             return null;
         }
-        return ServerConfigMapper.member(listed).withRole(agreed.observer()).line(listed.others().stream().map(ServerConfigMapper::member).toList());
+        return ServerConfigMapper.member(listed)
+                .withRole(agreed.observer())
+                .line(listed.others().stream().map(ServerConfigMapper::member).toList());
     }
 }

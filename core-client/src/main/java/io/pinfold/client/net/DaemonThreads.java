@@ -9,11 +9,16 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Creates the threads that all clients of a JVM share. They may outlive the application that happens to start them, so
  * they inherit neither its class loader nor its thread locals. Thread-safe.
  */
-final class DaemonThreads implements ThreadFactory {
+public final class DaemonThreads implements ThreadFactory {
     private final String name;
     private final AtomicInteger made = new AtomicInteger();
 
-    DaemonThreads(String name) {
+    /**
+     * Creates the factory.
+     *
+     * @param name the prefix of the threads' names
+     */
+    public DaemonThreads(String name) {
         this.name = name;
     }
 

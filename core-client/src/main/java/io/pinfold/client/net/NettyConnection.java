@@ -89,7 +89,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Serv
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        reason = describe(cause);
+        reason = SystemEnvironment.describe(cause);
         context.close();
     }
 
@@ -98,17 +98,10 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Serv
         return new ChannelInboundHandlerAdapter() {
             @Override
             public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-                reason = "TLS failed: " + describe(cause.getCause() == null ? cause : cause.getCause());
+                reason = "TLS failed: "
+                        + SystemEnvironment.describe(cause.getCause() == null ? cause : cause.getCause());
                 context.fireExceptionCaught(cause);
             }
         };
-    }
-
-    static String describe(@Nullable Throwable cause) {
-        if (cause == null) {
-            return "the connection failed";
-        }
-        String message = cause.getMessage();
-        return message == null ? cause.getClass().getSimpleName() : message;
     }
 }

@@ -156,7 +156,7 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
         } catch (UnknownHostException e) {
             onLoop(() -> connection.failed("the host name is unknown"));
         } catch (IOException e) {
-            onLoop(() -> connection.failed(NettyConnection.describe(e)));
+            onLoop(() -> connection.failed(describe(e)));
         }
     }
 
@@ -226,7 +226,7 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
                     if (opened.isSuccess()) {
                         return;
                     }
-                    String reason = NettyConnection.describe(opened.cause()).replace(": " + target, "");
+                    String reason = describe(opened.cause()).replace(": " + target, "");
                     String all = isLast && failures.isEmpty()
                             ? reason
                             : failures + target.getAddress().getHostAddress() + ": " + reason;

@@ -1,11 +1,16 @@
 package io.pinfold.client.net;
 
+import org.jspecify.annotations.Nullable;
+
 /** What the environments with real sockets have in common: the JVM's clocks and the timeouts for connecting. */
-abstract class SystemEnvironment implements ClientEnvironment {
+public abstract class SystemEnvironment implements ClientEnvironment {
     /** Ends attempts that the session has abandoned. The session's own deadline is never later than this. */
-    static final int GIVE_UP_MILLIS = 6_000;
+    protected static final int GIVE_UP_MILLIS = 6_000;
     /** The time that one address of a host has to answer before the next one is tried. */
-    static final int NEXT_ADDRESS_MILLIS = 1_000;
+    protected static final int NEXT_ADDRESS_MILLIS = 1_000;
+
+    /** For subclasses. */
+    protected SystemEnvironment() {}
 
     @Override
     public long nanoTime() {
@@ -20,5 +25,18 @@ abstract class SystemEnvironment implements ClientEnvironment {
     @Override
     public String processName() {
         return ProcessName.HOST_AND_PID;
+    }
+
+    /**
+     * {@return why a connection failed}
+     *
+     * @param cause the exception, if there is one
+     */
+    protected static String describe(@Nullable Throwable cause) {
+        if (cause == null) {
+            return "the connection failed";
+        }
+        String message = cause.getMessage();
+        return message == null ? cause.getClass().getSimpleName() : message;
     }
 }

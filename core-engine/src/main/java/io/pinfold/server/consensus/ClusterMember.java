@@ -60,7 +60,8 @@ public record ClusterMember(
     /** {@return the line of this member with further peer addresses after its own} */
     public String line(List<ClusterMember> others) {
         String peers = Stream.concat(Stream.of(this), others.stream())
-                .map(at -> (at.host.contains(":") ? "[" + at.host + "]" : at.host) + ":" + at.peerPort + ":" + at.electionPort)
+                .map(at -> (at.host.contains(":") ? "[" + at.host + "]" : at.host) + ":" + at.peerPort + ":"
+                        + at.electionPort)
                 .collect(Collectors.joining("|", "server." + id + "=", observer ? ":observer" : ":participant"));
         return clients.isEmpty() ? peers : peers + ";" + clients;
     }

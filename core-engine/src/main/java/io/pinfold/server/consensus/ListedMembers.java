@@ -107,8 +107,8 @@ final class ListedMembers {
         }
         for (ClusterMember member : agreed.members()) {
             if (configured.find(member.id()) == null && agreed.isMember(member.id())) {
-                parts.add("server." + member.id() + " is a member, but is not listed: add the line "
-                        + member.line() + ", or remove the member with reconfig -remove " + member.id());
+                parts.add("server." + member.id() + " is a member, but is not listed: add the line " + member.line()
+                        + ", or remove the member with reconfig -remove " + member.id());
             }
         }
         return String.join("; ", parts);

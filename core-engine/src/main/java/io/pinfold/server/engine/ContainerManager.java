@@ -41,7 +41,8 @@ final class ContainerManager {
         this.tree = tree;
         this.policy = policy;
         Policy.Removal standard = Policy.DEFAULT.removal();
-        this.isAdaptive = policy.intervalMillis() == standard.intervalMillis() && policy.perMinute() == standard.perMinute();
+        this.isAdaptive =
+                policy.intervalMillis() == standard.intervalMillis() && policy.perMinute() == standard.perMinute();
         this.pauseMillis = isAdaptive ? SHORT_PAUSE_MILLIS : Math.max(PAUSE_MILLIS, 60_000 / policy.perMinute());
         this.mostRemovals = (int) Math.max(1, policy.perMinute() * pauseMillis / 60_000);
         this.nextNanos = now + policy.intervalMillis() * NANOS_PER_MILLI;

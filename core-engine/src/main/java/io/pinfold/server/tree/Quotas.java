@@ -1,5 +1,7 @@
 package io.pinfold.server.tree;
 
+import static io.pinfold.wire.QuotaText.amount;
+
 import io.pinfold.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -227,27 +229,5 @@ final class Quotas {
     /** What is used, as clients read it. */
     static byte[] used(long count, long bytes) {
         return ("count=" + count + ",bytes=" + bytes).getBytes(StandardCharsets.US_ASCII);
-    }
-
-    /** The number behind a name in a text like {@code count=5,bytes=-1=;byteHardLimit=7}; −1 if there is none. */
-    static long amount(byte @Nullable [] text, String name) {
-        if (text == null) {
-            return -1;
-        }
-        for (String pair : new String(text, StandardCharsets.UTF_8).split("[,;]")) {
-            String[] parts = pair.split("=", 3);
-            if (parts.length > 1 && parts[0].equals(name)) {
-                return number(parts[1]);
-            }
-        }
-        return -1;
-    }
-
-    private static long number(String text) {
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            return -1; // a client wrote this text; an unreadable limit has no effect
-        }
     }
 }

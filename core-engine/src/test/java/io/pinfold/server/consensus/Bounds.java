@@ -46,7 +46,8 @@ record Bounds(String name, List<String> beginning, Map<Event, Integer> limits, S
     /** The bounds that take too long for CI. {@code -Dbounds=large} explores them. */
     static final List<Bounds> LARGE = List.of(of(
             "3 voters and a learner, with a joint membership in flight",
-            THREE + "; start 4; change 1 voters 1 2 3 4; settle; link 2-4 3-4; block 1>2 1>3; link 1-4; run 100; unblock 1>2 1>3",
+            THREE
+                    + "; start 4; change 1 voters 1 2 3 4; settle; link 2-4 3-4; block 1>2 1>3; link 1-4; run 100; unblock 1>2 1>3",
             "restart",
             ""));
 

@@ -79,7 +79,8 @@ public record OldEnsemble(
             for (Map.Entry<String, String> entry : entries.entrySet()) {
                 if (entry.getKey().startsWith(SERVER)) {
                     int id = Integer.parseInt(entry.getKey().substring(SERVER.length()));
-                    ClusterMember at = MemberParser.parseAll(id, entry.getValue()).get(0);
+                    ClusterMember at =
+                            MemberParser.parseAll(id, entry.getValue()).get(0);
                     int port = at.clientPort() > 0
                             ? at.clientPort()
                             : Integer.parseInt(entries.getOrDefault("clientPort", "0"));

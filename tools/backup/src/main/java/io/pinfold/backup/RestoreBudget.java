@@ -1,5 +1,6 @@
 package io.pinfold.backup;
 
+import static io.pinfold.wire.QuotaText.amount;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pinfold.ErrorCode;
@@ -15,8 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Adds up what a restore needs, and compares its peak with the hard quotas and the ensemble's data limit. Confined to one thread. */
@@ -86,13 +85,14 @@ final class RestoreBudget {
         try {
             List<String> names = client.children(directory);
             if (names.contains(SystemZnodes.LIMITS) && names.contains(SystemZnodes.STATS)) {
-                String limits = text(directory + "/" + SystemZnodes.LIMITS);
-                String stats = text(directory + "/" + SystemZnodes.STATS);
+                byte[] limits =
+                        client.get(directory + "/" + SystemZnodes.LIMITS).data();
+                byte[] stats = client.get(directory + "/" + SystemZnodes.STATS).data();
                 quotas.put(
                         subtree,
                         new Quota(
-                                new Amount("znodes", number(limits, "countHardLimit"), number(stats, "count")),
-                                new Amount("bytes", number(limits, "byteHardLimit"), number(stats, "bytes"))));
+                                new Amount("znodes", amount(limits, "countHardLimit"), amount(stats, "count")),
+                                new Amount("bytes", amount(limits, "byteHardLimit"), amount(stats, "bytes"))));
             }
             names.stream()
                     .filter(name -> !name.equals(SystemZnodes.LIMITS) && !name.equals(SystemZnodes.STATS))
@@ -112,17 +112,6 @@ final class RestoreBudget {
     /** {@return the limits that could stop the restore although nothing was found, each with the reason} */
     List<String> unchecked() {
         return unchecked;
-    }
-
-    private String text(String path) {
-        byte[] data = client.get(path).data();
-        return data == null ? "" : new String(data, UTF_8);
-    }
-
-    /** {@return a number in a text such as {@code count=5,bytes=-1=;byteHardLimit=7}, or -1} */
-    private static long number(String text, String name) {
-        Matcher number = Pattern.compile("(?:^|[,;])" + name + "=(\\d{1,18})").matcher(text);
-        return number.find() ? Long.parseLong(number.group(1)) : -1;
     }
 
     /**

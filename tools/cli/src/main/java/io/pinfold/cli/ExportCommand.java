@@ -2,7 +2,6 @@ package io.pinfold.cli;
 
 import io.pinfold.evidence.Verdict;
 import io.pinfold.server.Migration;
-import io.pinfold.server.recovery.MemberDirectories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.pinfold.cli;
 
 import io.pinfold.evidence.Verdict;
+import io.pinfold.move.ServerDirectories;
 import io.pinfold.server.ConfigException;
 import io.pinfold.server.MemberAddress;
 import io.pinfold.server.Migration;
-import io.pinfold.server.learner.ServerDirectories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -3,7 +3,6 @@ package io.pinfold.move;
 import io.pinfold.evidence.Checklist;
 import io.pinfold.evidence.Verdict;
 import io.pinfold.server.ServerConfig;
-import io.pinfold.server.learner.ServerDirectories;
 import io.pinfold.server.migration.TakeoverFile;
 import io.pinfold.server.migration.ZooKeeperDirectory;
 import io.pinfold.server.migration.ZooKeeperState;

@@ -1,5 +1,9 @@
-package io.pinfold.client.net;
+package io.pinfold.shell;
 
+import io.pinfold.client.net.DaemonThreads;
+import io.pinfold.client.net.ServerConnection;
+import io.pinfold.client.net.ServerConnectionListener;
+import io.pinfold.client.net.SystemEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -25,6 +29,9 @@ public final class SocketEnvironment extends SystemEnvironment {
             1, new DaemonThreads("pinfold-client-io"), new ThreadPoolExecutor.DiscardPolicy());
     private final Executor blocking = Executors.newCachedThreadPool(new DaemonThreads("pinfold-client-callback"));
 
+    /** Creates the environment for one client. */
+    public SocketEnvironment() {}
+
     /**
      * Begins to load what each connection needs, on another thread: a process that reads its arguments meanwhile is sooner connected.
      * Only classes of Java, because two threads that initialize classes which need each other would wait forever.
@@ -39,8 +46,8 @@ public final class SocketEnvironment extends SystemEnvironment {
         try (Socket socket = new Socket()) {
             socket.setTcpNoDelay(true);
             InetAddress.getLoopbackAddress().getHostAddress();
-            CompletableFuture.completedFuture("")
-                    .thenAccept(text -> text.chars().allMatch(c -> c > 0));
+            var unused = CompletableFuture.completedFuture("")
+                    .thenApply(text -> text.chars().allMatch(c -> c > 0));
         } catch (IOException e) {
             // whoever connects says so
         }
@@ -103,7 +110,7 @@ public final class SocketEnvironment extends SystemEnvironment {
                     loop.execute(() -> received(arrived));
                 }
             } catch (IOException e) {
-                reason = NettyConnection.describe(e);
+                reason = describe(e);
             }
             String why = reason;
             loop.execute(() -> ended(why));
@@ -159,7 +166,7 @@ public final class SocketEnvironment extends SystemEnvironment {
             try {
                 socket.getOutputStream().write(bytes, 0, length);
             } catch (IOException e) {
-                ended(NettyConnection.describe(e));
+                ended(describe(e));
             }
         }
 

@@ -1,4 +1,4 @@
-package io.pinfold.server.recovery;
+package io.pinfold.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,7 +1,8 @@
-package io.pinfold.server.learner;
+package io.pinfold.move;
 
 import io.pinfold.evidence.Checklist;
 import io.pinfold.evidence.Verdict;
+import io.pinfold.server.learner.OldEnsemble;
 import io.pinfold.server.migration.ZooKeeperDirectory;
 import io.pinfold.server.migration.ZooKeeperState;
 import java.io.IOException;
@@ -51,7 +52,7 @@ public final class ServerDirectories {
     }
 
     /** {@return the numbers of the servers that voted; empty if the files do not tell} */
-    public static Set<String> voters(ZooKeeperState state) {
+    static Set<String> voters(ZooKeeperState state) {
         try {
             return OldEnsemble.of(state.members()).voters().stream()
                     .map(String::valueOf)
@@ -66,7 +67,7 @@ public final class ServerDirectories {
      *
      * @param servers whose directories were read, as {@link ZooKeeperDirectory#server} names them
      */
-    public static void checkMajority(Set<String> servers, Set<String> voters, Checklist checks, String check) {
+    static void checkMajority(Set<String> servers, Set<String> voters, Checklist checks, String check) {
         long compared = servers.stream()
                 .filter(voters::contains)
                 .count(); // the others are observers, or may be the same server

@@ -1,8 +1,9 @@
-package io.pinfold.server.recovery;
+package io.pinfold.cli;
 
 import io.pinfold.evidence.Checklist;
 import io.pinfold.evidence.Verdict;
 import io.pinfold.server.consensus.ClusterMembership;
+import io.pinfold.server.recovery.RecordedMembers;
 import io.pinfold.server.storage.ReadOnlyStorage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Finds out which of several data directories has the latest changes of an ensemble. Stateless. */
-public final class MemberDirectories {
+final class MemberDirectories {
     private static final String LATEST = "whether another member has later changes";
 
     private MemberDirectories() {}
@@ -24,7 +25,7 @@ public final class MemberDirectories {
      * @param others those of other members, or copies
      * @throws IOException if the server of a directory lacks data, or something cannot be read
      */
-    public static Verdict compare(Path directory, List<Path> others) throws IOException {
+    static Verdict compare(Path directory, List<Path> others) throws IOException {
         ReadOnlyStorage storage = ReadOnlyStorage.open(directory);
         storage.requireComplete();
         ClusterMembership members = RecordedMembers.of(storage);
