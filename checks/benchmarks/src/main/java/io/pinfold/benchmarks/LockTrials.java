@@ -35,6 +35,7 @@ import org.redisson.config.Config;
 final class LockTrials {
     private static final int CLIENTS = 10;
     private static final int TURNS = 2000;
+    private static final int THREADS = 64;
     private static final int FRONT = 100;
     private static final int CROWD = 10_000;
 
@@ -66,12 +67,13 @@ final class LockTrials {
     static void measure(Comparison comparison) throws IOException, InterruptedException {
         comparison.row(
                 "lock: acquire and release",
-                with(connect -> (servers, path) -> new Alone(connect.to(servers), path, TURNS)));
-        for (int threads : new int[] {1, 64}) {
-            comparison.row(
-                    "lock: a new path each time, " + threads + (threads == 1 ? " thread" : " threads"),
-                    with(connect -> (servers, path) -> new NewPaths(connect.to(servers), path, threads)));
-        }
+                with(connect -> (servers, path) -> new Alone(connect.to(servers), path, false)));
+        comparison.row(
+                "lock: a new path each time, 1 thread",
+                with(connect -> (servers, path) -> new Alone(connect.to(servers), path, true)));
+        comparison.row(
+                "lock: a new path each time, " + THREADS + " threads",
+                with(connect -> (servers, path) -> new NewPaths(connect.to(servers), path)));
         for (int contenders : new int[] {2, 10, 100}) {
             int ofEach = 2 * TURNS / contenders;
             comparison.row(
@@ -96,14 +98,16 @@ final class LockTrials {
                 Library.JETCD, trial.apply(Etcd::new));
     }
 
-    /** One client that acquires the lock repeatedly. */
-    private record Alone(Client client, String path, int turns) implements Trial {
+    /** One thread that acquires the same lock repeatedly, or a new one each time. */
+    private record Alone(Client client, String path, boolean hasNewPaths) implements Trial {
         @Override
         public void run(Round round) throws Exception {
-            Turn turn = client.contender(path);
-            turn.hold().close();
-            for (int i = 0; i < turns; i++) {
+            Function<String, Turn> contenders = client.contenders();
+            Turn reused = contenders.apply(path);
+            reused.hold().close();
+            for (int i = 0; i < TURNS; i++) {
                 long start = System.nanoTime();
+                Turn turn = hasNewPaths ? contenders.apply(path + "-orders/" + i) : reused;
                 turn.hold().close();
                 round.record(System.nanoTime() - start);
             }
@@ -116,10 +120,10 @@ final class LockTrials {
     }
 
     /** Threads of one client that lock each path only once, as with one lock for each order. Measures the total time per lock. */
-    private record NewPaths(Client client, String path, int threads) implements Trial {
+    private record NewPaths(Client client, String path) implements Trial {
         @Override
         public void run(Round round) throws Exception {
-            int locks = threads == 1 ? TURNS : 5 * TURNS;
+            int locks = 5 * TURNS;
             AtomicInteger orders = new AtomicInteger();
             Callable<Void> thread = () -> {
                 Function<String, Turn> contenders = client.contenders();
@@ -128,10 +132,10 @@ final class LockTrials {
                 }
                 return null;
             };
-            ExecutorService pool = Executors.newFixedThreadPool(threads);
+            ExecutorService pool = Executors.newFixedThreadPool(THREADS);
             try {
                 long start = System.nanoTime();
-                for (Future<Void> ended : pool.invokeAll(Collections.nCopies(threads, thread))) {
+                for (Future<Void> ended : pool.invokeAll(Collections.nCopies(THREADS, thread))) {
                     ended.get();
                 }
                 round.record(System.nanoTime() - start, locks);
