@@ -34,7 +34,7 @@ final class BootstrapState extends RoleState {
     /** Peers that lead a cluster, though they may have had no data when they were linked. */
     private final Set<Integer> leading = new TreeSet<>();
 
-    /** Peers that sent a snapshot too early. They wait for an answer, and begin again over a new link. */
+    /** Leaders of earlier versions that sent a snapshot too early. They wait for an answer, and begin again over a new link. */
     private final Set<Integer> unanswered = new TreeSet<>();
 
     /** A peer that had data. This member begins nothing new any more, even if that one is down by now. */

@@ -74,6 +74,8 @@ final class LogReplicator {
 
     /** Whether the peer has got entries since it was linked, so that it follows. */
     private boolean followed;
+    /** Whether the peer has replied on this link. Until then it may ignore this leader, so it gets nothing that is sent only once. */
+    private boolean answered;
 
     private final ArrayDeque<Sent> window = new ArrayDeque<>();
     private long windowBytes;
@@ -97,6 +99,7 @@ final class LogReplicator {
         round = 0;
         askedRound = 0;
         followed = false;
+        answered = false;
         probeFrom(log.lastZxid());
     }
 
@@ -136,7 +139,7 @@ final class LogReplicator {
         if (replica.now - sentNanos >= replica.options.heartbeatNanos()) {
             if (mode == Mode.PROBING && sentZxid >= log.sendableZxid()) {
                 probed(log.floorZxid(sentZxid));
-            } else if (mode == Mode.PROBING) {
+            } else if (mode == Mode.PROBING && answered) {
                 read();
             } else if (mode == Mode.SNAPSHOT && snapshotZxid == 0) {
                 replica.effects.disk(new DiskCommand.ReadSnapshot(id, 0));
@@ -211,6 +214,7 @@ final class LogReplicator {
     /** {@return whether more is durable on the peer} */
     boolean onReply(Message.AppendReply reply) {
         lastContactNanos = replica.now;
+        answered = true;
         if (!reply.accepted()) {
             onRefusal(reply.lastZxid());
             return false;

@@ -51,7 +51,7 @@
  *
  * <p>Each message has the epoch of its sender. Receivers ignore a lower epoch, and become followers on a higher one.
  * Messages can be lost with their connection. An {@code AppendReply} names a position in the log, so no reply has to
- * arrive.
+ * arrive. A member ignores a leader that it does not know while its own is alive, so a snapshot begins only after a reply.
  *
  * <h2>What must be durable</h2>
  *

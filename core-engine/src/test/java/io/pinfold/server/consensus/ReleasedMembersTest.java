@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,16 @@ class ReleasedMembersTest {
         assertNotNull(leader);
         assertEquals(1, leader.id);
         assertTrue(Told.state(leader).contains("{voters 1,2,3, disk lost of 3}"), () -> Told.state(leader));
+    }
+
+    @Test
+    void joiningMemberReconnectsToAReleasedLeaderThatSentItsSnapshotTooEarly() throws IOException {
+        script.command("released 2");
+
+        String output = script.run(Files.readString(ScriptTest.SCRIPTS.resolve("snapshot-before-joining.script")));
+
+        assertTrue(output.contains("3 wants a new link with 2"), output);
+        assertTrue(output.contains("3 is at snapshot 2.0 now"), output);
     }
 
     private void play(String... commands) {

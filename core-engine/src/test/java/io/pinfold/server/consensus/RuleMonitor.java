@@ -27,6 +27,8 @@ final class RuleMonitor {
     private final Map<Sync, Long> logEnds = new HashMap<>();
     /** The voter's end of each link over which a vote was requested. */
     private final Set<SmallMember.Link> requested = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** The leader's end of each link over which the follower has replied. */
+    private final Set<SmallMember.Link> answered = Collections.newSetFromMap(new IdentityHashMap<>());
     /** The members that the leader has heard since each pending sync. */
     private final Map<Sync, Set<Integer>> heard = new HashMap<>();
     /** The processes that were running when each leader's change was requested, or have started since. */
@@ -67,6 +69,9 @@ final class RuleMonitor {
         if (message instanceof Message.Append append) {
             rounds.merge(new Term(to, append.epoch()), append.round(), Math::max);
         }
+        if (message instanceof Message.AppendReply) {
+            answered.add(to.links.get(from));
+        }
         heard.forEach((sync, ids) -> {
             if (sync.leader == to) {
                 ids.add(from);
@@ -83,6 +88,10 @@ final class RuleMonitor {
             require(
                     reply.round() <= rounds.getOrDefault(new Term(from, reply.epoch()), 0L),
                     () -> "member " + from.id + " answers a round that the leader of its epoch has not begun");
+        } else if (message instanceof Message.SnapshotBlock) {
+            require(
+                    answered.contains(link) || from.setup.isReleased(),
+                    () -> "member " + from.id + " sends a snapshot to a member that may still ignore it");
         }
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Scenarios to read: each script, run again, gives exactly what stands in it. {@code -Dscripts.rewrite=true} writes them anew. */
 class ScriptTest {
-    private static final Path SCRIPTS = Path.of("src/test/resources/io/pinfold/server/consensus");
+    static final Path SCRIPTS = Path.of("src/test/resources/io/pinfold/server/consensus");
 
     @TestFactory
     Stream<DynamicTest> scriptsTellWhatHappens() throws IOException {
