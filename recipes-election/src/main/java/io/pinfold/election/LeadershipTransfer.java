@@ -9,9 +9,9 @@ import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Watcher;
 import io.pinfold.framework.Lease;
+import io.pinfold.internal.Futures;
 import io.pinfold.internal.Timers;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -122,14 +122,12 @@ final class LeadershipTransfer {
             return;
         }
         List<String> behind = queue.subList(at + 1, queue.size());
-        List<CompletableFuture<?>> reads = new ArrayList<>();
-        for (String name : behind) {
-            if (!idsByName.containsKey(name)) {
-                reads.add(async.get(ZnodePath.child(directory, name), null)
-                        .handle((node, missed) -> remember(name, node, missed)));
-            }
-        }
-        CompletableFuture.allOf(reads.toArray(new CompletableFuture<?>[0]))
+        List<String> unknown =
+                behind.stream().filter(name -> !idsByName.containsKey(name)).toList();
+        Futures.map(
+                        unknown,
+                        name -> async.get(ZnodePath.child(directory, name), null)
+                                .handle((node, missed) -> remember(name, node, missed)))
                 .whenComplete((nothing, missed) -> executor.execute(() -> onRead(mine, List.copyOf(behind))));
     }
 

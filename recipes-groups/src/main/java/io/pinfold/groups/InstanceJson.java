@@ -259,7 +259,7 @@ final class InstanceJson implements Codec<ServiceInstance> {
                 case "registrationTimeUTC" -> registeredAt = json.getValueAsLong(0);
                 case "enabled" -> enabled = json.getValueAsBoolean(true);
                 case "payload" -> readPayload(json);
-                case "metadata" -> metadata.putAll(readTexts(json));
+                case "metadata" -> addMetadata(readTexts(json, null));
                 default -> json.skipChildren();
             }
         }
@@ -273,29 +273,22 @@ final class InstanceJson implements Codec<ServiceInstance> {
 
         /** Reads the texts of the payload, and of Spring Cloud's map within it. */
         private void readPayload(JsonParser json) throws IOException {
-            if (json.currentToken() != JsonToken.START_OBJECT) {
-                json.skipChildren();
-                return;
-            }
-            TreeMap<String, String> texts = new TreeMap<>();
-            @Nullable TreeMap<String, String> inner = null;
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
-                String field = json.currentName();
-                if (json.nextToken() == JsonToken.START_OBJECT && field.equals("metadata")) {
-                    inner = readTexts(json);
-                } else if (json.currentToken() == JsonToken.VALUE_STRING) {
-                    texts.put(field, json.getText());
-                } else {
-                    json.skipChildren();
-                }
-            }
-            boolean springs = SPRING.equals(texts.remove("@class"));
-            metadata.putAll(springs && inner != null ? inner : texts);
+            Map<String, Map<String, String>> objects = new TreeMap<>();
+            Map<String, String> texts = readTexts(json, objects);
+            boolean springs = SPRING.equals(texts.get("@class"));
+            addMetadata(springs ? objects.getOrDefault("metadata", texts) : texts);
             inService = !springs || isUp(metadata);
         }
 
-        private static TreeMap<String, String> readTexts(JsonParser json) throws IOException {
-            TreeMap<String, String> texts = new TreeMap<>();
+        private void addMetadata(Map<String, String> texts) {
+            texts.remove("@class");
+            metadata.putAll(texts);
+        }
+
+        /** @param objects gets the texts of each object within this one; null skips them */
+        private static Map<String, String> readTexts(
+                JsonParser json, @Nullable Map<String, Map<String, String>> objects) throws IOException {
+            Map<String, String> texts = new TreeMap<>();
             if (json.currentToken() != JsonToken.START_OBJECT) {
                 json.skipChildren();
                 return texts;
@@ -304,11 +297,12 @@ final class InstanceJson implements Codec<ServiceInstance> {
                 String field = json.currentName();
                 if (json.nextToken() == JsonToken.VALUE_STRING) {
                     texts.put(field, json.getText());
+                } else if (objects != null && json.currentToken() == JsonToken.START_OBJECT) {
+                    objects.put(field, readTexts(json, null));
                 } else {
                     json.skipChildren();
                 }
             }
-            texts.remove("@class");
             return texts;
         }
 

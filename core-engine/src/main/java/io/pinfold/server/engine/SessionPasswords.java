@@ -2,11 +2,9 @@ package io.pinfold.server.engine;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,17 +24,7 @@ final class SessionPasswords {
     private final @Nullable Mac mac;
 
     SessionPasswords(byte[] key) {
-        if (key.length == 0) {
-            mac = null;
-            return;
-        }
-        try {
-            Mac keyed = Mac.getInstance("HmacSHA256");
-            keyed.init(new SecretKeySpec(key, "HmacSHA256"));
-            mac = keyed;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Every Java platform has HmacSHA256", e);
-        }
+        mac = key.length == 0 ? null : Hmac.withKey(key);
     }
 
     byte[] of(long sessionId) {

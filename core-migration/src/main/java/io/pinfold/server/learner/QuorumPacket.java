@@ -1,11 +1,11 @@
 package io.pinfold.server.learner;
 
 import io.pinfold.AuthId;
+import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.ReplyFieldCodec;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +39,6 @@ public record QuorumPacket(int type, long zxid, byte @Nullable [] data, List<Aut
     public static final int ACK_EPOCH = 18;
     public static final int INFORM_AND_ACTIVATE = 19;
 
-    private static final int MOST_BYTES = 1 << 30;
-
     /** Makes a packet without identities. */
     public QuorumPacket(int type, long zxid, byte @Nullable [] data) {
         this(type, zxid, data, List.of());
@@ -60,18 +58,7 @@ public record QuorumPacket(int type, long zxid, byte @Nullable [] data, List<Aut
 
     /** {@return the bytes behind their length; null for a length of -1} */
     static byte @Nullable [] readBuffer(DataInputStream in) throws IOException {
-        int length = in.readInt();
-        if (length < -1 || length > MOST_BYTES) {
-            throw new IOException("this is not the protocol of Apache ZooKeeper's servers, or it uses TLS");
-        }
-        if (length == -1) {
-            return null;
-        }
-        byte[] bytes = in.readNBytes(length);
-        if (bytes.length < length) {
-            throw new EOFException("the leader closed the connection");
-        }
-        return bytes;
+        return JuteReader.readBuffer(in, "this is not the protocol of Apache ZooKeeper's servers, or it uses TLS");
     }
 
     /** Sends the packet at once. */

@@ -2,6 +2,7 @@ package io.pinfold.server.migration;
 
 import io.pinfold.Acl;
 import io.pinfold.server.storage.PrivateFiles;
+import io.pinfold.wire.JuteReader;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -26,7 +27,6 @@ import java.util.zip.Adler32;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 import java.util.zip.GZIPInputStream;
-import org.jspecify.annotations.Nullable;
 
 /** Reads and writes snapshot files of Apache ZooKeeper. Stateless. */
 final class ZooKeeperSnapshot {
@@ -37,7 +37,6 @@ final class ZooKeeperSnapshot {
 
     private static final long OPEN_ACL = -1;
     private static final int DIGEST_VERSION = 2;
-    private static final int MOST_BYTES = 1 << 30;
     private static final int SEAL_BYTES = 13;
     private static final int DIGEST_SECTION_BYTES = 20 + SEAL_BYTES;
     private static final int MOST_END_BYTES = DIGEST_SECTION_BYTES + 8 + SEAL_BYTES;
@@ -158,7 +157,7 @@ final class ZooKeeperSnapshot {
 
     private static void readNodes(DataInputStream in, Map<Long, List<Acl>> acls, NodeSink sink) throws IOException {
         for (String path = readText(in); !path.equals(SEAL); path = readText(in)) {
-            byte[] data = readBuffer(in);
+            byte[] data = JuteReader.readBuffer(in, "it has a field of an impossible length");
             long aclId = in.readLong();
             // a list that was first used while the snapshot was written is in the log only
             List<Acl> acl = acls.getOrDefault(aclId, ZooKeeperNode.UNKNOWN_ACL);
@@ -211,23 +210,8 @@ final class ZooKeeperSnapshot {
     }
 
     private static String readText(DataInputStream in) throws IOException {
-        byte[] bytes = readBuffer(in);
+        byte[] bytes = JuteReader.readBuffer(in, "it has a field of an impossible length");
         return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
-    }
-
-    private static byte @Nullable [] readBuffer(DataInputStream in) throws IOException {
-        int length = in.readInt();
-        if (length < -1 || length > MOST_BYTES) {
-            throw new IOException("it has a field of " + length + " bytes");
-        }
-        if (length == -1) {
-            return null;
-        }
-        byte[] bytes = in.readNBytes(length);
-        if (bytes.length < length) {
-            throw new EOFException();
-        }
-        return bytes;
     }
 
     // ---- writing ----

@@ -1,5 +1,6 @@
 package io.pinfold.server.transport;
 
+import io.pinfold.server.engine.Hmac;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -39,16 +40,9 @@ final class PeerLinkKeys {
     }
 
     static byte[] hmac(byte[] secret, byte[]... parts) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(secret, "HmacSHA256"));
-            for (byte[] part : parts) {
-                mac.update(part);
-            }
-            return mac.doFinal();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Every Java platform has HmacSHA256", e);
-        }
+        Mac mac = Hmac.withKey(secret);
+        Arrays.stream(parts).forEach(mac::update);
+        return mac.doFinal();
     }
 
     /** {@return bytes that only the other end can read} */
