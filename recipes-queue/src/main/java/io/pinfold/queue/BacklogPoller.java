@@ -6,10 +6,8 @@ import io.pinfold.client.Session;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +44,8 @@ final class BacklogPoller {
     private final Runnable onRefreshed;
     private final Deque<Item> run = new ArrayDeque<>();
 
-    /** The session in which polling began; null while the watcher is in use. */
-    private @Nullable Session session;
+    /** The session in which polling began; null while the watcher is in use. Any thread reads it. */
+    private volatile @Nullable Session session;
 
     private ClientRuntime.Cancellable timer = () -> {};
     private int pendingRefreshes;
@@ -89,7 +87,7 @@ final class BacklogPoller {
         if (++foreignClaims == MIN_FOREIGN_CLAIMS && hasBuckets && watcher.isCurrent() && hasBacklog(2)) {
             session = context.client().session();
             claimsVersion = null;
-            nextBucket = claimable.first(1).get(0).bucket();
+            nextBucket = claimable.head(1).get(0).bucket();
             watcher.suspend();
             poll();
         }
@@ -167,21 +165,20 @@ final class BacklogPoller {
 
     /** Chooses a run in the bucket that was just listed, and the bucket for the next one. */
     private void chooseRun(int bucket) {
-        List<Item> head = claimable.first(spread);
+        List<Item> head = claimable.head(spread);
         int priority = head.get(0).priority();
         head.removeIf(item -> item.priority() != priority);
         nextBucket = head.get(context.random(head.size())).bucket();
         head.removeIf(item -> item.bucket() != bucket);
         int start = head.isEmpty() ? 0 : context.random(head.size()) / RUN_LENGTH * RUN_LENGTH;
-        run.addAll(head.subList(start, Math.min(head.size(), start + RUN_LENGTH)));
+        claimable.from(start, bucket, head).limit(RUN_LENGTH).forEach(run::add);
     }
 
     /** @param margin is larger for the start of polling than for its end, so that the two do not alternate */
     private boolean hasBacklog(int margin) {
-        List<Item> first = claimable.first(margin * MIN_BACKLOG);
-        Set<Integer> buckets = new HashSet<>();
-        first.forEach(item -> buckets.add(item.bucket()));
-        return first.size() == margin * MIN_BACKLOG && margin * buckets.size() <= MAX_HEAD_BUCKETS;
+        List<Item> first = claimable.head(margin * MIN_BACKLOG);
+        long buckets = first.stream().mapToInt(Item::bucket).distinct().count();
+        return first.size() == margin * MIN_BACKLOG && margin * buckets <= MAX_HEAD_BUCKETS;
     }
 
     private void stop() {

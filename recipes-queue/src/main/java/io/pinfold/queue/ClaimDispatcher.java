@@ -78,6 +78,10 @@ final class ClaimDispatcher<T> implements QueueWatcher.Listener, ClaimAttempt.Ou
         return Optional.ofNullable(refusal);
     }
 
+    boolean isPolling() {
+        return poller.isActive();
+    }
+
     boolean isConnected() {
         return context.client().session().state() == SessionState.CONNECTED;
     }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
  * A consumer's copy of the queue's state: which items exist and which of them are free, in the order of delivery.
@@ -23,10 +24,17 @@ import java.util.function.BiFunction;
  *
  * <p>An item is free if it is due, unclaimed, not being claimed by this process, and the first one of its key, if it
  * has one. A paused queue has no free items.
+ *
+ * <p>Items without a key and a delay do not affect other items. A bucket that has only such items of one priority is therefore parsed
+ * only when it is needed, so a consumer spends almost nothing on the items that others take.
  */
 final class ClaimableItems {
+    /** The listing of an unparsed bucket. Its placeholder stands for all its items in {@link #free}. */
+    private record Unparsed(Item placeholder, List<String> names) {}
+
     private final BiFunction<Integer, String, Optional<Item>> parser;
     private final TreeMap<Integer, Map<String, Item>> buckets = new TreeMap<>();
+    private final Map<Integer, Unparsed> unparsed = new HashMap<>();
     private final Map<String, Item> byId = new HashMap<>();
     private final Map<String, TreeSet<Item>> byKey = new HashMap<>();
     private final Set<String> markers = new HashSet<>();
@@ -43,15 +51,22 @@ final class ClaimableItems {
     // ---- what the server says --------------------------------------------------------------------------------------
 
     void bucketAdded(int bucket) {
-        itemsOf(bucket);
+        buckets.computeIfAbsent(bucket, number -> new HashMap<>());
     }
 
-    /** {@return the items of a bucket by name; the bucket is known from now on} */
+    /** {@return the items of a bucket by name; the bucket is known and parsed from now on} */
     private Map<String, Item> itemsOf(int bucket) {
+        takeUnparsed(bucket).forEach(name -> itemAdded(bucket, name));
         return buckets.computeIfAbsent(bucket, number -> new HashMap<>());
     }
 
+    private List<String> takeUnparsed(int bucket) {
+        Unparsed listing = unparsed.remove(bucket);
+        return listing != null && free.remove(listing.placeholder()) ? listing.names() : List.of();
+    }
+
     void bucketRemoved(int bucket) {
+        takeUnparsed(bucket);
         Map<String, Item> items = buckets.remove(bucket);
         if (items != null) {
             items.values().forEach(this::forget);
@@ -79,22 +94,29 @@ final class ClaimableItems {
     }
 
     void itemRemoved(int bucket, String name) {
-        Map<String, Item> items = buckets.get(bucket);
-        Item item = items == null ? null : items.remove(name);
+        Item item = buckets.containsKey(bucket) ? itemsOf(bucket).remove(name) : null;
         if (item != null) {
             forget(item);
         }
     }
 
     /** All items of a bucket were listed. */
-    void itemsListed(int bucket, Collection<String> names) {
-        Set<String> listed = new HashSet<>(names);
-        for (String known : List.copyOf(itemsOf(bucket).keySet())) {
-            if (!listed.contains(known)) {
-                itemRemoved(bucket, known);
-            }
-        }
-        names.forEach(name -> itemAdded(bucket, name));
+    void itemsListed(int bucket, List<String> names) {
+        takeUnparsed(bucket);
+        Optional<Item> placeholder = placeholder(bucket, names);
+        List<String> toParse = placeholder.isPresent() ? List.of() : names;
+        Set<String> gone = new HashSet<>(itemsOf(bucket).keySet());
+        toParse.forEach(gone::remove);
+        gone.forEach(name -> itemRemoved(bucket, name));
+        toParse.forEach(name -> itemAdded(bucket, name));
+        placeholder.filter(free::add).ifPresent(item -> unparsed.put(bucket, new Unparsed(item, names)));
+    }
+
+    /** {@return the placeholder for a listing that need not be parsed} It must stand for at least one free item. */
+    private Optional<Item> placeholder(int bucket, List<String> names) {
+        return names.size() > markers.size() + busy.size()
+                ? parser.apply(bucket, names.get(0)).flatMap(sample -> sample.placeholderFor(names))
+                : Optional.empty();
     }
 
     void markerAdded(String marker) {
@@ -130,15 +152,12 @@ final class ClaimableItems {
 
     /** {@return a free item, after skipping this many if there are more} It is busy from now on. */
     Optional<Item> begin(int passOver) {
-        List<Item> first = first(passOver + 1);
-        return first.isEmpty()
-                ? Optional.empty()
-                : Optional.of(first.get(first.size() - 1)).filter(this::begin);
+        return first(passOver + 1).stream().reduce((earlier, later) -> later).filter(this::begin);
     }
 
     /** {@return whether the item was free} If so, it is busy from now on. */
     boolean begin(Item item) {
-        return free.remove(item) && busy.add(item);
+        return (free.remove(item) || unparsed.containsKey(item.bucket()) && isFree(item)) && busy.add(item);
     }
 
     /** {@return whether the item was not busy before} It is busy until {@link #end}. */
@@ -157,17 +176,42 @@ final class ClaimableItems {
     // ---- what it shows ---------------------------------------------------------------------------------------------
 
     boolean hasFree() {
-        return !free.isEmpty() && !markers.contains(DeliverySwitch.PAUSED);
+        return !first(1).isEmpty();
     }
 
     /** {@return the first free items, in the order of delivery} */
-    List<Item> first(int limit) {
-        List<Item> first = new ArrayList<>();
-        Iterator<Item> all = hasFree() ? free.iterator() : Collections.emptyIterator();
-        while (all.hasNext() && first.size() < limit) {
-            first.add(all.next());
+    private List<Item> first(int limit) {
+        List<Item> first = head(limit);
+        for (Item item : first) {
+            if (unparsed.containsKey(item.bucket())) {
+                itemsOf(item.bucket());
+                return first(limit);
+            }
         }
         return first;
+    }
+
+    /** {@return the first free items, without parsing any: a placeholder is repeated for each item of its bucket} */
+    List<Item> head(int limit) {
+        List<Item> head = new ArrayList<>();
+        Iterator<Item> all = markers.contains(DeliverySwitch.PAUSED) ? Collections.emptyIterator() : free.iterator();
+        while (all.hasNext() && head.size() < limit) {
+            Item item = all.next();
+            Unparsed listing = unparsed.get(item.bucket());
+            int count = listing == null ? 1 : listing.names().size();
+            head.addAll(Collections.nCopies(Math.min(count, limit - head.size()), item));
+        }
+        return head;
+    }
+
+    /** {@return the free items from a position on, given those of the {@link #head} that are in one bucket} */
+    Stream<Item> from(int position, int bucket, List<Item> ofBucket) {
+        Unparsed listing = unparsed.get(bucket);
+        return listing == null || ofBucket.isEmpty()
+                ? ofBucket.stream().skip(position)
+                : listing.names().stream()
+                        .skip(position)
+                        .flatMap(name -> parser.apply(bucket, name).filter(this::isFree).stream());
     }
 
     /** {@return whether the item is known to be deleted or claimed} */
@@ -188,17 +232,10 @@ final class ClaimableItems {
 
     /** {@return the closed buckets that are empty} */
     List<Integer> usedUp() {
-        List<Integer> empty = new ArrayList<>();
-        buckets.forEach((number, items) -> {
-            if (items.isEmpty() && !number.equals(buckets.lastKey())) {
-                empty.add(number);
-            }
-        });
-        return empty;
-    }
-
-    int size() {
-        return byId.size();
+        return buckets.headMap(lastBucket()).keySet().stream()
+                .filter(number ->
+                        !unparsed.containsKey(number) && itemsOf(number).isEmpty())
+                .toList();
     }
 
     // ---- transitions -----------------------------------------------------------------------------------------------
@@ -244,11 +281,15 @@ final class ClaimableItems {
     }
 
     private void reconsider(Item item) {
-        if (item.due() <= now && !busy.contains(item) && !markers.contains(item.marker()) && isFirstOfKey(item)) {
+        if (isFree(item)) {
             free.add(item);
         } else {
             free.remove(item);
         }
+    }
+
+    private boolean isFree(Item item) {
+        return item.due() <= now && !busy.contains(item) && !markers.contains(item.marker()) && isFirstOfKey(item);
     }
 
     private boolean isFirstOfKey(Item item) {

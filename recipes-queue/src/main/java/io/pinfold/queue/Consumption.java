@@ -32,7 +32,9 @@ public final class Consumption implements AutoCloseable {
     /** The workers' waits, which {@link #close} cancels. */
     private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
 
-    private final AtomicInteger workers;
+    /** The workers that have not ended, and their items that are not settled. */
+    private final AtomicInteger unfinished;
+
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final ClientRuntime runtime;
     private final LeaseRunner runner;
@@ -44,7 +46,7 @@ public final class Consumption implements AutoCloseable {
 
     private Consumption(
             int workers, QueueOptions<?> options, Executor handlers, Supplier<Optional<PinfoldException>> refusal) {
-        this.workers = new AtomicInteger(workers);
+        this.unfinished = new AtomicInteger(workers);
         this.runtime = options.client().runtime();
         this.runner = new LeaseRunner(runtime).inOtherThreads().interruptOnLoss(options.interruptOnLoss());
         this.firstPause = options.redeliveryPause();
@@ -57,7 +59,7 @@ public final class Consumption implements AutoCloseable {
         if (workers < 1) {
             throw new IllegalArgumentException("A consumption needs at least 1 worker, not " + workers);
         }
-        Consumption consumption = new Consumption(workers, options, handlers, queue::refusal);
+        Consumption consumption = new Consumption(workers, options, handlers, queue.dispatcher()::refusal);
         for (int i = 0; i < workers; i++) {
             consumption.new Worker<>(queue, handler).next();
         }
@@ -113,6 +115,7 @@ public final class Consumption implements AutoCloseable {
         private final WorkQueue<T> queue;
         private final Handler<T> handler;
         private int refusals;
+        private CompletableFuture<?> lastAck = CompletableFuture.completedFuture(null);
 
         Worker(WorkQueue<T> queue, Handler<T> handler) {
             this.queue = queue;
@@ -151,12 +154,23 @@ public final class Consumption implements AutoCloseable {
                     });
         }
 
+        /**
+         * While the queue is polled, the next claim is sent along with the acknowledgement. Otherwise it waits for the reply, because the
+         * next item in the exact order may have the same key.
+         */
         private boolean run(ClaimDelivery<T> delivery) {
             refusals = 0;
             LeasedWork work = runner.begin(delivery);
-            UserCode.call(() -> !runner.isClientClosing() && work.tryRun(() -> handle(delivery)))
+            boolean isPipelined = lastAck.isDone() && queue.dispatcher().isPolling();
+            unfinished.incrementAndGet();
+            lastAck = UserCode.call(() -> !runner.isClientClosing() && work.tryRun(() -> handle(delivery)))
                     .thenCompose(started -> finish(delivery, work))
                     .whenComplete((nothing, trouble) -> handled(delivery, work, trouble));
+            if (isPipelined) {
+                next();
+            } else {
+                lastAck.whenComplete((nothing, trouble) -> next());
+            }
             return true;
         }
 
@@ -187,7 +201,7 @@ public final class Consumption implements AutoCloseable {
                         Failures.innermost(trouble));
             }
             work.close();
-            next();
+            leave();
         }
 
         /**
@@ -211,7 +225,11 @@ public final class Consumption implements AutoCloseable {
                 failure = Failures.causeOf(trouble);
                 LOG.warn("queue-consumption-ended path={}", queue.path(), trouble);
             }
-            if (workers.decrementAndGet() == 0) {
+            leave();
+        }
+
+        private void leave() {
+            if (unfinished.decrementAndGet() == 0) {
                 ended.complete(null);
             }
         }

@@ -1,8 +1,10 @@
 package io.pinfold.queue;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -19,8 +21,7 @@ import java.util.regex.Pattern;
 record Item(int bucket, int priority, long due, String keyToken, String id, int sequence, String name) {
     static final String NO_KEY = "_";
 
-    // Each consumer parses and sorts all items, so this class avoids chains of comparators and most regular
-    // expressions.
+    // A consumer may have to sort all items, so these avoid chains of comparators.
 
     /** The order of the puts. */
     static final Comparator<Item> BY_ARRIVAL = Item::compareArrival;
@@ -30,8 +31,8 @@ record Item(int bucket, int priority, long due, String keyToken, String id, int 
     /** The order in which items become due. */
     static final Comparator<Item> BY_DUE = Comparator.comparingLong(Item::due).thenComparing(BY_ARRIVAL);
 
-    private static final Pattern KEY = Pattern.compile("[=~][\\w-]{1,64}");
-    private static final String DIGITS = "0123456789";
+    private static final Pattern NAME = Pattern.compile(
+            "(\\d{3})\\.(0|[1-9a-f][0-9a-f]{0,14})\\.(_|[=~][\\w-]{1,64})\\.([0-9a-f-]{36})\\.(\\d{10})");
     private static final int HEX = 16;
 
     /** {@return the name for the creation, to which the server appends the sequence} */
@@ -41,28 +42,22 @@ record Item(int bucket, int priority, long due, String keyToken, String id, int 
 
     /** {@return the item of a znode; empty for other names} */
     static Optional<Item> parse(int bucket, String name) {
-        String[] parts = name.split("\\.", -1);
-        boolean isItem = parts.length == 5
-                && consistsOf(parts[0], DIGITS, 3, 3)
-                && (parts[1].equals("0") || consistsOf(parts[1], DIGITS + "abcdef", 1, 15) && parts[1].charAt(0) != '0')
-                && (parts[2].equals(NO_KEY) || KEY.matcher(parts[2]).matches())
-                && consistsOf(parts[3], DIGITS + "abcdef-", 36, 36)
-                && consistsOf(parts[4], DIGITS, 10, 10)
-                && Long.parseLong(parts[4]) <= Integer.MAX_VALUE;
-        if (!isItem) {
+        Matcher parts = NAME.matcher(name);
+        if (!parts.matches() || Long.parseLong(parts.group(5)) > Integer.MAX_VALUE) {
             return Optional.empty();
         }
-        int priority = Integer.parseInt(parts[0]);
-        long due = Long.parseLong(parts[1], HEX);
-        return Optional.of(new Item(bucket, priority, due, parts[2], parts[3], Integer.parseInt(parts[4]), name));
+        int priority = Integer.parseInt(parts.group(1));
+        long due = Long.parseLong(parts.group(2), HEX);
+        int sequence = Integer.parseInt(parts.group(5));
+        return Optional.of(new Item(bucket, priority, due, parts.group(3), parts.group(4), sequence, name));
     }
 
-    private static boolean consistsOf(String text, String alphabet, int minLength, int maxLength) {
-        int end = 0;
-        while (end < text.length() && alphabet.indexOf(text.charAt(end)) >= 0) {
-            end++;
-        }
-        return end == text.length() && minLength <= end && end <= maxLength;
+    /** {@return an item that is delivered just before those with these names, if all have this priority, no key and no delay} */
+    Optional<Item> placeholderFor(List<String> names) {
+        String plain = String.format(Locale.ROOT, "%03d.0.%s.", priority, NO_KEY);
+        return names.stream().allMatch(other -> other.startsWith(plain))
+                ? Optional.of(new Item(bucket, priority, 0, NO_KEY, "", -1, ""))
+                : Optional.empty();
     }
 
     private int compareArrival(Item other) {

@@ -9,6 +9,7 @@ import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Subscription;
 import io.pinfold.framework.Failures;
 import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Futures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -248,9 +249,8 @@ final class QueueWatcher {
                 });
     }
 
-    CompletableFuture<Void> listItems(List<Integer> buckets) {
-        CompletableFuture<?>[] all = buckets.stream().map(this::listItems).toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(all);
+    CompletableFuture<?> listItems(List<Integer> buckets) {
+        return Futures.map(buckets, this::listItems);
     }
 
     private CompletableFuture<Void> listItems(int bucket) {

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.pinfold.BadArgumentsException;
 import io.pinfold.Op;
-import io.pinfold.PinfoldException;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.BlockingRead;
@@ -332,9 +331,8 @@ public final class WorkQueue<T> implements AutoCloseable {
         return dispatcher.begin(Kind.BACKGROUND).toFuture(Optional::orElseThrow);
     }
 
-    /** {@return why the servers refuse to let this process have items at present; empty if they do not} */
-    Optional<PinfoldException> refusal() {
-        return dispatcher.refusal();
+    ClaimDispatcher<T> dispatcher() {
+        return dispatcher;
     }
 
     /**

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.client.ClientObserver;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
+import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
 import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
@@ -98,7 +99,7 @@ class BusyQueueTest implements ClientObserver {
 
     @SimulatedTest(members = 1)
     void holderLearnsThatAnOperatorDeletedItsClaim(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
-        fill(client, 1_500);
+        fill(client, 2_000);
         consumeUntilPolling(ensemble);
         var held = queues.get(0).take();
 
@@ -138,6 +139,51 @@ class BusyQueueTest implements ClientObserver {
         open(client).put("urgent", PutOptions.DEFAULT.withPriority(0));
         ensemble.advance(Duration.ofMillis(50));
         assertEquals("urgent", queues.get(0).take().item());
+    }
+
+    @SimulatedTest(members = 1)
+    void pollingWorkersSendTheNextClaimWithTheAcknowledgement(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        fill(client, 1_500);
+        consumeUntilPolling(ensemble);
+        int before = handled.size();
+
+        ensemble.advance(Duration.ofMillis(200));
+
+        int count = handled.size() - before;
+        assertTrue(count >= 205, () -> count + " items; about 170 means that each claim waits for an acknowledgement");
+    }
+
+    @SimulatedTest(members = 1)
+    void closeWaitsForTheAcknowledgementsOfPollingWorkers(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        fill(client, 1_500);
+        consumeUntilPolling(ensemble);
+        List<Lease> deliveries = new ArrayList<>();
+        Consumption consumption = queues.get(0).consume(1, delivery -> deliveries.add(delivery));
+        ensemble.until(() -> deliveries.size() == 3);
+        Lease last = deliveries.get(2);
+        assertFalse(last.isOver());
+
+        var wasAcknowledged = consumption.closeAsync().thenApply(closed -> last.isOver());
+        ensemble.until(wasAcknowledged::isDone);
+
+        assertTrue(wasAcknowledged.join());
+    }
+
+    /** A claim that is sent with the acknowledgement of the first item would skip the second one. */
+    @SimulatedTest(members = 1)
+    void watchingWorkerKeepsTheOrderAcrossKeys(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = open(client);
+        List<String> items = List.of("a1", "a2", "b1");
+        for (String item : items) {
+            queue.put(item, PutOptions.DEFAULT.withKey(item.substring(0, 1)));
+        }
+
+        queue.consume(1, delivery -> handled.add(delivery.item()));
+        ensemble.until(() -> handled.size() == items.size());
+
+        assertEquals(items, handled);
     }
 
     @SimulatedTest
@@ -186,7 +232,7 @@ class BusyQueueTest implements ClientObserver {
 
     private List<Consumption> consumeUntilPolling(SimulatedEnsemble ensemble) throws InterruptedException {
         List<Consumption> consumptions = consume(ensemble, 5);
-        // About 700 items per second, so that a short backlog lasts for more than one poll.
+        // About 1,200 items per second, so that a short backlog lasts for more than one poll.
         clients.forEach(client -> ensemble.faults().delayCallbacks(client, Duration.ofMillis(5)));
         ensemble.until(() -> handled.size() >= 200);
         ensemble.until(() -> handled.size() >= handledAtLastEvent + 50);

@@ -5,13 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ClaimableItemsTest {
-    private final ClaimableItems claimable = new ClaimableItems(Item::parse);
+    private int parsed;
+    private final ClaimableItems claimable = new ClaimableItems((bucket, name) -> {
+        parsed++;
+        return Item.parse(bucket, name);
+    });
 
     private static String guid(int n) {
         return String.format("00000000-0000-4000-8000-%012d", n);
@@ -25,9 +32,17 @@ class ClaimableItemsTest {
         return name(500, 0, Item.NO_KEY, n);
     }
 
+    private static List<String> plain(int from, int to) {
+        return IntStream.range(from, to).mapToObj(n -> plain(n)).toList();
+    }
+
     private List<Integer> taken() {
+        return taken(claimable);
+    }
+
+    private static List<Integer> taken(ClaimableItems items) {
         List<Integer> order = new ArrayList<>();
-        for (Optional<Item> item = claimable.begin(0); item.isPresent(); item = claimable.begin(0)) {
+        for (Optional<Item> item = items.begin(0); item.isPresent(); item = items.begin(0)) {
             order.add(item.get().sequence());
         }
         return order;
@@ -122,7 +137,8 @@ class ClaimableItemsTest {
         claimable.markersListed(List.of(guid(3)));
 
         assertEquals(List.of(2), taken());
-        assertEquals(2, claimable.size());
+        claimable.markerRemoved(guid(3));
+        assertEquals(List.of(3), taken());
     }
 
     @Test
@@ -144,7 +160,8 @@ class ClaimableItemsTest {
         claimable.itemRemoved(7, "notes");
 
         assertFalse(claimable.hasFree());
-        assertEquals(0, claimable.size());
+        claimable.bucketAdded(1);
+        assertEquals(List.of(0), claimable.usedUp());
     }
 
     @Test
@@ -165,5 +182,74 @@ class ClaimableItemsTest {
         claimable.end(tried);
 
         assertFalse(claimable.hasFree());
+    }
+
+    @Test
+    void onlyTheItemsOfARunAreParsed() {
+        IntStream.range(0, 10)
+                .forEach(bucket -> claimable.itemsListed(bucket, plain(100 * bucket, 100 * bucket + 100)));
+        claimable.markerAdded(guid(151));
+        List<Item> head = claimable.head(250);
+        parsed = 0;
+
+        List<Item> run = claimable.from(50, 1, head.subList(100, 200)).limit(3).toList();
+
+        assertEquals(250, head.size());
+        assertEquals(List.of(150, 152, 153), run.stream().map(Item::sequence).toList());
+        assertEquals(4, parsed);
+        assertEquals(List.of(), claimable.usedUp());
+        assertTrue(claimable.begin(run.get(0)));
+        assertFalse(claimable.begin(run.get(0)), "the item is busy");
+    }
+
+    @Test
+    void bucketWhoseItemsAreAllClaimedIsNoBacklog() {
+        claimable.markersListed(List.of(guid(0), guid(1)));
+        claimable.itemsListed(0, plain(0, 2));
+
+        assertEquals(List.of(), claimable.head(10));
+    }
+
+    @Test
+    void unparsedBucketsAreDeliveredInTheSameOrderAsParsedOnes() {
+        for (int seed = 0; seed < 500; seed++) {
+            Random random = new Random(seed);
+            ClaimableItems lazy = new ClaimableItems(Item::parse);
+            ClaimableItems eager = new ClaimableItems(Item::parse);
+            List<Integer> buckets = new ArrayList<>(List.of(0, 1, 2, 3));
+            Collections.shuffle(buckets, random);
+            for (int bucket : buckets) {
+                List<String> names = randomBucket(random, bucket);
+                lazy.itemsListed(bucket, randomBucket(random, bucket));
+                lazy.itemsListed(bucket, names);
+                names.forEach(name -> eager.itemAdded(bucket, name));
+                String changed = names.get(random.nextInt(names.size()));
+                int event = random.nextInt(6);
+                for (ClaimableItems items : List.of(lazy, eager)) {
+                    switch (event) {
+                        case 0 -> items.itemRemoved(bucket, changed);
+                        case 1 -> items.itemAdded(bucket, name(1, 0, Item.NO_KEY, 10 * bucket + 9));
+                        case 2 -> items.markerAdded(guid(10 * bucket));
+                        case 3 -> items.bucketRemoved(bucket);
+                        default -> items.bucketAdded(bucket);
+                    }
+                }
+            }
+
+            assertEquals(eager.usedUp(), lazy.usedUp(), "seed " + seed);
+            assertEquals(taken(eager), taken(lazy), "seed " + seed);
+        }
+    }
+
+    /** {@return names in any order, of which a few have a key, a delay or another priority} */
+    private static List<String> randomBucket(Random random, int bucket) {
+        int priority = 499 + random.nextInt(2);
+        List<String> names = new ArrayList<>();
+        for (int n = 10 * bucket + random.nextInt(6); n >= 10 * bucket; n--) {
+            int kind = random.nextInt(20);
+            names.add(name(kind == 0 ? 1 : priority, kind == 1 ? 1000 : 0, kind == 2 ? "=a" : Item.NO_KEY, n));
+        }
+        Collections.shuffle(names, random);
+        return names;
     }
 }
