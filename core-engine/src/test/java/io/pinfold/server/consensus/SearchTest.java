@@ -1,5 +1,8 @@
 package io.pinfold.server.consensus;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -16,6 +19,19 @@ class SearchTest {
     @Test
     void shortSearchFindsNoViolation() {
         search(SmallCluster.silent(ReplicaVersion.current()), false, BATCH, Duration.ZERO);
+    }
+
+    /** No consensus algorithm survives a voter that silently returns to an earlier state of its recorded directory. */
+    @Test
+    void originalDirectoryMayNotReturnAfterItsCopyWasUsed() {
+        Trial trial = new Trial(new SmallCluster());
+        String history =
+                "members voters 1 2 3, transport, led-by-first, keep 3, crash 3, wipe 3, recover, crash 3, restore 3, crash 3";
+        for (String command : history.split(", ", -1)) {
+            assertTrue(trial.attempt(command), command);
+        }
+
+        assertFalse(trial.attempt("remount 3"));
     }
 
     @Test

@@ -454,8 +454,9 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
         return kept.get(id);
     }
 
-    /** Puts the copy back in place. */
+    /** Puts the copy back in place. Its original would be an older copy from now on, so it cannot be remounted. */
     void putBack(int id) {
+        former.values().removeIf(disk -> disk.incarnation == kept.get(id).incarnation);
         disks.put(id, kept.get(id).copy());
         outdated.put(id, lastCommitted());
     }
