@@ -57,6 +57,11 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Optional dependencies of the classes that ApiTest loads. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
