@@ -1,8 +1,5 @@
 package io.pinfold.wire;
 
-import java.io.DataInputStream;
-import java.io.EOFException;
-import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -11,7 +8,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the protocol's primitive types from a part of an array. Untrusted input is safe: a reader fails only with
+ * Reads the protocol's primitive types from a part of an array. Untrusted input is safe: the only failure is
  * {@link MalformedFrameException}, and no allocation is larger than the remaining bytes justify. Reusable with
  * {@link #reset}. Confined to one owner at a time.
  */
@@ -239,25 +236,5 @@ public final class JuteReader {
         }
         position = from + count;
         return from;
-    }
-
-    /**
-     * Reads a buffer of up to 1 GiB from a stream. Its memory grows only as the bytes arrive.
-     *
-     * @param in the stream
-     * @param ifMalformed the message for an invalid length
-     * @return the bytes; null for a length of −1
-     * @throws IOException if the length is invalid or the stream ends early
-     */
-    public static byte @Nullable [] readBuffer(DataInputStream in, String ifMalformed) throws IOException {
-        int length = in.readInt();
-        if (length < -1 || length > 1 << 30) {
-            throw new IOException(ifMalformed);
-        }
-        byte[] buffer = length == -1 ? null : in.readNBytes(length);
-        if (buffer != null && buffer.length < length) {
-            throw new EOFException("the input ends within a field");
-        }
-        return buffer;
     }
 }

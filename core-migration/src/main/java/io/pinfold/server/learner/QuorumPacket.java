@@ -1,7 +1,7 @@
 package io.pinfold.server.learner;
 
 import io.pinfold.AuthId;
-import io.pinfold.wire.JuteReader;
+import io.pinfold.server.migration.ZooKeeperTxn;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.ReplyFieldCodec;
 import java.io.DataInputStream;
@@ -58,7 +58,7 @@ public record QuorumPacket(int type, long zxid, byte @Nullable [] data, List<Aut
 
     /** {@return the bytes behind their length; null for a length of -1} */
     static byte @Nullable [] readBuffer(DataInputStream in) throws IOException {
-        return JuteReader.readBuffer(in, "this is not the protocol of Apache ZooKeeper's servers, or it uses TLS");
+        return ZooKeeperTxn.readBuffer(in, "this is not the protocol of Apache ZooKeeper's servers, or it uses TLS");
     }
 
     /** Sends the packet at once. */

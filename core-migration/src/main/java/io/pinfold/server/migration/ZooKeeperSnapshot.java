@@ -2,7 +2,6 @@ package io.pinfold.server.migration;
 
 import io.pinfold.Acl;
 import io.pinfold.server.storage.PrivateFiles;
-import io.pinfold.wire.JuteReader;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -157,7 +156,7 @@ final class ZooKeeperSnapshot {
 
     private static void readNodes(DataInputStream in, Map<Long, List<Acl>> acls, NodeSink sink) throws IOException {
         for (String path = readText(in); !path.equals(SEAL); path = readText(in)) {
-            byte[] data = JuteReader.readBuffer(in, "it has a field of an impossible length");
+            byte[] data = ZooKeeperTxn.readBuffer(in, "it has a field of an impossible length");
             long aclId = in.readLong();
             // a list that was first used while the snapshot was written is in the log only
             List<Acl> acl = acls.getOrDefault(aclId, ZooKeeperNode.UNKNOWN_ACL);
@@ -210,7 +209,7 @@ final class ZooKeeperSnapshot {
     }
 
     private static String readText(DataInputStream in) throws IOException {
-        byte[] bytes = JuteReader.readBuffer(in, "it has a field of an impossible length");
+        byte[] bytes = ZooKeeperTxn.readBuffer(in, "it has a field of an impossible length");
         return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
     }
 

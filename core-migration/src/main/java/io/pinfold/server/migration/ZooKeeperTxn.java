@@ -8,6 +8,9 @@ import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
 import io.pinfold.wire.OpCode;
 import io.pinfold.wire.ReplyFieldCodec;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -225,5 +228,23 @@ public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors)
         if (create.kind() == NodeKind.TTL) {
             out.writeLong(create.ttlMillis());
         }
+    }
+
+    /**
+     * Reads a field of up to 1 GiB from ZooKeeper's packets or snapshots. Its memory grows only as the bytes arrive.
+     *
+     * @param ifMalformed the message for an invalid length
+     * @return the bytes; null for a length of −1
+     */
+    public static byte @Nullable [] readBuffer(DataInputStream in, String ifMalformed) throws IOException {
+        int length = in.readInt();
+        if (length < -1 || length > 1 << 30) {
+            throw new IOException(ifMalformed);
+        }
+        byte[] buffer = length == -1 ? null : in.readNBytes(length);
+        if (buffer != null && buffer.length < length) {
+            throw new EOFException("the input ends within a field");
+        }
+        return buffer;
     }
 }
