@@ -133,14 +133,19 @@ final class Trial {
         return known != null && known.voters().size() != 2 && known.outgoing().size() != 2;
     }
 
-    /** A copy in which a member is the only voter leads at once, unless its file lists a voter of which the copy knows nothing. */
+    /**
+     * A copy in which a member is the only voter leads at once, unless its file lists a voter of which the copy knows nothing. A released
+     * member may refuse that voter's link, and then leads anyway.
+     */
     private boolean needsOthers(int id, @Nullable SmallDisk copy) {
         ClusterMembership known = copy == null ? null : copy.lastMembership();
-        return known != null
-                && (!known.voters().equals(List.of(id))
-                        || cluster.oracle.agreed().voters().stream()
-                                .anyMatch(voter -> !known.isMember(voter)
-                                        && !known.removed().contains(voter)));
+        if (known == null || !known.voters().equals(List.of(id))) {
+            return known != null;
+        }
+        return !cluster.released.contains(id)
+                && cluster.oracle.agreed().voters().stream()
+                        .anyMatch(voter ->
+                                !known.isMember(voter) && !known.removed().contains(voter));
     }
 
     private boolean isChangeRequested() {
