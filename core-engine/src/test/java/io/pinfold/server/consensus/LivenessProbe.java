@@ -25,7 +25,10 @@ final class LivenessProbe {
      * directories recorded, and then commit a write. Nothing is checked if the {@link FaultModel} lets them wait for others.
      */
     void recover(List<Integer> ids) {
-        if (!ids.containsAll(cluster.installed()) && !FaultModel.of(cluster).isSufficient(ids::contains)) {
+        boolean isEverybody = ids.containsAll(cluster.installed())
+                && cluster.configured().voters().stream()
+                        .allMatch(id -> ids.contains(id) || cluster.oracle.agreed() != null);
+        if (!isEverybody && !FaultModel.of(cluster).isSufficient(ids::contains)) {
             cluster.tell("these members may wait for others");
             return;
         }
