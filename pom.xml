@@ -122,7 +122,10 @@
     <test.parallelism>2</test.parallelism>
     <test.methods>same_thread</test.methods>
     <!-- Tests start fast; the speed of generated code matters only in the load tests. -->
-    <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -Xmx1g</test.jvm>
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- For tests that compute for minutes. With its default inlining, the optimizing compiler would take half of their CPU time. -->
+    <test.jit.optimizing>-XX:FreqInlineSize=50 -XX:InlineSmallCode=1000</test.jit.optimizing>
+    <test.jvm>-Xmx1g</test.jvm>
     <errorprone.version>2.42.0</errorprone.version><!-- the last for JDK 17 -->
     <nullaway.version>0.14.4</nullaway.version>
   </properties>
@@ -501,7 +504,7 @@
         <configuration>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>${test.jvm}</argLine>
+          <argLine>-XX:+UseSerialGC ${test.jit} ${test.jvm}</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <statelessTestsetInfoReporter>
             <disable>true</disable><!-- one summary for each module, instead of two lines for each class -->

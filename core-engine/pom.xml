@@ -17,6 +17,16 @@
     <test.parallelism>4</test.parallelism><!-- many wait for a disk, and few other modules can run meanwhile -->
   </properties>
 
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties>
+        <test.jit>${test.jit.optimizing}</test.jit><!-- for the model checker and the search -->
+        <test.jvm>-Xmx1g -Xmn200m</test.jvm>
+      </properties>
+    </profile>
+  </profiles>
+
   <dependencies>
     <dependency>
       <groupId>io.pinfold</groupId>

@@ -17,7 +17,7 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <test.parallelism>4</test.parallelism><!-- most wait for child processes -->
-    <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -Xmx1g -Xmn300m</test.jvm>
+    <test.jvm>-Xmx1g -Xmn300m</test.jvm>
   </properties>
 
   <dependencies>

@@ -20,15 +20,14 @@
     <!-- Most of what a simulated ensemble leaves behind is gone within a run, if the young generation is large enough. -->
     <test.methods>concurrent</test.methods><!-- all compute, and none knows of another -->
     <test.parallelism>2</test.parallelism>
-    <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -Xmx1g -Xmn300m</test.jvm>
+    <test.jvm>-Xmx1g -Xmn300m</test.jvm>
   </properties>
 
   <profiles>
     <profile>
       <id>long</id>
       <properties>
-        <!-- These tests compute for minutes, so Java's optimizing compiler pays off. -->
-        <test.jvm>-XX:+UseSerialGC -Xmx1g -Xmn300m</test.jvm>
+        <test.jit>${test.jit.optimizing}</test.jit>
       </properties>
     </profile>
   </profiles>

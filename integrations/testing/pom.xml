@@ -18,7 +18,7 @@
     <doclint>-Xdoclint:all/protected</doclint>
     <!-- Most of what a simulated ensemble leaves behind is gone within a run, if the young generation is large enough. -->
     <test.parallelism>4</test.parallelism><!-- most wait for child processes -->
-    <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto -Xmx1g -Xmn300m</test.jvm>
+    <test.jvm>-Xmx1g -Xmn300m</test.jvm>
   </properties>
 
   <dependencies>

@@ -125,7 +125,9 @@ class CopiedSampleTest {
     }
 
     private Result run(String file, String... args) throws IOException, InterruptedException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String java = System.getProperty(
+                "pinfold.test.java",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString());
         String classPath = dir.resolve(file) + File.pathSeparator + CLASS_PATH;
         Path out = Files.createTempFile(dir, "out", "");
         Path err = Files.createTempFile(dir, "err", "");

@@ -9,7 +9,6 @@ import io.pinfold.wire.MalformedFrameException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What one replica of a {@link SmallCluster} has made durable: a log that continues a snapshot, and a vote. */
@@ -164,8 +163,16 @@ final class SmallDisk {
 
     /** {@return whether an entry is durable, or was before it was damaged} */
     boolean hadDurably(long zxid) {
-        return snapshotZxid >= zxid
-                || Stream.concat(log.stream(), damaged.stream()).anyMatch(entry -> entry.zxid() == zxid);
+        return snapshotZxid >= zxid || contains(log, zxid) || contains(damaged, zxid);
+    }
+
+    /** Searches backwards, because the oracle asks for recent entries and some tests have long logs. */
+    private static boolean contains(List<LogEntry> entries, long zxid) {
+        int index = entries.size() - 1;
+        while (index >= 0 && entries.get(index).zxid() != zxid) {
+            index--;
+        }
+        return index >= 0;
     }
 
     void compact(long zxid, ClusterMembership membership) {

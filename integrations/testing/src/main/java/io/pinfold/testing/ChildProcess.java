@@ -68,7 +68,8 @@ final class ChildProcess {
             String mainClass,
             List<String> arguments) {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        command.add(System.getProperty("pinfold.test.java", java)); // Pinfold's own CI has a faster launcher
         command.addAll(QUICK_START);
         command.addAll(jvmOptions);
         command.addAll(List.of("-cp", classPath, mainClass));

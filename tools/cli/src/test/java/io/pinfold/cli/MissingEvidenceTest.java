@@ -342,10 +342,10 @@ class MissingEvidenceTest {
         boolean isServed = expected.code().equals("0") || expected.words().startsWith("changed");
         String command = isServed ? given.replace("--connect ", "--connect-timeout 60s --connect ") : given;
         Path output = Files.createTempFile(dir, "output", "");
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         ProcessBuilder builder = new ProcessBuilder(Stream.concat(
                         Stream.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java")
-                                        .toString(),
+                                System.getProperty("pinfold.test.java", java),
                                 "-XX:TieredStopAtLevel=1",
                                 "-XX:+UseSerialGC",
                                 "-cp",
