@@ -31,8 +31,13 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Timeout(300)
 class ConsoleCostTest {
-    private static final int WRITES = 400_000;
+    private static final int WRITES = Integer.getInteger("pinfold.console.writes", 400_000);
     private static final int AT_ONCE = 500;
+    /** Three per cent of a core if a write takes 5 µs. The pages need a third of that once their code is compiled. */
+    private static final int MAX_WRITES_PER_SECOND = 6_000;
+
+    private static final String CONSOLE_THREADS = "pinfold-1-(console.*|admin)";
+    private static final String SERVER_THREADS = "pinfold-1-node.*";
     private static final String OVERVIEW = "q=overview&q=history%3Fspan%3Dhour&q=history%3Fspan%3Dday";
     private static final List<String> PAGES = List.of(
             OVERVIEW,
@@ -48,9 +53,9 @@ class ConsoleCostTest {
 
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
-    /** Processor time changes little with what else runs on the machine, unlike writes per second. */
+    /** The limit is relative to the CPU time of a write, because both depend on the speed of the machine. */
     @Test
-    void tenOpenPagesTakeLessThanOnePercentOfAProcessor() throws Exception {
+    void tenOpenPagesCostAsMuchAsAFewWrites() throws Exception {
         ServerConfig config = ServerConfig.standalone()
                 .withClientPort(0)
                 .withAdminAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -64,18 +69,21 @@ class ConsoleCostTest {
                 for (String page : PAGES) {
                     pages.add(open(server.adminAddress(), page));
                 }
-                write(client); // until everything is compiled
-                Map<Long, Long> before = consoleNanos();
+                write(client); // warm-up
+                Map<Long, Long> consoleBefore = cpuNanos(CONSOLE_THREADS);
+                Map<Long, Long> serverBefore = cpuNanos(SERVER_THREADS);
                 long begin = System.nanoTime();
                 write(client);
                 long nanos = System.nanoTime() - begin;
-                double percent = 100.0 * spentSince(before) / nanos;
+                double share = (double) spentSince(consoleBefore, CONSOLE_THREADS) / nanos;
+                double writeSeconds = spentSince(serverBefore, SERVER_THREADS) / 1e9 / WRITES;
+                double writesPerSecond = share / writeSeconds;
                 System.out.printf(
-                        "ten pages take %.2f %% of a processor at %d writes/s%n",
-                        percent, WRITES * 1_000_000_000L / nanos);
+                        "ten pages take %.2f %% of a processor, as much as %.0f writes/s%n",
+                        100 * share, writesPerSecond);
 
                 assertTrue(lease.isHeld());
-                assertTrue(percent < 1, () -> percent + " %");
+                assertTrue(writesPerSecond < MAX_WRITES_PER_SECOND, () -> writesPerSecond + " writes/s");
                 for (Socket page : pages) {
                     page.close();
                 }
@@ -84,17 +92,17 @@ class ConsoleCostTest {
     }
 
     /** Threads of earlier servers may end meanwhile. */
-    private long spentSince(Map<Long, Long> before) {
-        return consoleNanos().entrySet().stream()
+    private long spentSince(Map<Long, Long> before, String threadNames) {
+        return cpuNanos(threadNames).entrySet().stream()
                 .mapToLong(thread -> Math.max(0, thread.getValue() - before.getOrDefault(thread.getKey(), 0L)))
                 .sum();
     }
 
     /** {@return the processor time of each thread, by its id} */
-    private Map<Long, Long> consoleNanos() {
+    private Map<Long, Long> cpuNanos(String threadNames) {
         Map<Long, Long> nanos = new HashMap<>();
         for (ThreadInfo thread : threads.getThreadInfo(threads.getAllThreadIds())) {
-            if (thread != null && thread.getThreadName().matches("pinfold-1-(console.*|admin)")) {
+            if (thread != null && thread.getThreadName().matches(threadNames)) {
                 nanos.put(thread.getThreadId(), threads.getThreadCpuTime(thread.getThreadId()));
             }
         }
