@@ -59,7 +59,9 @@ class DamagedDirectoryTest {
     static void startAll() throws Exception {
         ensemble = Ensemble.builder(3)
                 .dataDir(dir)
-                .config(config -> config.withLogFileBytes(1 << 20))
+                // Only the leader that received the acknowledgements recognises an older copy, so it must survive a
+                // busy machine.
+                .config(config -> config.withLogFileBytes(1 << 20).withElectionTimeout(Duration.ofSeconds(5)))
                 .start();
         client = PinfoldClient.connect(ensemble.connectString());
     }
