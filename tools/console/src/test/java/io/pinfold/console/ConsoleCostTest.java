@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 class ConsoleCostTest {
     private static final int WRITES = Integer.getInteger("pinfold.console.writes", 400_000);
     private static final int AT_ONCE = 500;
-    /** Three per cent of a core if a write takes 5 µs. The pages need a third of that once their code is compiled. */
+    /** Three per cent of a core if a write takes 5 µs. Once compiled, the pages need less than half of that. */
     private static final int MAX_WRITES_PER_SECOND = 6_000;
 
     private static final String CONSOLE_THREADS = "pinfold-1-(console.*|admin)";
@@ -55,7 +55,7 @@ class ConsoleCostTest {
 
     /** The limit is relative to the CPU time of a write, because both depend on the speed of the machine. */
     @Test
-    void tenOpenPagesCostAsMuchAsAFewWrites() throws Exception {
+    void tenOpenPagesCostLessThan6000WritesPerSecond() throws Exception {
         ServerConfig config = ServerConfig.standalone()
                 .withClientPort(0)
                 .withAdminAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
