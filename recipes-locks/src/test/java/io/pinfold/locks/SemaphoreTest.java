@@ -451,10 +451,12 @@ class SemaphoreTest extends RecipeScene {
                 DistributedSemaphore.builder(watched, path).permits(3).build();
 
         Permits all = semaphore.acquire(3);
+        // The thread that ends a wait wakes the caller before it notifies the observer.
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertEquals(List.of("granted"), told));
         assertEquals(Optional.empty(), semaphore.tryAcquire(Duration.ofMillis(20)));
         all.close();
 
-        assertEquals(List.of("granted", "gave up"), told);
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertEquals(List.of("granted", "gave up"), told));
     }
 
     @Test
