@@ -42,7 +42,7 @@ class PinfoldLockProviderTest {
         await().atMost(Duration.ofMinutes(1)).until(() -> client.sessionState() == SessionState.CONNECTED);
         assertThat(locks.lock(lasting(Duration.ofDays(1)))).isEmpty();
         extended.unlock();
-        await().atMost(Duration.ofMinutes(1)).until(() -> locks.lock(lasting(Duration.ofDays(1))), Optional::isPresent);
+        awaitFreeLock(locks);
     }
 
     @Test
@@ -53,7 +53,7 @@ class PinfoldLockProviderTest {
         SimpleLock lock = locks.lock(lasting(Duration.ofDays(1))).orElseThrow();
 
         ensemble.faults().expire(client);
-        await().atMost(Duration.ofMinutes(1)).until(() -> locks.lock(lasting(Duration.ofDays(1))), Optional::isPresent);
+        awaitFreeLock(locks);
 
         assertThatThrownBy(lock::unlock).isInstanceOf(LeaseLostException.class);
     }
@@ -85,10 +85,18 @@ class PinfoldLockProviderTest {
                 .getResult();
 
         ensemble.faults().expire(client);
-        await().atMost(Duration.ofMinutes(1)).until(() -> locks.lock(lasting(Duration.ofDays(1))), Optional::isPresent);
+        awaitFreeLock(locks);
 
         assertThat(Thread.interrupted()).isFalse();
         assertThatThrownBy(kept::unlock).isInstanceOf(LeaseLostException.class);
+    }
+
+    /** Unlocks again, because closing the client would otherwise wait for the lock's task. */
+    private static void awaitFreeLock(LockProvider locks) {
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> locks.lock(lasting(Duration.ofDays(1))), Optional::isPresent)
+                .orElseThrow()
+                .unlock();
     }
 
     private static LockConfiguration lasting(Duration atMost) {
