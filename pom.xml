@@ -504,7 +504,7 @@
         <configuration>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>-XX:+UseSerialGC ${test.jit} ${test.jvm}</argLine>
+          <argLine>-XX:+UseSerialGC -XX:MetaspaceSize=128m ${test.jit} ${test.jvm}</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <statelessTestsetInfoReporter>
             <disable>true</disable><!-- one summary for each module, instead of two lines for each class -->
