@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -73,6 +74,7 @@ class ExactlyOnceTransactionTest {
 
     @ParameterizedTest
     @MethodSource("cases")
+    @Tag("slow")
     void transactionCommitsOnceWhateverIsLost(Case lost) {
         int[] count = new int[1];
         for (int number : lost.requests) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -86,6 +87,7 @@ class GuardedCreateTest {
 
     @ParameterizedTest
     @MethodSource("cases")
+    @Tag("slow")
     void lostMessagesNeitherDuplicateNorLoseTheZnode(Case row) {
         VirtualClient client = VirtualClient.connected();
         TinyServer server = client.environment.server;

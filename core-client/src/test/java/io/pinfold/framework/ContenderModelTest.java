@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * Contenders in a model with all kinds of faults. At every moment there is at most one holder, it is the first in the
  * queue, and tokens increase. At the end every waiting contender was served, and no znode is left.
  */
+@Tag("slow")
 class ContenderModelTest {
     private static final int STEPS_MAX = 5_000;
     private static final int STEPS_UNTIL_RECONNECT = 7;
@@ -40,7 +41,6 @@ class ContenderModelTest {
     }
 
     @Test
-    @Tag("slow")
     void twoFaultsCloseTogetherDoNoHarm() {
         List<Mishap> all = mishaps(stepsOf(2), 2);
         for (int i = 0; i < all.size(); i++) {
@@ -63,7 +63,6 @@ class ContenderModelTest {
      * {@code LocksMisusedTest}.
      */
     @Test
-    @Tag("slow")
     void manyFaultsInManyOrdersDoNoHarm() {
         for (long seed = 0; seed < 6_000; seed++) {
             runAtRandom(seed);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OwnedNodeTest {
@@ -383,6 +384,7 @@ class OwnedNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void nodeExistsInTheEndAfterRandomFaults() {
         for (int seed = 0; seed < 500; seed++) {
             new OwnedNodeTest().play(seed);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PersistentSortedMapTest {
@@ -49,6 +50,7 @@ class PersistentSortedMapTest {
     }
 
     @Test
+    @Tag("slow")
     void mapStaysBalancedForSortedKeys() {
         PersistentSortedMap<Integer> tree = null;
         for (int i = 0; i < 100_000; i++) { // a tree as deep as long would overflow the stack

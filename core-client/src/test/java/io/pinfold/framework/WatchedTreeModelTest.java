@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A watched tree with random changes and faults: each snapshot shows a single moment, in order, and the last one shows
  * the final state.
  */
+@Tag("slow")
 class WatchedTreeModelTest {
     private static final int WORLDS = Integer.getInteger("pinfold.worlds", 500);
     private static final int STEPS = 250;

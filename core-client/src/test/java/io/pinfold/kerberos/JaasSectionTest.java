@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import javax.security.auth.login.Configuration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Isolated // a JVM has one JAAS configuration
+@Tag("slow")
 class JaasSectionTest {
     @TempDir
     private Path directory;

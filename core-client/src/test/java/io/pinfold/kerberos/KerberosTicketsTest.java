@@ -17,9 +17,11 @@ import javax.security.auth.kerberos.KerberosPrincipal;
 import javax.security.auth.kerberos.KerberosTicket;
 import javax.security.auth.login.LoginException;
 import javax.security.auth.spi.LoginModule;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 public class KerberosTicketsTest {
     private static final int LOGINS = 8;
     private static final CountDownLatch REMAINING = new CountDownLatch(LOGINS);

@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>To replay a failure or to run longer: {@code -Dpinfold.fuzz.seed=N}, {@code -Dpinfold.fuzz.rounds=N}.
  */
+@Tag("slow")
 class FuzzTest {
     private static final long SEED = Long.getLong("pinfold.fuzz.seed", 1_803);
     private static final int ROUNDS = Integer.getInteger("pinfold.fuzz.rounds", 40_000);

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
+@Tag("slow")
 class AdminPortTest {
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     private static final ServerConfig CONFIG =
@@ -181,7 +182,6 @@ class AdminPortTest {
     }
 
     @Test
-    @Tag("slow")
     void tellsWhichSnapshotIsTheNewest(@TempDir Path dir) throws Exception {
         try (PinfoldServer server = PinfoldServer.start(CONFIG.withDataDir(dir).withSnapCount(20));
                 PinfoldClient client = PinfoldClient.connect(server.connectString())) {
@@ -323,7 +323,6 @@ class AdminPortTest {
     }
 
     @Test
-    @Tag("slow")
     void aMemberWithoutAQuorumLivesButIsNotReady() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3)
                 .config(config -> config.withAdminAddress(ANY_PORT))
@@ -351,7 +350,6 @@ class AdminPortTest {
     }
 
     @Test
-    @Tag("slow")
     void restartedMemberIsNotReadyWhileTheNextOneMustNotStop() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3)
                 .config(config -> config.withAdminAddress(ANY_PORT))
@@ -378,7 +376,6 @@ class AdminPortTest {
     }
 
     @Test
-    @Tag("slow")
     void majorityIsReadyAfterAllMembersStopped() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3)
                 .config(config -> config.withAdminAddress(ANY_PORT))
@@ -400,7 +397,6 @@ class AdminPortTest {
     }
 
     @Test
-    @Tag("slow")
     void aMemberThatHangsDoesNotLive() throws Exception {
         CompletableFuture<Boolean> goOn = new CompletableFuture<>();
         try (PinfoldServer server = PinfoldServer.start(CONFIG)) {

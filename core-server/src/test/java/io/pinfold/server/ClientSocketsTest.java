@@ -52,6 +52,7 @@ class ClientSocketsTest {
     }
 
     @Test
+    @Tag("slow")
     void everyLargeReadBehindAWriteIsAnswered() throws IOException {
         try (PinfoldServer server = PinfoldServer.start(memory);
                 RawClient client = new RawClient(server.clientPort())) {

@@ -9,10 +9,12 @@ import io.pinfold.wire.Request;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server that lost its data, or got an older copy of them, repeats nothing that clients know from before. */
+@Tag("slow")
 class EarlierLifeTest {
     private static final ServerConfig MEMORY = ServerConfig.standalone();
 

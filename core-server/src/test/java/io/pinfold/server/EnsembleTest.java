@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,6 +138,7 @@ class EnsembleTest {
     }
 
     @Test
+    @Tag("slow")
     void anEnsembleOnDiskComesBackWithItsData() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3).dataDir(dir).start();
                 PinfoldClient client = PinfoldClient.connect(ensemble.connectString())) {
@@ -150,6 +152,7 @@ class EnsembleTest {
 
     /** See also {@code EnsembleKillTest}. */
     @Test
+    @Tag("slow")
     void aLeaderThatIsCutOffIsReplacedAndFollowsAfterwards() throws Exception {
         try (Ensemble ensemble = Ensemble.start(3)) {
             int former = ensemble.awaitLeader(SOON);
@@ -171,6 +174,7 @@ class EnsembleTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderThatStandsStillIsReplacedAndFollowsWhenItGoesOn() throws Exception {
         try (Ensemble ensemble = Ensemble.start(3)) {
             int former = ensemble.awaitLeader(SOON);
@@ -189,6 +193,7 @@ class EnsembleTest {
     }
 
     @Test
+    @Tag("slow")
     void aWipedMemberLearnsEverythingAgainAndVotes() throws Exception {
         try (Ensemble ensemble = Ensemble.start(3);
                 PinfoldClient client = PinfoldClient.connect(ensemble.connectString(1))) {
@@ -209,6 +214,7 @@ class EnsembleTest {
 
     /** The logs begin after the first snapshots, which know only the former disk. */
     @Test
+    @Tag("slow")
     void newDiskCountsForAMajorityAfterAllWereDown() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3)
                 .dataDir(dir)

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** The disk of one member of an ensemble fails while it works: that member stops and says why, and the others go on. */
 @Timeout(180)
 @ResourceLock(ServerWords.LOG)
+@Tag("slow")
 class MemberDiskTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
@@ -128,7 +129,6 @@ class MemberDiskTest {
     }
 
     @Test
-    @Tag("slow")
     void aLeaderWhoseDiskHangsHandsOverAndKnowsEverythingWhenItGoesOn() throws Exception {
         FailingDisk disk = disks.get(leader);
         disk.hang();

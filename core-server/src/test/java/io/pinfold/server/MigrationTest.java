@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class MigrationTest {
     }
 
     @Test
+    @Tag("slow")
     void noServerStartsWithWhatAnUnfinishedImportLeft() throws IOException {
         Path target = dir.resolve("new");
         Migration.importInto(theirs, theirs, List.of(), target.resolve("member-2"), read -> {});

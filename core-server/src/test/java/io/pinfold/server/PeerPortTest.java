@@ -36,6 +36,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Strangers and impostors at the port for peers of a server that serves; it must not even notice. */
 @Timeout(180)
 @ResourceLock(ServerWords.LOG)
+@Tag("slow")
 class PeerPortTest {
     private static final int SPOKEN = 2;
 
@@ -155,7 +156,6 @@ class PeerPortTest {
     }
 
     @Test
-    @Tag("slow")
     void greetingThatArrivesTooSlowlyEnds() throws Exception {
         try (Socket socket = connect()) {
             socket.setSoTimeout(400);

@@ -138,6 +138,7 @@ class PinfoldServerTest {
     }
 
     @Test
+    @Tag("slow")
     void aSilentSessionEndsByTheRealClock() throws IOException {
         try (PinfoldServer server = PinfoldServer.start(
                         memory.withTickTime(Duration.ofMillis(200)).withMaxSessionTimeout(Duration.ofMillis(400)));

@@ -14,12 +14,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 @Timeout(180)
 @ResourceLock(ServerWords.LOG)
+@Tag("slow")
 class QuotaMessagesTest {
     @Test
     void eachExceededQuotaIsLoggedWithItsUseAndItsLimit() throws Exception {

@@ -22,6 +22,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -473,6 +474,7 @@ class ServerConfigTest {
     }
 
     @Test
+    @Tag("slow")
     void operatorsAreServedOverHttpsWithTheCertificateOfTheMembers() throws IOException {
         String members = "sslQuorum=true\nssl.quorum.keyStore.location=a.pem\n";
 

@@ -245,6 +245,7 @@ class TakeoverTest {
     }
 
     @Test
+    @Tag("slow")
     void serverThatWasKilledRightAfterTheTakeoverDecidesAlone() throws Exception {
         ServerConfig config = copy();
         new TakeoverFile(LAST, Set.of(SESSION), null).write(dir.resolve("copy"));

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs servers on a class path from which {@code pinfold-core-migration} is missing. */
+@Tag("slow")
 class WithoutMigrationTest {
     @TempDir
     Path dir;
@@ -37,7 +38,6 @@ class WithoutMigrationTest {
     }
 
     @Test
-    @Tag("slow")
     void serverThatMovesNothingNeedsNoClassOfTheMigration() throws Exception {
         assertEquals("error 0", run(""));
     }

@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The page of the manual that lists ZooKeeper's keys: the server does with each of them what it says. */
+@Tag("slow")
 class ZooKeeperKeysPageTest {
     private static final Path PAGE = Path.of("../docs/operations/zookeeper-keys.md");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");

@@ -222,6 +222,7 @@ class ConfigTreeTest extends RecipeScene {
     }
 
     @Test
+    @Tag("slow")
     void configurationsOfOneRootMayShareTheirFileAndOthersMayNot() throws Exception {
         Path file = directory.resolve("shared");
         publish("a", "0");

@@ -12,10 +12,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The file with the last known configuration. */
+@Tag("slow")
 class LastGoodFileTest {
     private static final Path OPEN_FILES = Path.of("/proc/self/fd");
     /** The flag of Linux for files whose writes reach the disk before they return. */

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -65,6 +66,7 @@ class ElectionOnEnsembleTest {
     }
 
     @Test
+    @Tag("slow")
     void onlyOneCandidateLeadsWhileTheEnsemblesLeaderIsKilled() throws Exception {
         AtomicInteger leading = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();

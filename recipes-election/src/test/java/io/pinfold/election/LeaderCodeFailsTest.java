@@ -33,9 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A candidate continues after any exception of users' code, whenever that code calls back. */
 @OnServers({Servers.Kind.PINFOLD})
+@Tag("slow")
 class LeaderCodeFailsTest extends ElectionScene {
     @Test
-    @Tag("slow")
     void candidateCampaignsAgainAfterAnyExceptionOfItsBody() throws Exception {
         Throwable[] thrown = {new IllegalStateException(), new NoClassDefFoundError(), new IOException()};
         AtomicInteger terms = new AtomicInteger();

@@ -3,9 +3,11 @@ package io.pinfold.groups;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.testing.scene.Servers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A process that releases a znode can create it again in the next statement, however late its callbacks run. */
+@Tag("slow")
 class GivenUpTest extends RecipeScene {
     private static final int ROUNDS = 8;
 

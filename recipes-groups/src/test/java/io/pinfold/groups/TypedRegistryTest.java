@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Payloads of the application's own classes, beside Apache Curator. */
+@Tag("slow")
 class TypedRegistryTest extends TwoClients {
     private static final ServiceInstance WEB =
             ServiceInstance.of("web", "10.0.0.7", 8080).withId("ours");
@@ -65,7 +66,6 @@ class TypedRegistryTest extends TwoClients {
     }
 
     @Test
-    @Tag("slow")
     void bothLibrariesReadThePayloadsOfTheOther() throws Exception {
         CuratorFramework curator = open(CuratorFrameworkFactory.newClient("127.0.0.1:" + port, new RetryForever(50)));
         curator.start();

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * A released resource is free in the next statement, however busy the process is: here, callbacks run long after the
  * server's replies.
  */
+@Tag("slow")
 class GivenBackTest extends RecipeScene {
     private static final int ROUNDS = 8;
 
@@ -43,7 +44,6 @@ class GivenBackTest extends RecipeScene {
     }
 
     @Test
-    @Tag("slow")
     void permitsAreFreeAfterTheirRelease() throws Exception {
         DistributedSemaphore semaphore =
                 DistributedSemaphore.builder(busy, path).permits(2).build();

@@ -12,10 +12,12 @@ import io.pinfold.framework.LeaseState;
 import io.pinfold.testing.scene.OnServers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees of locks with a time limit, on both servers. */
 @OnServers
+@Tag("slow")
 class HoldLimitsTest extends RecipeScene {
     private static final Duration LIMIT = Duration.ofMillis(200);
 

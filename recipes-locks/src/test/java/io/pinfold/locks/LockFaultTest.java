@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** The guarantees of the lock when connections, sessions, replies or callbacks fail, on both servers. */
 @OnServers
+@Tag("slow")
 class LockFaultTest extends RecipeScene {
     @Test
     void futureFailsIfItsLockWasLostWhileAllThreadsWereBusy() throws Exception {
@@ -84,7 +85,6 @@ class LockFaultTest extends RecipeScene {
     }
 
     @Test
-    @Tag("slow")
     void lostReplyThatMayNotBeReadForAMomentCostsNoPermit() throws Exception {
         DistributedSemaphore permits =
                 DistributedSemaphore.builder(other, path).permits(2).build();
@@ -117,7 +117,6 @@ class LockFaultTest extends RecipeScene {
     }
 
     @Test
-    @Tag("slow")
     void missingServerIsReportedAfterTheTimeout() {
         PinfoldClient lonely = connectToNobody();
         long start = System.nanoTime();
@@ -130,7 +129,6 @@ class LockFaultTest extends RecipeScene {
     }
 
     @Test
-    @Tag("slow")
     void outageDoesNotDelayTheTimeout() throws Exception {
         DistributedLock.at(other, path).acquire();
         client.exists(path); // connected, so that its znode exists long before the timeout
@@ -155,7 +153,6 @@ class LockFaultTest extends RecipeScene {
 
     /** See also {@code HeldLeaseTest}, {@code LiveSessionTest}. */
     @Test
-    @Tag("slow")
     void leaseIsLostBeforeTheNextClientGetsTheLock() throws Exception {
         Lease lease = DistributedLock.at(mortal(Duration.ofSeconds(1)), path).acquire();
         CompletableFuture<Long> lostAt = lease.lost().thenApply(lost -> System.nanoTime());
@@ -174,7 +171,6 @@ class LockFaultTest extends RecipeScene {
     }
 
     @Test
-    @Tag("slow")
     void leaseIsLostBySilenceBeforeTheNextClientGetsTheLock() throws Exception {
         Lease lease = DistributedLock.at(mortal(MOMENT), path).acquire();
         CompletableFuture<LeaseState> seen =
@@ -231,7 +227,6 @@ class LockFaultTest extends RecipeScene {
     }
 
     @Test
-    @Tag("slow")
     void waiterWithAnExpiredSessionQueuesAgain() throws Exception {
         Lease lease = DistributedLock.at(other, path).acquire();
         CompletableFuture<Lease> attempt =

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.function.Executable;
 
 /** Locks that are used incorrectly, and calls that must have no effect. */
 @OnServers
+@Tag("slow")
 class LocksMisusedTest extends RecipeScene {
     private static final int ROUNDS = 10;
 
@@ -164,7 +165,6 @@ class LocksMisusedTest extends RecipeScene {
 
     /** Servers delete empty containers, which may happen between any two steps of a waiter (CURATOR-724). */
     @Test
-    @Tag("slow")
     void deletedContainerIsCreatedAgainForNewWaiters() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         try {

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -88,6 +89,7 @@ class LocksOnEnsembleTest {
     }
 
     @Test
+    @Tag("slow")
     void waiterOnAReadOnlyMemberGetsTheLockWhenTheQuorumIsBack() throws Exception {
         PinfoldClient client = open(PinfoldClient.builder(ensemble.connectString(1))
                 .sessionTimeout(Duration.ofSeconds(15))
@@ -109,6 +111,7 @@ class LocksOnEnsembleTest {
     }
 
     @Test
+    @Tag("slow")
     void lockHasOneHolderAtATimeWithIncreasingTokens() throws Exception {
         AtomicInteger inside = new AtomicInteger();
         AtomicLong lastToken = new AtomicLong();
@@ -128,6 +131,7 @@ class LocksOnEnsembleTest {
     }
 
     @Test
+    @Tag("slow")
     void readWriteLocksAndSemaphoresKeepTheirGuarantees() throws Exception {
         AtomicInteger writers = new AtomicInteger();
         AtomicInteger permits = new AtomicInteger();

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClaimableItemsTest {
@@ -211,6 +212,7 @@ class ClaimableItemsTest {
     }
 
     @Test
+    @Tag("slow")
     void unparsedBucketsAreDeliveredInTheSameOrderAsParsedOnes() {
         for (int seed = 0; seed < 500; seed++) {
             Random random = new Random(seed);

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queues whose quota is full. */
+@Tag("slow")
 class FullQuotaTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -61,7 +62,6 @@ class FullQuotaTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
     void queueThatFilledItsQuotaCanBeDrained(boolean isZooKeeper) throws Exception {
         start(isZooKeeper);
         try (PinfoldClient client = PinfoldClient.connect(address)) {
@@ -72,7 +72,6 @@ class FullQuotaTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
     void producerLeavesSpaceForAClaimAfterAConsumerEnded(boolean isZooKeeper) throws Exception {
         start(isZooKeeper);
         try (PinfoldClient client = PinfoldClient.connect(address)) {
@@ -92,7 +91,6 @@ class FullQuotaTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
     void itemWithoutSpaceInTheDeadLettersHoldsUpNoOthers(boolean isZooKeeper) throws Exception {
         start(isZooKeeper);
         try (PinfoldClient client = PinfoldClient.connect(address)) {
@@ -133,7 +131,6 @@ class FullQuotaTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
     void firstPutOfALostSessionLeavesSpaceForAClaim(boolean isZooKeeper) throws Exception {
         start(isZooKeeper);
         try (PinfoldClient client = PinfoldClient.connect(address);

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** The guarantees of the queue when requests, replies, connections and sessions are lost, on both servers. */
 @OnServers
+@Tag("slow")
 class QueueFaultContractTest extends QueueContract {
     /** Creates the directories first, so that each later transaction belongs to a test. */
     @BeforeEach
@@ -105,7 +106,6 @@ class QueueFaultContractTest extends QueueContract {
     }
 
     @Test
-    @Tag("slow")
     void putWithALostReplyCreatesOneItemAfterItsSessionExpired() throws Exception {
         beMortal();
         String alive = signOfLife();
@@ -169,7 +169,6 @@ class QueueFaultContractTest extends QueueContract {
     }
 
     @Test
-    @Tag("slow")
     void takeWithLostRequestsSkipsNoItem() throws Exception {
         List<String> items = IntStream.range(0, 32).mapToObj(String::valueOf).toList();
         theirs.putAll(items, PutOptions.DEFAULT);
@@ -230,7 +229,6 @@ class QueueFaultContractTest extends QueueContract {
     }
 
     @Test
-    @Tag("slow")
     void acknowledgementOfALostClaimHasNoEffect() throws Exception {
         beMortal();
         theirs.put("a");
@@ -358,7 +356,6 @@ class QueueFaultContractTest extends QueueContract {
     }
 
     @Test
-    @Tag("slow")
     void waitingConsumerContinuesInANewSession() throws Exception {
         beMortal();
         CompletableFuture<Delivery<String>> waiting = queue.takeAsync();
@@ -405,7 +402,6 @@ class QueueFaultContractTest extends QueueContract {
 
     /** The connections of producers and consumers are cut repeatedly. */
     @Test
-    @Tag("slow")
     void eachItemHasItsEffectOnceDespiteLostConnections() throws Exception {
         int producers = 2;
         int each = 40;

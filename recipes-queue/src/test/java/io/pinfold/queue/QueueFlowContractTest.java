@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /** Puts and takes of several items, subscriptions, and paused queues, on both servers. */
 @OnServers
+@Tag("slow")
 class QueueFlowContractTest extends QueueContract {
     // ---- several items ---------------------------------------------------------------------------------------------
 
@@ -194,7 +195,6 @@ class QueueFlowContractTest extends QueueContract {
     // --------------------------------------------------------------------------------------------------
 
     @Test
-    @Tag("slow")
     void missingPermissionIsReportedUntilItIsGranted() throws Exception {
         byte[] credentials = "ada:secret".getBytes(UTF_8);
         path = "/guarded" + System.nanoTime();

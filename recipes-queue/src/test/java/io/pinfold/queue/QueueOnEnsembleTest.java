@@ -18,11 +18,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A queue continues while the ensemble's leader is killed. */
 @Timeout(180)
+@Tag("slow")
 class QueueOnEnsembleTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String PATH = "/queue";

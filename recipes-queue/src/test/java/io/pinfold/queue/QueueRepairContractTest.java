@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Queues after manual deletions and refused puts, on both servers. */
 @OnServers
+@Tag("slow")
 class QueueRepairContractTest extends QueueContract {
     private static final int CREATE_CONTAINER = 19;
 
@@ -138,7 +139,6 @@ class QueueRepairContractTest extends QueueContract {
     }
 
     @Test
-    @Tag("slow")
     void oneOfTwoPutsReplacesAnOrphanedDedupKey() throws Exception {
         PutOptions once = PutOptions.DEFAULT.withDedupKey("once");
         for (int i = 0; i < 10; i++) {

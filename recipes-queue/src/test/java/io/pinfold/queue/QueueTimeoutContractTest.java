@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Timeouts of takes, including extreme durations, on both servers. */
 @OnServers
+@Tag("slow")
 class QueueTimeoutContractTest extends QueueContract {
     private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
 
@@ -92,7 +93,6 @@ class QueueTimeoutContractTest extends QueueContract {
     }
 
     @Test
-    @Tag("slow")
     void unreceivedClaimDoesNotCountAsADelivery() throws Exception {
         WorkQueue<String> strict = on(client, builder -> builder.maxDeliveries(1));
         theirs.put("a");

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** Handlers, codecs, subscribers and executors that throw exceptions, on both servers. */
 @OnServers({Servers.Kind.PINFOLD})
+@Tag("slow")
 class QueueUserCodeContractTest extends QueueContract {
     @Test
     void itemIsDeliveredAgainAfterAnyExceptionOfItsHandler() throws Exception {
@@ -162,7 +163,6 @@ class QueueUserCodeContractTest extends QueueContract {
     }
 
     @Test
-    @Tag("slow")
     void itemThatAnExecutorDropsIsReleasedWhenTheConsumptionIsClosed() throws Exception {
         theirs.putAll(List.of("a", "b"), PutOptions.DEFAULT);
         LinkedBlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ class ReadyTest {
                 "DISK_SPACE           | ready",
                 "THE_RIGHT_TIME       | ready"
             })
+    @Tag("slow")
     void onlyAnAnswerOfTheServersMakesReady(Missing missing, String expected) throws Exception {
         SimulatedEnsemble.run(3, 1, ensemble -> {
             PinfoldClient client = ensemble.client("application");

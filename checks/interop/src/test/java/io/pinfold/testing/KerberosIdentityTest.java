@@ -13,11 +13,13 @@ import org.apache.zookeeper.server.auth.KerberosName;
 import org.apache.zookeeper.server.auth.SaslServerCallbackHandler;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Access control lists name Kerberos principals as those of a released ZooKeeper do, whose own classes answer here. */
 @Isolated
+@Tag("slow")
 class KerberosIdentityTest {
     private static final String RULES = "zookeeper.security.auth_to_local";
     private static final String WITHOUT_HOST = "zookeeper.kerberos.removeHostFromPrincipal";

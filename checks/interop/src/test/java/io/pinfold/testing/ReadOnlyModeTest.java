@@ -109,6 +109,7 @@ class ReadOnlyModeTest {
     }
 
     @Test
+    @Tag("slow")
     void memberThatStartsWithoutAQuorumServesWhatWasCommitted() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3)
                 .dataDir(dir)

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ class TwoNetworksTest {
     private static final int MEMBERS = 3;
 
     @Test
+    @Tag("slow")
     void membersFindEachOtherThroughTheNetworkThatWorks() throws Exception {
         Map<Integer, Integer> ports = new TreeMap<>();
         List<FaultProxy> first = new ArrayList<>();

@@ -15,9 +15,11 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The manual has every system property that the classes of ZooKeeper's server name. */
+@Tag("slow")
 class ZooKeeperKeysTest {
     private static final Pattern PROPERTY =
             Pattern.compile("(?<![\\w./])zookeeper\\.([\\w-]+(\\.[\\w-]+)*)(?![\\w./-])");

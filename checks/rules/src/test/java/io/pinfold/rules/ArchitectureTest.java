@@ -35,11 +35,13 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** The arrows between the modules, and what their exported packages show. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class ArchitectureTest {
     private static final String[] PROGRAMS = {"io.pinfold.samples..", "io.pinfold.cli.."};
     private static final Set<String> EXPORTED = Set.of(

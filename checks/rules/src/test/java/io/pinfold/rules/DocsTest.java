@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.function.Executable;
@@ -161,6 +162,7 @@ class DocsTest {
     }
 
     @Test
+    @Tag("slow")
     void javaInTheDocumentsIsPartOfCompiledSources() {
         List<String> compiled =
                 sources.stream().map(source -> squeeze(read(source))).toList();
@@ -217,6 +219,7 @@ class DocsTest {
     }
 
     @Test
+    @Tag("slow")
     void commandsInTheDocumentsAreKnown() {
         assertAll(blocks("sh")
                 .flatMap(block -> block.text().lines().map(line -> new Block(block.document(), line)))

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -170,6 +171,7 @@ class TidyTest {
     }
 
     @Test
+    @Tag("slow")
     void noSourceBreaksARule() {
         List<String> found = new ArrayList<>();
         for (Path file : sources) {

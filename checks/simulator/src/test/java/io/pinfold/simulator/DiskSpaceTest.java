@@ -7,9 +7,11 @@ import io.pinfold.testing.sim.FaultInjector;
 import io.pinfold.testing.sim.PlantedBug;
 import io.pinfold.testing.sim.SimCluster;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader without disk space hands over to a member that has some. */
+@Tag("slow")
 class DiskSpaceTest {
     private static final long SECOND = 1_000_000_000;
     private static final int SEEDS = 10;

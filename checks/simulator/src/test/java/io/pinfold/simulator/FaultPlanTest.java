@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.testing.sim.PlantedBug;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FaultPlanTest {
@@ -31,6 +32,7 @@ class FaultPlanTest {
     }
 
     @Test
+    @Tag("slow")
     void shrunkPlanViolatesTheSameInvariant() {
         PlantedBug bug = PlantedBug.ACKNOWLEDGED_BEFORE_FORCE;
         FaultPlan plan = FaultPlanner.of(2);

@@ -10,6 +10,7 @@ import io.pinfold.testing.sim.EnsembleSetup;
 import io.pinfold.testing.sim.PlantedBug;
 import io.pinfold.testing.sim.oracle.Violation;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients with special habits, on a member that follows a simulated ZooKeeper ensemble. The invariants check all answers. */
@@ -27,6 +28,7 @@ class FollowerClientsTest {
 
     /** Some clients number their requests from 1 on each connection, and ZooKeeper names a request by session and number. */
     @Test
+    @Tag("slow")
     void decisionForAFormerConnectionIsNotTakenForThatOfARequestWithTheSameNumber() {
         ClientBehavior numbersAgain = new ClientBehavior(
                 5_000,
@@ -49,6 +51,7 @@ class FollowerClientsTest {
 
     /** ZooKeeper's own servers notice after {@code syncLimit} ticks, usually 10 seconds, that their leader is out of reach. */
     @Test
+    @Tag("slow")
     void memberLeavesASilentLeaderAsSoonAsServersOfZooKeeperDo() {
         try (FollowedCluster followed =
                 new FollowedCluster(1, EnsembleSetup.of(1), PlantedBug.NONE, ZooKeeperBug.NONE)) {

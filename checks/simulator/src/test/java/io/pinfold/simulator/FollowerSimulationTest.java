@@ -45,6 +45,7 @@ class FollowerSimulationTest {
     @EnumSource(
             value = Mistake.class,
             names = {"TWO_LET_IN", "OWN_COUNT_AS_TOKEN"})
+    @Tag("slow")
     void mistakeWithALockIsDetected(Mistake mistake) {
         assertNotEquals(
                 "",

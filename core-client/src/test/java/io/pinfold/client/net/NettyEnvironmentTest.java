@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@link NettyEnvironment} with real sockets. */
+@Tag("slow")
 class NettyEnvironmentTest {
     private final NettyEnvironment environment = new NettyEnvironment(null);
     private final BlockingQueue<String> news = new LinkedBlockingQueue<>();
@@ -90,7 +91,6 @@ class NettyEnvironmentTest {
     }
 
     @Test
-    @Tag("slow")
     void attemptWithoutAFreeFileDescriptorFailsOnTheLoop() throws IOException {
         Process limited = new ProcessBuilder(
                         "sh",

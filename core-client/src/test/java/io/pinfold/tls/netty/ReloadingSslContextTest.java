@@ -39,10 +39,12 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
+@Tag("slow")
 class ReloadingSslContextTest {
     private static final Path LONG = OwnCertificateTest.FILES.resolve("pkcs8.pem");
     private static final Path SHORT = OwnCertificateTest.FILES.resolve("sec1.pem");

@@ -11,6 +11,7 @@ import io.pinfold.wire.MalformedFrameException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MessageCodecTest {
@@ -74,6 +75,7 @@ class MessageCodecTest {
     }
 
     @Test
+    @Tag("slow")
     void randomBytesAreDecodedOrRefused() {
         SplittableRandom random = new SplittableRandom(5);
         int refused = 0;

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /** Runs the {@link ModelChecker} to completion. */
 class ModelCheckerTest {
     @Test
+    @Tag("slow")
     void twoVotersSurviveARestartDuringAWrite() {
         check(Bounds.of("2 voters", Bounds.TWO, "write restart", ""));
     }

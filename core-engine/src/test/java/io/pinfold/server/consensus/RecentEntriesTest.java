@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader has the committed entries that a linked peer lacks in memory, and few others. */
+@Tag("slow")
 class RecentEntriesTest {
     private static final int ENTRIES = 30;
     private static final String PAYLOAD = "p".repeat(100 << 10);

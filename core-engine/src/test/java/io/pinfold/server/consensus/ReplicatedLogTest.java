@@ -12,6 +12,7 @@ import io.pinfold.server.storage.StorageOptions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member has the places of all entries that may not be committed, and the payloads of as many as fit. */
@@ -30,6 +31,7 @@ class ReplicatedLogTest {
     }
 
     @Test
+    @Tag("slow")
     void startKeepsNoMorePayloadsThanARunningMember() throws IOException {
         MemoryDisk disk = new MemoryDisk();
         try (Storage storage = Storage.open(disk, StorageOptions.defaults().segmentBytes(1 << 16))) {

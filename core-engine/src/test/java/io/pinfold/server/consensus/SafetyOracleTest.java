@@ -8,6 +8,7 @@ import io.pinfold.server.consensus.Violation.Property;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sabotages ensembles, to see that the oracles notice. */
@@ -23,6 +24,7 @@ class SafetyOracleTest {
     }
 
     @Test
+    @Tag("slow")
     void erasedWriteIsMissedAfterAnyHistory() {
         Supplier<SmallCluster> clusters = SmallCluster.silent(ReplicaVersion.current());
         int sabotaged = 0;

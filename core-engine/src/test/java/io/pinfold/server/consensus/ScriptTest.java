@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** Scenarios to read: each script, run again, gives exactly what stands in it. {@code -Dscripts.rewrite=true} writes them anew. */
+@Tag("slow")
 class ScriptTest {
     static final Path SCRIPTS = Path.of("src/test/resources/io/pinfold/server/consensus");
 

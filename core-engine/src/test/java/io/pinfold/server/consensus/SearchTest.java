@@ -17,6 +17,7 @@ class SearchTest {
     private static final int BATCH = 100;
 
     @Test
+    @Tag("slow")
     void shortSearchFindsNoViolation() {
         search(SmallCluster.silent(ReplicaVersion.current()), false, BATCH, Duration.ZERO);
     }

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What clients make a member keep is counted by what it takes on the heap, before it is made. */
@@ -58,6 +59,7 @@ class ClientMemoryTest {
     }
 
     @Test
+    @Tag("slow")
     void longListTakesNoMoreMemoryThanItNeeds() {
         int flag = CreateMode.PERSISTENT.flag();
         String name = "x".repeat(100);

@@ -12,6 +12,7 @@ import io.pinfold.server.tree.DataTree;
 import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ContainerManagerTest {
@@ -211,6 +212,7 @@ class ContainerManagerTest {
     }
 
     @Test
+    @Tag("slow")
     void allDueZnodesAreFoundInALargeTree() {
         EngineHarness fast = harness(new Policy.Removal(MINUTE, 1_000_000, 0));
         Client alone = fast.session();
@@ -227,11 +229,13 @@ class ContainerManagerTest {
     }
 
     @Test
+    @Tag("slow")
     void byDefaultContainersAreDeletedAsFastAsTheyAreCreated() {
         assertTrue(containersLeftOf(10_000, Policy.DEFAULT.removal()) <= 3_000);
     }
 
     @Test
+    @Tag("slow")
     void configuredIntervalOrRateIsRespectedHoweverManyContainersAccumulate() {
         assertEquals(3_000, containersLeftOf(3_000, new Policy.Removal(2 * MINUTE, Integer.MAX_VALUE, 0)));
         assertEquals(3_000, containersLeftOf(3_000, new Policy.Removal(MINUTE, 10_000, 0)));

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ensembles of whole members, of which one or more come back with damaged, old or empty directories. */
+@Tag("slow")
 class DamagedMembersTest {
     private static final int NO_SNAPSHOTS = 0;
 
@@ -329,7 +330,6 @@ class DamagedMembersTest {
      * <p>See also {@code DamagedDirectoryTest}, {@code DamagedSnapshotTest}, {@code EnsembleTest}.
      */
     @Test
-    @Tag("slow")
     void damageOfOneMemberAtATimeIsRepairedWithoutLoss() throws IOException {
         for (int seed = Integer.getInteger("damage.seed", 0); seed < Integer.getInteger("damage.seeds", 12); seed++) {
             try {

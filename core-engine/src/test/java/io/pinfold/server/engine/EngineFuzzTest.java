@@ -10,6 +10,7 @@ import io.pinfold.wire.Request;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>To replay a failure or to look longer: {@code -Dpinfold.fuzz.seed=N}, {@code -Dpinfold.fuzz.rounds=N}.
  */
+@Tag("slow")
 class EngineFuzzTest {
     private static final long SEED = Long.getLong("pinfold.fuzz.seed", 1);
     private static final int ROUNDS = Integer.getInteger("pinfold.fuzz.rounds", 60);

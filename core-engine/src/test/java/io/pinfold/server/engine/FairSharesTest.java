@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A user whose many connections ask for too much, beside a calm one. */
+@Tag("slow")
 class FairSharesTest {
     private static final int SIZE = 100_000;
     private static final int CONNECTIONS = 110;
@@ -197,7 +198,6 @@ class FairSharesTest {
     }
 
     @Test
-    @Tag("slow")
     void connectionsOfAUserTakeTurnsWhenTooManyWritesWait() {
         ArrayDeque<Client> readable = new ArrayDeque<>();
         Map<Client, Integer> taken = new HashMap<>();

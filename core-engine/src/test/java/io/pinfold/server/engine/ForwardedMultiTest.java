@@ -6,12 +6,14 @@ import io.pinfold.wire.Request;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ForwardedMultiTest {
     @ParameterizedTest
     @ValueSource(ints = {58_000, 150_000})
+    @Tag("slow")
     void largeTransactionThroughAFollowerFailsLikeAnyOther(int size) {
         EngineTeam team = new EngineTeam(3);
         EngineClient client = team.member(2).session();

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A client creates and deletes one znode by chance, without waiting for replies, so that some of its changes are refused. Messages and
  * disks take their time. Each answer shows the order in which the changes took effect.
  */
+@Tag("slow")
 class PipelinedChangesTest {
     private static final String ZNODE = "/one";
     private static final int CHANGES = 40;
@@ -50,7 +51,6 @@ class PipelinedChangesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    @Tag("slow")
     void orderHoldsWhenTheLeaderIsLost(int member) {
         int kept = 0;
         for (int seed = 0; seed < RUNS; seed++) {

@@ -12,12 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Clients change the members while leaders hand over, links break and disks are slow. Each change adds one observer, so the members
  * show in the end which changes were made.
  */
+@Tag("slow")
 class ReconfigOutcomeTest {
     private static final int SEEDS = Integer.getInteger("pinfold.seeds", 150);
     private static final int FIRST = 11;

@@ -13,9 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The members are changed by requests of clients, as with Apache ZooKeeper. */
+@Tag("slow")
 class ReconfigTest {
     private static final Policy OPEN =
             new Policy(false, Policy.Login.DEFAULT, false, false, true, false, Policy.DEFAULT.removal());

@@ -6,9 +6,11 @@ import io.pinfold.server.consensus.Role;
 import io.pinfold.wire.Request;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What clients hear of a leader that was replaced, or was lost before it answered. */
+@Tag("slow")
 class ReplacedLeaderTest {
     private final EngineTeam team = new EngineTeam(3);
 

@@ -19,8 +19,10 @@ import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SnapshotTakerTest {
     private static EngineHarness every(int transactions) {
         return new EngineHarness(

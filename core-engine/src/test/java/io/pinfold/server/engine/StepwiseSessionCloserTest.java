@@ -19,9 +19,11 @@ import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The end of a session that owns thousands of ephemeral znodes. */
+@Tag("slow")
 class StepwiseSessionCloserTest {
     private static final int OWNED = 7_000;
 

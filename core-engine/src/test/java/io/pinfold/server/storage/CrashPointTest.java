@@ -131,6 +131,7 @@ class CrashPointTest {
     }
 
     @Test
+    @Tag("slow")
     void repeatedCrashesLoseNothingForced() throws IOException {
         for (int seed = 100; seed < 140; seed++) {
             Random random = new Random(seed);

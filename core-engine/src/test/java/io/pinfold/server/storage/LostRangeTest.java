@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a member with peers makes of damage: it goes on with what can be read, and remembers what was there. */
+@Tag("slow")
 class LostRangeTest {
     private static final StorageOptions PEERS = Entries.SMALL.hasPeers(true).snapshotsKept(2);
     private static final String LOG = FileNames.log(1);
@@ -97,7 +98,6 @@ class LostRangeTest {
     }
 
     @Test
-    @Tag("slow")
     void entriesAfterAFlippedByteAreRecordedAsLost() throws IOException {
         MemoryDisk disk = written(12);
         int size = disk.bytes(LOG).length;
@@ -225,7 +225,6 @@ class LostRangeTest {
     }
 
     @Test
-    @Tag("slow")
     void crashDuringRecoveryKeepsTheEvidenceOrTheWholeLog() throws IOException {
         for (MemoryDisk rotten : List.of(
                 flipped(written(300), LOG, offset(9) + 40),

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -142,6 +143,7 @@ class SnapshotStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void damagedSnapshotIsSkipped() throws IOException {
         withTwoSnapshots().close();
         byte[] good = disk.bytes(FileNames.snapshot(400)).clone();

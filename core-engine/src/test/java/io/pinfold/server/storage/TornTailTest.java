@@ -17,8 +17,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class TornTailTest {
     private static final String LOG = FileNames.log(1);
     private static final int SLOT_5 = StorageOptions.MIN_SEGMENT_BYTES - 5 * RecordFormat.SLOT;

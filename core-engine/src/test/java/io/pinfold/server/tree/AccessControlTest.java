@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +96,7 @@ class AccessControlTest {
 
     @Test
     @Timeout(10)
+    @Tag("slow")
     void timeOfACheckDoesNotDependOnTheLengthOfTheList() {
         DataTree tree = new DataTree();
         List<Acl> addresses = IntStream.range(0, 40_000)

@@ -15,6 +15,7 @@ import io.pinfold.wire.MalformedFrameException;
 import io.pinfold.wire.ReplyFieldCodec;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DataTreeTest {
@@ -192,6 +193,7 @@ class DataTreeTest {
     }
 
     @Test
+    @Tag("slow")
     void parentCanHaveAHundredThousandChildren() {
         long zxid = 0;
         int count = 100_000;

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -238,6 +239,7 @@ class QuotasTest {
 
     @Test
     @Timeout(10)
+    @Tag("slow")
     void usageOfASubtreeIsKnownWithoutASearch() {
         create("/a", 1);
         create("/zookeeper/quota/a", 0);

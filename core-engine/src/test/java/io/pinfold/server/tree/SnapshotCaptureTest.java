@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SnapshotCaptureTest {
@@ -125,6 +126,7 @@ class SnapshotCaptureTest {
     }
 
     @Test
+    @Tag("slow")
     void damagedBytesAreRefused() {
         TreeRun run = new TreeRun(5).steps(300);
         finish(run.tree.beginCapture());

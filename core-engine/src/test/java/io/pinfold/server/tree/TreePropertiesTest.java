@@ -13,15 +13,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What holds for every sequence of requests; each failure names the seed that shows it. */
+@Tag("slow")
 class TreePropertiesTest {
     @Test
-    @Tag("slow")
     void randomRequestsGetTheSameAnswersAsFromASimpleModel() {
         forEachSeed(2500, seed -> new TreeRun(seed).steps(120).compareWithModel());
     }
 
     @Test
-    @Tag("slow")
     void encodedTransactionsMakeTheSameTree() {
         forEachSeed(500, seed -> {
             TreeRun run = new TreeRun(seed).steps(200);
@@ -35,7 +34,6 @@ class TreePropertiesTest {
     }
 
     @Test
-    @Tag("slow")
     void everyCaptureRestoresTheStateAtItsBeginning() {
         int[] captures = {0};
         forEachSeed(1000, seed -> {

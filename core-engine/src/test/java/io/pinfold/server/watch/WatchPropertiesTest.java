@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The index beside plain sets that are searched from end to end. */
+@Tag("slow")
 class WatchPropertiesTest {
     private static final String[] PATHS = {"/", "/a", "/b", "/a/b", "/a/c", "/a/b/c"};
 

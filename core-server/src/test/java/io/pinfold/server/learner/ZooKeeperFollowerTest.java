@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
+@Tag("slow")
 class ZooKeeperFollowerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -72,7 +73,6 @@ class ZooKeeperFollowerTest {
     }
 
     @Test
-    @Tag("slow")
     void memberJoinsWithoutAVoteAndContinuesAfterARestart() throws Exception {
         leader.create("/a");
         try (PinfoldServer server = PinfoldServer.start(config())) {
@@ -92,7 +92,6 @@ class ZooKeeperFollowerTest {
 
     /** Meanwhile the leader would read its log, and commit nothing. */
     @Test
-    @Tag("slow")
     void memberThatMissedManyChangesTakesASnapshot() throws Exception {
         try (PinfoldServer server = PinfoldServer.start(config())) {
             leader.create("/a");
@@ -110,7 +109,6 @@ class ZooKeeperFollowerTest {
     }
 
     @Test
-    @Tag("slow")
     void differentCopyIsReplacedAndTheChangeIsKept() throws Exception {
         try (PinfoldServer server = PinfoldServer.start(config())) {
             leader.create("/a");

@@ -16,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeerHandshakeFrameTest {
@@ -113,6 +114,7 @@ class PeerHandshakeFrameTest {
     }
 
     @Test
+    @Tag("slow")
     void noBytesBreakTheReader() {
         Random random = new Random(1);
         for (int i = 0; i < 100_000; i++) {

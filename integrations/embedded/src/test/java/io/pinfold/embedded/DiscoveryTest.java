@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,6 +87,7 @@ class DiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void instanceThatDoesNotStartLeavesItsPlaceInASharedDirectory(@TempDir Path directory) throws Exception {
         Path shared = directory.resolve("shared");
         EmbeddedEnsemble.Builder first = EmbeddedEnsemble.builder()
@@ -113,6 +115,7 @@ class DiscoveryTest {
 
     /** The data belong to a number. With another one the next start would be refused. */
     @Test
+    @Tag("slow")
     void instanceWhoseStartFailsWithDataKeepsItsPlaceInASharedDirectory(@TempDir Path directory) throws Exception {
         Path shared = directory.resolve("shared");
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -128,6 +131,7 @@ class DiscoveryTest {
 
     /** As a client it would be ready, and a rolling deployment would go on until there is no member left. */
     @Test
+    @Tag("slow")
     void memberWhoseAddressChangedDoesNotBecomeAClient(@TempDir Path directory) throws Exception {
         Path shared = directory.resolve("shared");
         String former = "127.0.0.1:" + ServerProcess.freePort() + ":" + ServerProcess.freePort();

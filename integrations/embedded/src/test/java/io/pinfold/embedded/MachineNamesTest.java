@@ -59,6 +59,7 @@ class MachineNamesTest {
     }
 
     @Test
+    @Tag("slow")
     void instanceDoesNotRegisterAsLocalhostInASharedDirectory() throws Exception {
         Path shared = Files.createDirectory(directory.resolve("shared"));
         Process instance = start(Files.createFile(directory.resolve("hosts")), shared.toString());

@@ -39,6 +39,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 /** Work that goes on when its instance of the application has been closed. No other instance may do it meanwhile. */
 @PinfoldTest
 @Timeout(180)
+@Tag("slow")
 class ClosingTest {
     private final AtomicInteger runs = new AtomicInteger();
     private final CountDownLatch began = new CountDownLatch(1);
@@ -259,7 +260,6 @@ class ClosingTest {
 
     /** Nobody closes the consumers, and one of them always has an item. */
     @Test
-    @Tag("slow")
     void consumersDoNotKeepTheClientOfAClosedApplicationOpen(PinfoldClient operator) throws InterruptedException {
         WorkQueue<String> items = WorkQueue.at(operator, "/busy", Codec.TEXT);
         items.put("first");

@@ -10,6 +10,7 @@ import io.pinfold.testing.kit.SimulatedEnsemble;
 import io.pinfold.testing.scene.Missing;
 import java.time.Duration;
 import java.time.InstantSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * taken away. {@link StatesTest} has the states of the beans, and missing permissions.
  */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class HealthTableTest {
     @ParameterizedTest
     @CsvSource(

@@ -68,6 +68,7 @@ class LeadersTest {
 
     /** Otherwise, the application could not close its other beans before it is killed. */
     @Test
+    @Tag("slow")
     void stopDoesNotWaitForServers(TestEnsemble ensemble) {
         PinfoldClient client = ensemble.client("isolated", settings -> settings.sessionTimeout(Duration.ofMinutes(1)));
         StartableBean importer = new StartableBean();

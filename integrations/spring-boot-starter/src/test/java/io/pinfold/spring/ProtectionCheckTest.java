@@ -10,6 +10,7 @@ import jakarta.annotation.PreDestroy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.springframework.context.SmartLifecycle;
 /** Applications start only if their methods with {@link OncePer} and {@link LeaderOnly} are protected. */
 @PinfoldTest
 @Timeout(180)
+@Tag("slow")
 class ProtectionCheckTest {
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withConfiguration(

@@ -10,6 +10,7 @@ import io.pinfold.server.ServicePolicy;
 import io.pinfold.testing.kit.LiveEnsemble;
 import java.time.Duration;
 import java.time.InstantSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class SessionHealthTest {
     /** No instance gets a lock then, so no job and no leader works. */
     @Test
+    @Tag("slow")
     void instanceThatCanOnlyReadIsNotWell() throws Exception {
         try (LiveEnsemble ensemble = LiveEnsemble.start(
                         3, config -> config.withPolicy(ServicePolicy.defaults().withReadOnlyMode(true)));

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The proxy, in front of a server that echoes frames. */
@@ -54,6 +55,7 @@ class FaultProxyTest {
     }
 
     @Test
+    @Tag("slow")
     void portIsFreeAsSoonAsTheProxyIsClosed() throws IOException {
         int port = ServerProcess.freePort();
         for (int i = 0; i < 200; i++) {

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Backups of a running server, and what comes back from them. */
@@ -103,6 +104,7 @@ class BackupRestoreTest extends BackupScene {
     }
 
     @Test
+    @Tag("slow")
     void sequentialZnodesGetNoNameASecondTimeAfterARestore() {
         client.create("/queue", new byte[0]);
         for (int i = 0; i < 130; i++) {
@@ -130,6 +132,7 @@ class BackupRestoreTest extends BackupScene {
     }
 
     @Test
+    @Tag("slow")
     void sequentialZnodesGetNoNameASecondTimeIfPartOfTheirParentWasThereAgain() {
         client.create("/queue", new byte[0]);
         client.create("/queue/options", new byte[0]);
@@ -202,6 +205,7 @@ class BackupRestoreTest extends BackupScene {
     }
 
     @Test
+    @Tag("slow")
     void damagedBackupIsRefusedBeforeAnythingIsRestored() throws IOException {
         client.create("/app", new byte[1000]);
         assertEquals(0, backup("--path", "/app").exitCode());

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Subtrees that several sessions deleted, or that somebody deleted more than once. */
+@Tag("slow")
 class RepeatedDeletionTest extends BackupScene {
     private Run undo(String... more) {
         String[] words = new String[3 + more.length];
@@ -97,7 +98,6 @@ class RepeatedDeletionTest extends BackupScene {
     }
 
     @Test
-    @Tag("slow")
     void undoRefusesTheFilesOfAServerThatMissedTheLatestDeletion() throws IOException {
         client.create("/app", "old".getBytes(UTF_8));
         client.delete("/app");

@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A restore changes data and access control lists in several transactions. The log shows what anybody could read after each of them. */
+@Tag("slow")
 class RestoredSecretsTest extends BackupScene {
     private static final String SECRET = "secret";
     private static final String PUBLIC = "public";

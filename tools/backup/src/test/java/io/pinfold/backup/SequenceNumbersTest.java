@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Queues that come back while their producers go on. The log shows which numbers a producer could get after each transaction. */
+@Tag("slow")
 class SequenceNumbersTest extends BackupScene {
     private static final String QUEUE = "/queue";
     private static final int ITEMS = 1_500;

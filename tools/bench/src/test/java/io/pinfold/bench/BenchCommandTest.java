@@ -13,6 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
@@ -57,6 +58,7 @@ class BenchCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void everyWorkloadIsMeasuredAndLeavesNothingBehind() {
         int exitCode =
                 run("bench", "--duration", "100ms", "--warmup", "50ms", "--clients", "2", "--depth", "3", "--json");

@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The names that the command accepts. {@code SampleAppsTest} runs the applications themselves. */
+@Tag("slow")
 class AppCommandTest {
     private static final String APP = "pinfold app ([a-z]+)";
 

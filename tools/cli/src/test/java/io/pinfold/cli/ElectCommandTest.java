@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** Commands that run while a candidate leads. */
 @DisabledOnOs(OS.WINDOWS) // the commands are shell scripts
+@Tag("slow")
 class ElectCommandTest extends CommandScene {
     @Test
     void runsTheCommandWithTheTermInItsEnvironmentAndEndsWithItsCode() throws IOException {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** Commands that run while a lock is held. */
 @DisabledOnOs(OS.WINDOWS) // the commands are shell scripts
+@Tag("slow")
 class LockCommandTest extends CommandScene {
     @Test
     void runsTheCommandWithTheTokenInItsEnvironmentAndEndsWithItsCode() throws IOException {
@@ -78,7 +79,6 @@ class LockCommandTest extends CommandScene {
     }
 
     @Test
-    @Tag("slow")
     void endsTheCommandAndWhatItStartedWhenTheLockIsLost() throws Exception {
         CompletableFuture<Invocation> run =
                 begin("/locks/lost", "--", "sh", "-c", "sleep 1000 & " + started() + "; wait");
@@ -122,7 +122,6 @@ class LockCommandTest extends CommandScene {
 
     /** See also {@code ElectCommandTest}, {@code WhyCommandTest}. */
     @Test
-    @Tag("slow")
     void endsTheCommandBeforeAServerThatIsSilentCanGiveTheLockAway() throws Exception {
         PinfoldServer silent = PinfoldServer.start(ServerConfig.standalone().withTickTime(Duration.ofMillis(100)));
         CompletableFuture<Invocation> run;
@@ -252,7 +251,6 @@ class LockCommandTest extends CommandScene {
     }
 
     @Test
-    @Tag("slow")
     void passesASignalOnAndLeavesTheOutputAlone() throws Exception {
         String script = "trap 'echo ending; exit 5' TERM; printf 'a b'; " + loop();
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

@@ -17,10 +17,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The first member of three is compared with another directory. */
+@Tag("slow")
 class MemberDirectoriesTest {
     private static final List<MemberAddress> MEMBERS = List.of(
             new MemberAddress(1, "one", 2888), new MemberAddress(2, "two", 2888), new MemberAddress(3, "three", 2888));

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** Commands that prove who they are. */
 @DisabledOnOs(OS.WINDOWS) // permissions of files, and commands that are shell scripts
+@Tag("slow")
 class SecurityOptionsTest extends CommandScene {
     private static final Path FILES = Path.of("..", "..", "checks", "interop", "src", "test", "resources", "tls")
             .toAbsolutePath();
@@ -34,7 +35,6 @@ class SecurityOptionsTest extends CommandScene {
     }
 
     @Test
-    @Tag("slow")
     void serversThatSpeakTlsAreSpokenToWithACertificate() throws Exception {
         Path identity = FILES.resolve("server.pem");
         TlsConfig tls = TlsConfig.defaults().withTrust(Path.of(TRUST)).withIdentity(identity, identity);

@@ -44,6 +44,7 @@ class StartTest {
     }
 
     @Test
+    @Tag("slow")
     void serverReadsNoXml() throws IOException, InterruptedException {
         List<String> loaded = loadedBy("server", "--port", "-1");
 

@@ -24,9 +24,11 @@ import io.pinfold.queue.WorkQueue;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What {@code pinfold why} says, with numbers and times left out. */
+@Tag("slow")
 class WhyCommandTest extends CommandScene {
     @Test
     void aLockHasAHolderAndWaitersInOrder() throws InterruptedException {

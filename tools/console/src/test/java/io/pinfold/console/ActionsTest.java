@@ -27,11 +27,13 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What the changes of znodes mean in the words of recipes, as a real server answers. */
 @Timeout(120)
+@Tag("slow")
 class ActionsTest {
     private static final Pattern ACTION = Pattern.compile(
             "\"name\":\"([^\"]*)\",\"verb\":\"([^\"]*)\",\"path\":\"([^\"]*)\",\"note\":\"([^\"]*)\",\"target\":\"(?!znode)");

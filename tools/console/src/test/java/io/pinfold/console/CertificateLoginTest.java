@@ -9,11 +9,13 @@ import io.pinfold.tls.TlsConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Whom the port for operators lets in by certificate: those whom the port for clients would let in. */
 @Timeout(120)
+@Tag("slow")
 class CertificateLoginTest {
     private static final Path TLS = Path.of("../../checks/interop/src/test/resources/tls");
     private static final Path OWN = TLS.resolve("server.pem");

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What somebody sees after an access control list changed, while the console is open. */
 @Timeout(120)
+@Tag("slow")
 class ChangedRulesTest {
     private static PinfoldServer server;
     private static PinfoldClient ada;
@@ -70,7 +71,6 @@ class ChangedRulesTest {
     }
 
     @Test
-    @Tag("slow")
     void openPageShowsTheListThatCountsNow() throws Exception {
         ada.create("/diary", "gold".getBytes(UTF_8));
         try (OpenPage page = eve().open("/diary")) {

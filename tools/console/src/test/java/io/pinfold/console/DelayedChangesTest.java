@@ -18,11 +18,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Changes that wait for a free thread, while another client deletes the znode and creates it again with the same version. */
 @Timeout(120)
+@Tag("slow")
 class DelayedChangesTest {
     /** The first one asks whether the member is up to date. */
     private static final int TASK_OF_THE_CHANGE = 2;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** From where somebody logs in, for how long, and what that costs the server. */
 @Timeout(120)
+@Tag("slow")
 class LoginTest {
     private static final String HERE = "127.0.0.1";
 
@@ -141,7 +142,6 @@ class LoginTest {
     }
 
     @Test
-    @Tag("slow")
     void changesCountAtTheLimitOfThePersonsAddress() throws Exception {
         try (PinfoldServer small = start(config().withMaxClientCnxns(1));
                 PinfoldClient only = PinfoldClient.connect(small.connectString())) {

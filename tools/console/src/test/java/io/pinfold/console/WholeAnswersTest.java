@@ -24,11 +24,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What is missing from an answer is said, and a change applies to what was shown. */
 @Timeout(120)
+@Tag("slow")
 class WholeAnswersTest {
     private static PinfoldServer server;
     private static PinfoldClient ada;

@@ -55,6 +55,7 @@ class OtherMembersTest {
 
     /** The configuration file may lack members that joined with {@code reconfig}. */
     @Test
+    @Tag("slow")
     void othersAreThoseThatTheEnsembleAgreedOn(@TempDir Path dir) throws Exception {
         Path alone = dir.resolve("alone");
         try (PinfoldServer server =

@@ -26,11 +26,13 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** A server took over, and the directories of the former servers are compared with it. */
+@Tag("slow")
 class VerifyCommandTest {
     private static final String VOTERS = "server.1=a:2888:3888\nserver.2=b:2888:3888\nserver.3=c:2888:3888";
 

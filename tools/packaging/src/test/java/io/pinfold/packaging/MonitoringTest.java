@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ class MonitoringTest {
     private Path dir;
 
     @Test
+    @Tag("slow")
     void everyMetricOfTheDashboardAndTheAlertsExists() throws Exception {
         Set<String> used = new TreeSet<>();
         for (String expression : expressions(new Yaml().load(Files.readString(DIRECTORY.resolve("grafana.json"))))) {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What others do while somebody deletes a subtree. */
@@ -72,6 +73,7 @@ class SubtreeDeletionTest extends ShellScene {
 
     /** A service creates its znodes again as soon as they are gone. */
     @Test
+    @Tag("slow")
     void subtreeThatIsCreatedAgainStays() throws IOException, InterruptedException {
         try (PinfoldClient service = PinfoldClient.connect(server.connectString());
                 Workspace workspace = workspace();

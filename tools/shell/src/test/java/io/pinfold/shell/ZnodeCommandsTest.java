@@ -103,6 +103,7 @@ class ZnodeCommandsTest extends ShellScene {
     }
 
     @Test
+    @Tag("slow")
     void subtreeLargerThanAPageIsListedAndDeletedWhole() {
         client.create("/large/x/y", null, CreateOptions.PERSISTENT.withParents());
         List<CompletableFuture<?>> created = IntStream.range(0, 1_203)

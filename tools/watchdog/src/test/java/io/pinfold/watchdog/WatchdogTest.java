@@ -121,6 +121,7 @@ class WatchdogTest {
 
     /** The first version ends the sessions of living processes that it cannot see, and reads only lines of this form. */
     @Test
+    @Tag("slow")
     void firstVersionIgnoresFilesWithALock() throws Exception {
         machine.launch("/application");
 

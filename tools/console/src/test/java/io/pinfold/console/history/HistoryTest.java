@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.OptionalDouble;
 import java.util.Random;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the file keeps, and what its faults cost. */
+@Tag("slow")
 class HistoryTest {
     /** The beginning of a step of all spans. */
     private static final long NOON = 1_800_000_000_000L;

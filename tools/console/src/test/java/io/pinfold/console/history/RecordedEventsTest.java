@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The sentences that the history has for what a member saw. A new {@link LeaderEvents} or {@link MemberEvents} is a restart. */
+@Tag("slow")
 class RecordedEventsTest {
     private final History history = new History(null, Runnable::run);
 

@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a client finds out about waits in the whole tree. */
 @Timeout(180)
+@Tag("slow")
 class WaitSearchTest {
     private PinfoldServer server;
     private PinfoldClient ada;
