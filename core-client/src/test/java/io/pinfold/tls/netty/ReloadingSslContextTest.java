@@ -42,9 +42,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 @Tag("slow")
+@Isolated // other tests write to the logger that this one reads
 class ReloadingSslContextTest {
     private static final Path LONG = OwnCertificateTest.FILES.resolve("pkcs8.pem");
     private static final Path SHORT = OwnCertificateTest.FILES.resolve("sec1.pem");
