@@ -16,6 +16,9 @@ import java.net.Socket;
 
 /** The protocol on a plain socket, one request at a time. */
 final class RawClient implements AutoCloseable {
+    /** This client sends no pings, so its session has to outlast the slowest request on a busy machine. */
+    private static final int TIMEOUT_MILLIS = 40_000;
+
     private final Socket socket;
     private final DataInputStream in;
     final ConnectResponse session;
@@ -34,11 +37,11 @@ final class RawClient implements AutoCloseable {
 
     private RawClient(int port, long sessionId, byte[] password, long lastZxidSeen) throws IOException {
         socket = new Socket("127.0.0.1", port);
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         in = new DataInputStream(socket.getInputStream());
         JuteWriter out = new JuteWriter();
         int mark = out.beginFrame();
-        new ConnectRequest(0, lastZxidSeen, 5000, sessionId, password, false, true).write(out);
+        new ConnectRequest(0, lastZxidSeen, TIMEOUT_MILLIS, sessionId, password, false, true).write(out);
         out.endFrame(mark);
         socket.getOutputStream().write(out.toByteArray());
         try {
