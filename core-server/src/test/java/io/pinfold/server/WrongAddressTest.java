@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.client.PinfoldClient;
 import io.pinfold.server.storage.InMemoryDisk;
 import java.io.IOException;
 import java.time.Duration;
@@ -71,6 +72,28 @@ class WrongAddressTest {
         assertFalse(third.isServing());
     }
 
+    /** The caller has the server ID of the wrong line, so it would hide the second ensemble from the new member. */
+    @Test
+    void newMemberJoinsNeitherEnsembleIfOneOfThemCallsFirst() throws Exception {
+        List<Integer> ports = Ensemble.freePorts(5);
+        List<MemberAddress> staging = members(ports.subList(0, 3));
+        List<MemberAddress> production = members(List.of(ports.get(3), ports.get(4), ports.get(2)));
+        startWithoutThird(staging);
+        startWithoutThird(production);
+        PinfoldServer caller = servers.get(1);
+        List<PinfoldServer> late = List.of(servers.get(0), servers.get(2), servers.get(3));
+        late.forEach(server -> server.isolate(true));
+
+        PinfoldServer third = start(3, List.of(staging.get(0), production.get(1), staging.get(2)));
+        awaitReason(caller, "[3] belong to different ensembles");
+        late.get(0).isolate(false);
+        awaitReason(third, "it needs member 1");
+        late.subList(1, 3).forEach(server -> server.isolate(false));
+
+        awaitReason(third, "the members [1, 2] belong to different ensembles: correct their addresses");
+        assertFalse(third.isServing());
+    }
+
     @Test
     @Tag("slow")
     void newMemberIgnoresAnEnsembleThatCallsItByMistake() throws Exception {
@@ -119,6 +142,30 @@ class WrongAddressTest {
         servers.get(0).close();
         PinfoldServer withNewDisk = startEmpty(1, byAddress);
         assertTrue(withNewDisk.awaitReady(SOON), withNewDisk::notReadyReason);
+    }
+
+    /** Member 1 can call the others, but nothing listens at the address that they have for it. */
+    @Test
+    void memberBehindNatTakesPartInTheFirstStartAndLinksWithANewDisk() throws Exception {
+        List<Integer> ports = Ensemble.freePorts(4);
+        List<MemberAddress> outside = members(List.of(ports.get(3), ports.get(1), ports.get(2)));
+        startEmpty(1, members(ports.subList(0, 3)));
+        PinfoldServer second = startEmpty(2, outside);
+        PinfoldServer third = startEmpty(3, outside);
+        for (PinfoldServer server : servers) {
+            assertTrue(server.awaitReady(SOON), server::notReadyReason);
+        }
+
+        second.close();
+        PinfoldServer withNewDisk = startEmpty(2, outside);
+        assertTrue(withNewDisk.awaitReady(SOON), withNewDisk::notReadyReason);
+
+        third.close();
+        try (PinfoldClient client = PinfoldClient.connect(withNewDisk.connectString())) {
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(() -> client.set("/", new byte[1]).version() > 0);
+        }
     }
 
     private static void awaitReason(PinfoldServer server, String part) {

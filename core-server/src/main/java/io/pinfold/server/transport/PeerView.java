@@ -74,15 +74,16 @@ record PeerView(long lastZxid, List<Address> addresses, String host, String sign
      * {@return whether the addresses leave doubt that a caller belongs to the same ensemble as this member} The callee's own address is
      * no evidence, because a wrong line in the caller's configuration has it too.
      *
-     * <p>The two may differ in the caller's address, because a caller behind NAT lists its private one. A callee that already
-     * has a cluster tolerates more: the caller may replace a member at a new address.
+     * <p>The two may differ in the address of a new caller, which lists its private one if it is behind NAT. A caller with data could
+     * hide a second ensemble that way. A callee that has a cluster tolerates more: the caller may replace a member at a new address.
      */
     boolean doubts(PeerHandshakeFrame.Hello caller, boolean joined) {
         PeerView other = caller.view();
         boolean agrees = addresses.stream().anyMatch(at -> at.id() != caller.to() && other.addresses.contains(at));
+        boolean hasData = caller.state().history();
         return joined
                 ? !agrees && disagrees(other, id -> id != caller.to() && id != caller.from())
-                : !agrees || disagrees(other, id -> id != caller.from());
+                : !agrees || disagrees(other, id -> hasData || id != caller.from());
     }
 
     /** {@return whether both views have addresses for one of these members, but none in common} */

@@ -42,6 +42,15 @@ class PeerViewTest {
     }
 
     @Test
+    void newMemberDoubtsACallerWithDataThatItListsAtAnotherAddress() {
+        PeerView own = view(2, KEY, "a", "b", "c");
+
+        assertTrue(own.doubts(hello(view(1, KEY, "x", "b", "c"), true), false));
+        assertFalse(own.doubts(hello(view(1, KEY, "a", "b", "c"), true), false));
+        assertFalse(own.doubts(hello(view(1, KEY, "0.0.0.0", "b", "c"), true), false));
+    }
+
+    @Test
     void onlyANewMemberCallsAnEarlierVersionBack() {
         PeerView own = view(2, KEY, "a", "b", "c");
 
@@ -72,7 +81,11 @@ class PeerViewTest {
     }
 
     private static PeerHandshakeFrame.Hello hello(PeerView view) {
-        PeerHello state = new PeerHello(new UUID(1, 1), 1, false, false);
+        return hello(view, false);
+    }
+
+    private static PeerHandshakeFrame.Hello hello(PeerView view, boolean hasData) {
+        PeerHello state = new PeerHello(new UUID(1, 1), 1, hasData, hasData);
         return new PeerHandshakeFrame.Hello(1, 2, state, true, 1, 0, true, view);
     }
 
