@@ -114,6 +114,7 @@ class BrowserTest {
         }
     }
 
+    /** They are neither sorted nor all sent. {@code BoundedViewsTest} limits the CPU time that the server needs for them. */
     @Test
     void hundredThousandChildrenAreShownAtOnce() throws Exception {
         client.create("/many", new byte[0]);
@@ -124,20 +125,11 @@ class BrowserTest {
             }
             client.multi(some);
         }
-        browser.visit(address + "#/tree");
-        browser.await("document.querySelector('.scroll tbody tr') !== null");
-        List<Long> millis = new ArrayList<>();
-        for (int i = 0; i < 7; i++) {
-            browser.evaluate("(() => { location.hash = '#/tree'; })()");
-            browser.await("document.querySelector('.scroll tbody a')?.textContent === 'many/'");
-            millis.add((long) Double.parseDouble(browser.evaluate("new Promise(done => { const at = performance.now(); "
-                    + "location.hash = '#/tree?path=/many'; const seen = () => "
-                    + "document.querySelector('.scroll tbody a')?.textContent === 'child-000000' "
-                    + "? done(performance.now() - at) : setTimeout(seen, 2); seen(); })")));
-        }
-        millis.sort(null);
-        System.out.println("the first of 100,000 children came after " + millis + " ms");
-        assertTrue(millis.get(0) <= 300, () -> "after " + millis + " ms");
+        browser.visit(address + "#/tree?path=/many");
+        browser.await("document.querySelector('.scroll tbody a')?.textContent === 'child-000000'");
+        assertEquals(
+                "100,000 children, oldest first",
+                browser.evaluate("document.querySelector('.path ~ .sum').textContent"));
         assertTrue(rows() <= 60, () -> rows() + " rows");
 
         browser.evaluate(
