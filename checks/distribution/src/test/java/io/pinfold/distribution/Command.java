@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 
 /** Lines that a shell executes, and the file with their output. Closing kills the shell and what it started. */
 record Command(String lines, Process shell, Path log) implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(20);
+    /** In CI, a release build competes with all other parts for the CPUs. */
+    private static final Duration PATIENCE = Duration.ofHours(1);
 
     /** Waits for the end. */
     int exitCode() throws InterruptedException {
