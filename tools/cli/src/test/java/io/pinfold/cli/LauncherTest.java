@@ -303,6 +303,21 @@ class LauncherTest {
         assertTrue(Files.size(classes()) > 0);
     }
 
+    /** A package manager waits for {@code prepare}, and a low priority would stall it for minutes on a busy machine. */
+    @Test
+    void onlyTheBackgroundArchiveHasALowPriority() throws IOException, InterruptedException {
+        Path marker = root.resolve("low-priority");
+        script("bin/nice", ": >'" + marker + "'; exec \"$@\"");
+        script("jdk/bin/java", ARCHIVING);
+
+        assertEquals(0, run(Map.of(), "prepare").exitCode());
+        assertFalse(Files.exists(marker));
+
+        Files.delete(classes());
+        run(Map.of(), "demo");
+        assertTrue(Files.exists(marker));
+    }
+
     @Test
     void nameOfZooKeepersShellStartsTheShell() throws IOException, InterruptedException {
         run(Map.of(), "demo");
