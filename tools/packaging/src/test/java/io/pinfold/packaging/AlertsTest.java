@@ -221,6 +221,10 @@ class AlertsTest {
         // On a busy machine, the members must not take each other for dead.
         try (Ensemble ensemble = start(3, config -> config.withElectionTimeout(Duration.ofSeconds(10)));
                 PinfoldClient client = PinfoldClient.connect(ensemble.connectString())) {
+            // With that timeout, the first election can take long enough to raise an alarm.
+            await().atMost(PATIENCE)
+                    .until(() -> metrics(ensemble).stream()
+                            .noneMatch(text -> text.contains("pinfold_alarm_start_timestamp_seconds{")));
             rules.pass(LONG, metrics(ensemble));
             Set<Integer> old = new TreeSet<>(ensemble.running());
             while (!old.isEmpty()) {

@@ -59,6 +59,7 @@ class PackagesTest {
     }
 
     @Test
+    @Timeout(1200)
     void archiveRunsWhereItIsUnpacked() throws Exception {
         run("tar", "xzf", built(".tar.gz").toString(), "-C", dir.toString());
         Path home;
@@ -72,7 +73,8 @@ class PackagesTest {
                 serve(home.resolve("bin/pinfold").toString(), "server", "--port", "0", "--data", dir + "/data");
 
         assertKeepsAValue(servers, servers);
-        await().atMost(Duration.ofMinutes(2)).until(() -> hasClasses(home.resolve("lib"))); // made in the background
+        // The launcher builds the archive in the background at a low priority, so it gets little CPU time in CI.
+        await().atMost(Duration.ofMinutes(15)).until(() -> hasClasses(home.resolve("lib")));
         assertTrue(Files.exists(home.resolve("licenses/README.txt")));
         assertTrue(Files.readString(home.resolve("bin/pinfold.cmd")).startsWith("@echo off\r\n"));
         run(home.resolve("bin/pinfold").toString(), "sample", "fenced-table"); // needs h2.jar
