@@ -41,7 +41,7 @@ public final class DataTree {
     private byte[] membership = new byte[0];
 
     private @Nullable SnapshotCapture capture;
-    /** Wraps around after 65,536 captures, which is harmless because each complete one marks all znodes. */
+    /** Wraps around after 65,536 captures, which is harmless because each complete one marks all znodes and sessions. */
     private short captureGeneration;
 
     /** Makes the tree that every cluster starts with: the root and the server's own znodes. */
@@ -131,6 +131,9 @@ public final class DataTree {
         if (txn.zxid() <= lastZxid) {
             throw broken(txn, "comes behind zxid 0x" + Long.toHexString(lastZxid));
         }
+        if (capture != null && (txn.beginsEnd() || txn.closesSession())) {
+            capture.beforeEnd(txn.sessionId());
+        }
         Txn.Body body = txn.body();
         List<OpResult> results;
         if (body instanceof Txn.Multi multi) {
@@ -142,7 +145,7 @@ public final class DataTree {
                 sessions.beginEnd(txn.sessionId());
             }
         } else if (body instanceof Txn.CreateSession create) {
-            if (!sessions.add(txn.sessionId(), create.timeoutMillis())) {
+            if (!sessions.add(txn.sessionId(), create.timeoutMillis(), captureGeneration)) {
                 throw broken(txn, "begins a session that exists");
             }
             results = List.of();

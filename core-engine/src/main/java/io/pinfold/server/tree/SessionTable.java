@@ -1,5 +1,6 @@
 package io.pinfold.server.tree;
 
+import io.pinfold.wire.JuteWriter;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -49,9 +50,12 @@ public final class SessionTable {
         TreeSet<Znode> ephemerals;
 
         long ephemeralBytes;
+        /** The generation of the last {@link SnapshotCapture} that has this session or does not need it. */
+        short capture;
 
-        Session(int timeoutMillis) {
+        Session(int timeoutMillis, short capture) {
             this.timeoutMillis = timeoutMillis;
+            this.capture = capture;
         }
     }
 
@@ -84,16 +88,28 @@ public final class SessionTable {
 
     /** Visits every session, ordered by id. */
     public void forEach(Visitor visitor) {
-        forEachRecord((id, timeoutMillis) -> {
-            if (timeoutMillis != OVER) {
-                visitor.session(id, timeoutMillis);
+        sessions.forEach((id, session) -> {
+            if (!ending.contains(id)) {
+                visitor.session(id, session.timeoutMillis);
             }
         });
     }
 
-    /** Visits every session as a snapshot has it, also those that are over. */
-    void forEachRecord(Visitor visitor) {
-        sessions.forEach((id, session) -> visitor.session(id, ending.contains(id) ? OVER : session.timeoutMillis));
+    /** Writes the snapshot record of a session, unless it does not exist or this capture has it. {@return whether it did} */
+    boolean capture(long sessionId, short generation, JuteWriter out) {
+        Session session = sessions.get(sessionId);
+        if (session == null || session.capture == generation) {
+            return false;
+        }
+        session.capture = generation;
+        SnapshotRecordFormat.writeSession(out, sessionId, ending.contains(sessionId) ? OVER : session.timeoutMillis);
+        return true;
+    }
+
+    /** {@return the next higher id of a {@linkplain #isRecorded recorded} session, or null after the last one} */
+    @Nullable
+    Long recordAfter(long sessionId) {
+        return sessions.higherKey(sessionId);
     }
 
     /** {@return whether a session exists, or is over and owns znodes} */
@@ -148,11 +164,11 @@ public final class SessionTable {
         return session == null ? 0 : session.ephemeralBytes;
     }
 
-    boolean add(long sessionId, int timeoutMillis) {
+    boolean add(long sessionId, int timeoutMillis, short captureGeneration) {
         if (timeoutMillis == OVER) {
             ending.add(sessionId);
         }
-        return sessions.putIfAbsent(sessionId, new Session(timeoutMillis)) == null;
+        return sessions.putIfAbsent(sessionId, new Session(timeoutMillis, captureGeneration)) == null;
     }
 
     /** A session is over, and the next transactions delete its remaining znodes. */

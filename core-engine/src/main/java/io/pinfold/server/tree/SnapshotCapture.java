@@ -5,12 +5,13 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the state of a {@link DataTree} at one zxid, a few znodes at a time, while the tree changes.
+ * Writes the state of a {@link DataTree} at one zxid, a few records at a time, while the tree changes.
  *
  * <p>The walk goes from a znode to its children, the oldest first. Changes do not disturb it: a deletion takes away a
  * znode without children, a creation adds the youngest, and neither moves another one. A znode that is about to be
  * changed before the walk has come to it is written down first, so what the capture keeps in memory is bounded by what is
- * changed while it runs. Znodes younger than the capture are marked as taken when they are made.
+ * changed while it runs. Znodes younger than the capture are marked as taken when they are made. The sessions come
+ * before the znodes, in the order of their ids, and are treated in the same way.
  *
  * <p>Confined to the owner of the tree.
  */
@@ -32,6 +33,7 @@ public final class SnapshotCapture {
     private final int sessionCount;
     private final int nodeCount;
     private int captured;
+    private @Nullable Long nextSession = Long.MIN_VALUE;
     private @Nullable Znode next;
     private boolean over;
 
@@ -46,7 +48,6 @@ public final class SnapshotCapture {
         if (tree.membership().length > 0) {
             SnapshotRecordFormat.writeMembership(early, tree.membership());
         }
-        tree.sessions().forEachRecord((id, timeout) -> SnapshotRecordFormat.writeSession(early, id, timeout));
     }
 
     /** {@return the zxid of the state that is being written down} */
@@ -72,7 +73,7 @@ public final class SnapshotCapture {
     /**
      * Appends the next records.
      *
-     * @param maxNodes how many znodes to walk to at most
+     * @param maxNodes how many sessions and znodes to walk to at most
      * @return whether there is more to come; after {@code false} the capture is over
      */
     public boolean step(int maxNodes, JuteWriter out) {
@@ -88,8 +89,13 @@ public final class SnapshotCapture {
         out.writeRaw(early.array(), 0, early.size());
         early.reset();
         int start = out.size();
+        int walked = 0;
+        for (Long id = nextSession; id != null && walked < maxNodes; id = nextSession, walked++) {
+            take(id, out);
+            nextSession = tree.sessions().recordAfter(id);
+        }
         Znode node = next;
-        for (int walked = 0; node != null && walked < maxNodes && out.size() - start < STEP_BYTES; walked++) {
+        for (; node != null && walked < maxNodes && out.size() - start < STEP_BYTES; walked++) {
             take(node, out);
             node = node.nextInPreOrder();
         }
@@ -97,8 +103,9 @@ public final class SnapshotCapture {
         if (node != null) {
             return true;
         }
-        if (captured != nodeCount) {
-            throw new IllegalStateException("The capture took " + captured + " of " + nodeCount + " znodes");
+        if (captured != sessionCount + nodeCount) {
+            throw new IllegalStateException(
+                    "The capture took " + captured + " of " + (sessionCount + nodeCount) + " records");
         }
         SnapshotRecordFormat.writeEnd(out, sessionCount, nodeCount);
         abort();
@@ -131,6 +138,14 @@ public final class SnapshotCapture {
         if (node == next) {
             next = node.nextOutside();
         }
+    }
+
+    void beforeEnd(long sessionId) {
+        take(sessionId, early);
+    }
+
+    private void take(long sessionId, JuteWriter out) {
+        captured += tree.sessions().capture(sessionId, generation, out) ? 1 : 0;
     }
 
     private void take(Znode node, JuteWriter out) {

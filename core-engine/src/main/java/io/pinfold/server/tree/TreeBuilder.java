@@ -195,7 +195,7 @@ public final class TreeBuilder {
     }
 
     private void restoreSessions(DataTree built) throws MalformedFrameException {
-        sessions.forEach(built.sessions()::add);
+        sessions.forEach((id, timeoutMillis) -> built.sessions().add(id, timeoutMillis, (short) 0));
         for (Znode node : ephemerals) {
             String path = node.path();
             if (!built.sessions().isRecorded(node.ephemeralOwner())) {

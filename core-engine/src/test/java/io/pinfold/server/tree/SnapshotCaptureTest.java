@@ -12,10 +12,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotCaptureTest {
     private final DataTree tree = new DataTree();
@@ -108,6 +112,36 @@ class SnapshotCaptureTest {
     }
 
     @Test
+    void manySessionsDoNotBlockTheNodeLoop() {
+        for (long id = 1; id <= 1000; id++) {
+            apply(id, new Txn.CreateSession(5000));
+        }
+        assertTrue(tree.beginCapture().step(10, out));
+        assertTrue(records().size() <= 11, records().size() + " records"); // the header is one of them
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+    void snapshotDoesNotContainLaterChangesOfSessions(int walked) throws MalformedFrameException {
+        for (long id : List.of(-10L, 10L, 20L, 30L, 40L)) {
+            apply(id, new Txn.CreateSession(5000));
+        }
+        SnapshotCapture capture = tree.beginCapture();
+        assertTrue(capture.step(walked, out));
+        apply(-10, new Txn.CloseSession(List.of()));
+        apply(15, new Txn.CreateSession(6000));
+        apply(20, new Txn.CloseSession(List.of()));
+        apply(20, new Txn.CreateSession(7000));
+        tree.apply(new Txn(tree.lastZxid() + 1, 0, 30, Txn.BEFORE_END, new Txn.Multi(List.of())), TreeListener.NONE);
+        apply(50, new Txn.CreateSession(8000));
+        finish(capture);
+
+        Map<Long, Integer> restored = new HashMap<>();
+        restore(records()).sessions().forEach(restored::put);
+        assertEquals(Map.of(-10L, 5000, 10L, 5000, 20L, 5000, 30L, 5000, 40L, 5000), restored);
+    }
+
+    @Test
     void incompleteOrInconsistentSnapshotIsRefused() {
         apply(new Txn.CreateSession(5000));
         apply(new Txn.Create("/a", null, Acl.OPEN, NodeKind.EPHEMERAL, 1));
@@ -160,7 +194,11 @@ class SnapshotCaptureTest {
     }
 
     private void apply(Txn.Body body) {
-        tree.apply(new Txn(tree.lastZxid() + 1, 0, 99, 0, body), TreeListener.NONE);
+        apply(99, body);
+    }
+
+    private void apply(long sessionId, Txn.Body body) {
+        tree.apply(new Txn(tree.lastZxid() + 1, 0, sessionId, 0, body), TreeListener.NONE);
     }
 
     private void finish(SnapshotCapture capture) {
