@@ -95,9 +95,7 @@ public final class ClientAcceptor implements AutoCloseable {
      */
     public InetSocketAddress open(ListenAddress at) throws IOException {
         ReloadingSslContext tls = at.tls() == null ? null : ReloadingSslContext.forServer(at.tls());
-        ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(node.group(), loops.group())
-                .channel(node.serverChannel())
+        ServerBootstrap bootstrap = node.newPort(loops.group())
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(

@@ -1,6 +1,5 @@
 package io.pinfold.server.transport;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -114,9 +113,7 @@ public final class PeerConnectionManager implements AutoCloseable {
     }
 
     private Channel bind(InetSocketAddress address) throws IOException {
-        ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(node.group())
-                .channel(node.serverChannel())
+        ServerBootstrap bootstrap = node.newPort(node.group())
                 .option(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(initializer(0, null));
@@ -224,13 +221,7 @@ public final class PeerConnectionManager implements AutoCloseable {
     }
 
     ChannelFuture connect(int peer, InetSocketAddress address) {
-        return new Bootstrap()
-                .group(node.loop())
-                .channel(node.clientChannel())
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                .handler(initializer(peer, address))
-                .connect(address);
+        return node.connect(address, CONNECT_MILLIS, initializer(peer, address));
     }
 
     // ---- links ----

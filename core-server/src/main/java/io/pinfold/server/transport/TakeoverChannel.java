@@ -2,7 +2,6 @@ package io.pinfold.server.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -11,7 +10,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -69,10 +67,7 @@ public final class TakeoverChannel implements TakeoverNetwork {
     /** Any thread but the node loop. */
     @Override
     public void listen(InetSocketAddress address, Supplier<Callee> callee) throws IOException {
-        ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(node.group())
-                .channel(node.serverChannel())
-                .childHandler(initializer(null, callee));
+        ServerBootstrap bootstrap = node.newPort(node.group()).childHandler(initializer(null, callee));
         sockets.add(ListenAddress.bind(bootstrap, address, "Other servers"));
     }
 
@@ -80,14 +75,8 @@ public final class TakeoverChannel implements TakeoverNetwork {
     @Override
     public Call call(ClusterMember member) throws IOException {
         InetSocketAddress to = new InetSocketAddress(member.host(), member.peerPort());
-        ChannelFuture connected = new Bootstrap()
-                .group(node.loop())
-                .channel(node.clientChannel())
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                .handler(initializer(to, null))
-                .connect(to)
-                .awaitUninterruptibly();
+        ChannelFuture connected =
+                node.connect(to, CONNECT_MILLIS, initializer(to, null)).awaitUninterruptibly();
         if (!connected.isSuccess()) {
             throw new IOException(String.valueOf(connected.cause().getMessage()), connected.cause());
         }
