@@ -55,20 +55,6 @@ public final class Finding<T> {
         return value != null ? ifKnown.apply(value) : ifUnknown.apply(reason);
     }
 
-    /** {@return when the value was true; unknown if the value is} */
-    public Finding<Instant> time() {
-        return time != null ? known(time, time) : unknown(reason);
-    }
-
-    /**
-     * {@return what follows from the value, with the same time or reason}
-     *
-     * @param function gets the value if it is known
-     */
-    public <R> Finding<R> map(Function<? super T, ? extends R> function) {
-        return value != null && time != null ? known(function.apply(value), time) : unknown(reason);
-    }
-
     @Override
     public String toString() {
         return value != null ? value + " at " + time : "unknown: " + reason;

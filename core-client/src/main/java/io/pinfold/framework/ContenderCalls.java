@@ -234,7 +234,6 @@ final class ContenderCalls implements ContenderActions {
 
     @Override
     public void resolve(int round) {
-
         String directory = placeOptions.directory();
         takeListing(SyncedRead.of(async, directory, () -> listings.list(directory)), round);
     }

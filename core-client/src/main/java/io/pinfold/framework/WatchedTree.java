@@ -310,7 +310,6 @@ public final class WatchedTree implements AutoCloseable {
 
     private void walk() {
         sync = Sync.WALKING;
-
         synchronizer.walk();
     }
 

@@ -11,18 +11,18 @@ class FindingTest {
 
     @Test
     void knownValueKeepsItsTime() {
-        Finding<Integer> lag = Finding.known("42", NOON).map(Integer::valueOf);
+        Finding<Integer> lag = Finding.known(42, NOON);
 
         assertEquals("42", lag.either(String::valueOf, reason -> reason));
-        assertEquals(NOON, lag.time().either(time -> time, reason -> Instant.EPOCH));
+        assertEquals("42 at " + NOON, lag.toString());
     }
 
     @Test
     void unknownValueKeepsItsReason() {
-        Finding<Integer> lag = Finding.<String>unknown("no answer").map(Integer::valueOf);
+        Finding<Integer> lag = Finding.unknown("no answer");
 
         assertEquals("no answer", lag.either(String::valueOf, reason -> reason));
-        assertEquals("no answer", lag.time().either(String::valueOf, reason -> reason));
+        assertEquals("unknown: no answer", lag.toString());
     }
 
     @Test

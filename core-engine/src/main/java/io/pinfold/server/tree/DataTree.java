@@ -132,7 +132,7 @@ public final class DataTree {
             throw broken(txn, "comes behind zxid 0x" + Long.toHexString(lastZxid));
         }
         if (capture != null && (txn.beginsEnd() || txn.closesSession())) {
-            capture.beforeEnd(txn.sessionId());
+            capture.takeSession(txn.sessionId());
         }
         Txn.Body body = txn.body();
         List<OpResult> results;

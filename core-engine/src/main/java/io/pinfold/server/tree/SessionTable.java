@@ -9,6 +9,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,11 +38,6 @@ public final class SessionTable {
 
     private int ephemeralTotal;
     private int ownerCount;
-
-    /** Receives one session after the other. */
-    public interface Visitor {
-        void session(long sessionId, int timeoutMillis);
-    }
 
     private static final class Session {
         final int timeoutMillis;
@@ -86,11 +82,11 @@ public final class SessionTable {
                 .iterator();
     }
 
-    /** Visits every session, ordered by id. */
-    public void forEach(Visitor visitor) {
+    /** Visits the id and the timeout of every session, ordered by id. */
+    public void forEach(BiConsumer<Long, Integer> visitor) {
         sessions.forEach((id, session) -> {
             if (!ending.contains(id)) {
-                visitor.session(id, session.timeoutMillis);
+                visitor.accept(id, session.timeoutMillis);
             }
         });
     }

@@ -22,7 +22,7 @@ public final class SnapshotCapture {
     private final DataTree tree;
     private final long zxid;
     private final short generation;
-    /** Records of znodes that changed since the last step; the next step writes them first. */
+    /** Records of sessions, and of znodes that changed since the last step; the next step writes them first. */
     private final JuteWriter early = new JuteWriter();
     /** Older such records, in pieces, so that many changes at once are not copied into ever larger buffers. */
     private final ArrayDeque<byte[]> backlog = new ArrayDeque<>();
@@ -86,14 +86,14 @@ public final class SnapshotCapture {
             out.writeRaw(piece, 0, piece.length);
             return true;
         }
+        int walked = 0;
+        for (Long id = nextSession; id != null && walked < maxNodes; id = nextSession, walked++) {
+            takeSession(id);
+            nextSession = tree.sessions().recordAfter(id);
+        }
         out.writeRaw(early.array(), 0, early.size());
         early.reset();
         int start = out.size();
-        int walked = 0;
-        for (Long id = nextSession; id != null && walked < maxNodes; id = nextSession, walked++) {
-            take(id, out);
-            nextSession = tree.sessions().recordAfter(id);
-        }
         Znode node = next;
         for (; node != null && walked < maxNodes && out.size() - start < STEP_BYTES; walked++) {
             take(node, out);
@@ -140,12 +140,8 @@ public final class SnapshotCapture {
         }
     }
 
-    void beforeEnd(long sessionId) {
-        take(sessionId, early);
-    }
-
-    private void take(long sessionId, JuteWriter out) {
-        captured += tree.sessions().capture(sessionId, generation, out) ? 1 : 0;
+    void takeSession(long sessionId) {
+        captured += tree.sessions().capture(sessionId, generation, early) ? 1 : 0;
     }
 
     private void take(Znode node, JuteWriter out) {
