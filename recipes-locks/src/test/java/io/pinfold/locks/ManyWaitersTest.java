@@ -45,7 +45,17 @@ class ManyWaitersTest {
             }
 
             await().atMost(Duration.ofMinutes(10))
-                    .until(() -> observer.exists("/crowded").orElseThrow().numChildren() > WAITERS);
+                    .failFast(() -> {
+                        assertFalse(
+                                lease.lost().isDone(),
+                                () -> "lost: " + lease.lost().join());
+                        waiters.stream()
+                                .filter(CompletableFuture::isCompletedExceptionally)
+                                .forEach(CompletableFuture::join);
+                    })
+                    .untilAsserted(() -> assertEquals(
+                            WAITERS + 1,
+                            observer.exists("/crowded").orElseThrow().numChildren()));
 
             assertFalse(lease.lost().isDone());
             assertTrue(waiters.stream().noneMatch(CompletableFuture::isDone));
