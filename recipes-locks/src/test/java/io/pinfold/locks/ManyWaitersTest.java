@@ -26,6 +26,8 @@ class ManyWaitersTest {
     /** The limit for the heap that a waiter uses. */
     private static final long MOST_BYTES_EACH = 3_000;
 
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
     @TempDir
     private Path data;
 
@@ -34,8 +36,8 @@ class ManyWaitersTest {
         try (ServerProcess server =
                         ServerProcess.start(List.of("-Xmx1g"), SeparateServer.class.getName(), data.toString());
                 FaultProxy proxy = FaultProxy.to(server.port());
-                PinfoldClient client = PinfoldClient.connect(proxy.connectString());
-                PinfoldClient observer = PinfoldClient.connect("127.0.0.1:" + server.port())) {
+                PinfoldClient client = connect(proxy.connectString());
+                PinfoldClient observer = connect("127.0.0.1:" + server.port())) {
             DistributedLock lock = DistributedLock.at(client, "/crowded");
             Lease lease = lock.acquire();
             long before = usedBytes();
@@ -68,13 +70,23 @@ class ManyWaitersTest {
 
             lease.close();
             for (int turn = 0; turn < 10; turn++) {
-                Lease next = waiters.get(turn).get(1, TimeUnit.MINUTES);
+                Lease next = waiters.get(turn).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
                 assertEquals(
                         turn + 1,
                         Integer.parseInt(next.path().substring(next.path().length() - 10)));
                 next.close();
             }
         }
+    }
+
+    /** On a busy machine, one garbage collection of this heap can outlast the default timeouts. */
+    private static PinfoldClient connect(String servers) {
+        PinfoldClient client = PinfoldClient.builder(servers)
+                .sessionTimeout(PATIENCE)
+                .operationTimeout(PATIENCE)
+                .build();
+        client.awaitConnected(PATIENCE);
+        return client;
     }
 
     private static long usedBytes() {

@@ -26,7 +26,7 @@ final class SeparateServer {
                 .withMaxConnections(2000)
                 .withTickTime(Duration.ofMillis(500))
                 .withMinSessionTimeout(Duration.ofSeconds(1))
-                .withMaxSessionTimeout(Duration.ofSeconds(60))
+                .withMaxSessionTimeout(Duration.ofMinutes(5))
                 .withDataDir(Path.of(args[0])));
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
         out.println("serves on 127.0.0.1:" + server.clientPort());
