@@ -26,7 +26,7 @@ class ManyWaitersTest {
     /** The limit for the heap that a waiter uses. */
     private static final long MOST_BYTES_EACH = 3_000;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @TempDir
     private Path data;
@@ -70,7 +70,7 @@ class ManyWaitersTest {
 
             lease.close();
             for (int turn = 0; turn < 10; turn++) {
-                Lease next = waiters.get(turn).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                Lease next = waiters.get(turn).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 assertEquals(
                         turn + 1,
                         Integer.parseInt(next.path().substring(next.path().length() - 10)));
@@ -82,10 +82,10 @@ class ManyWaitersTest {
     /** On a busy machine, one garbage collection of this heap can outlast the default timeouts. */
     private static PinfoldClient connect(String servers) {
         PinfoldClient client = PinfoldClient.builder(servers)
-                .sessionTimeout(PATIENCE)
-                .operationTimeout(PATIENCE)
+                .sessionTimeout(TIMEOUT)
+                .operationTimeout(TIMEOUT)
                 .build();
-        client.awaitConnected(PATIENCE);
+        client.awaitConnected(TIMEOUT);
         return client;
     }
 
