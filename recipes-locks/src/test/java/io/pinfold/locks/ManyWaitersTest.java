@@ -3,8 +3,11 @@ package io.pinfold.locks;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.ClientClosedException;
+import io.pinfold.client.ClientObserver;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Lease;
 import io.pinfold.testing.FaultProxy;
@@ -26,6 +29,7 @@ class ManyWaitersTest {
     /** The limit for the heap that a waiter uses. */
     private static final long MOST_BYTES_EACH = 3_000;
 
+    private static final int TURNS = 10;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @TempDir
@@ -33,11 +37,18 @@ class ManyWaitersTest {
 
     @Test
     void manyWaitersDoNotEndTheLeaseAndTakeLittleMemory() throws Exception {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        ClientObserver closing = new ClientObserver() {
+            @Override
+            public void clientClosed() {
+                closed.complete(null);
+            }
+        };
         try (ServerProcess server =
                         ServerProcess.start(List.of("-Xmx1g"), SeparateServer.class.getName(), data.toString());
                 FaultProxy proxy = FaultProxy.to(server.port());
-                PinfoldClient client = connect(proxy.connectString());
-                PinfoldClient observer = connect("127.0.0.1:" + server.port())) {
+                PinfoldClient client = connect(proxy.connectString(), closing);
+                PinfoldClient observer = connect("127.0.0.1:" + server.port(), ClientObserver.NONE)) {
             DistributedLock lock = DistributedLock.at(client, "/crowded");
             Lease lease = lock.acquire();
             long before = usedBytes();
@@ -69,21 +80,30 @@ class ManyWaitersTest {
             assertFalse(lease.lost().isDone());
 
             lease.close();
-            for (int turn = 0; turn < 10; turn++) {
+            for (int turn = 0; turn < TURNS; turn++) {
                 Lease next = waiters.get(turn).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 assertEquals(
                         turn + 1,
                         Integer.parseInt(next.path().substring(next.path().length() - 10)));
                 next.close();
             }
+
+            // close() waits only briefly, but failing the waiters occupies the I/O thread, which later tests share.
+            client.close();
+            for (CompletableFuture<Lease> waiter : waiters.subList(TURNS + 1, WAITERS)) {
+                Throwable failure = waiter.handle((granted, cause) -> cause).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                assertInstanceOf(ClientClosedException.class, failure);
+            }
+            closed.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
     /** On a busy machine, one garbage collection of this heap can outlast the default timeouts. */
-    private static PinfoldClient connect(String servers) {
+    private static PinfoldClient connect(String servers, ClientObserver observer) {
         PinfoldClient client = PinfoldClient.builder(servers)
                 .sessionTimeout(TIMEOUT)
                 .operationTimeout(TIMEOUT)
+                .observer(observer)
                 .build();
         client.awaitConnected(TIMEOUT);
         return client;
