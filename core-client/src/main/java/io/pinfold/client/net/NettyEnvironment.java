@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -56,6 +57,9 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
     private final Map<String, InetAddress> beganWith = new HashMap<>();
 
     private final SecureRandom random = seededRandom();
+    /** Filled in batches, because each call of the generator computes several hashes. Guarded by this. */
+    private final ByteBuffer randomBytes = ByteBuffer.allocate(256).limit(0);
+
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Uses the JVM's shared loop; callbacks run on the given executor, or on shared threads if it is null. */
@@ -127,25 +131,17 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
     @Override
     public ServerConnection connect(String host, int port, ServerConnectionListener listener) {
         NettyConnection connection = new NettyConnection(listener);
-        byte[] literal = NetUtil.createByteArrayFromIpAddressString(host);
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
         if (literal != null
                 && tlsConfig == null
                 && host.indexOf('%') < 0) { // an address with a zone needs a lookup, too
             // In a later turn of the loop, so that the listener is not called from here.
-            loop.execute(() -> open(connection, host, List.of(resolved(host, literal)), port, ""));
+            loop.execute(() -> open(connection, host, List.of(literal), port, ""));
         } else {
             // Name lookups and reading keys may block, so they do not run on the loop.
             SharedThreads.ofThisJvm().callbackThreads().execute(() -> lookUp(connection, host, port));
         }
         return connection;
-    }
-
-    private static InetAddress resolved(String host, byte[] literal) {
-        try {
-            return InetAddress.getByAddress(host, literal);
-        } catch (UnknownHostException e) {
-            throw new IllegalStateException("An address of " + literal.length + " bytes", e);
-        }
     }
 
     private void lookUp(NettyConnection connection, String host, int port) {
@@ -252,8 +248,11 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
     }
 
     @Override
-    public long randomLong() {
-        return random.nextLong();
+    public synchronized long randomLong() {
+        if (!randomBytes.hasRemaining()) {
+            random.nextBytes(randomBytes.clear().array());
+        }
+        return randomBytes.getLong();
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,19 @@ class NettyEnvironmentTest {
         CompletableFuture<ServerConnection> link = new CompletableFuture<>();
         environment.execute(() -> link.complete(environment.connect(name, port, listener)));
         return link.join();
+    }
+
+    @Test
+    void concurrentCallersGetDistinctRandomNumbers() {
+        int count = 200_000;
+
+        long distinct = LongStream.range(0, count)
+                .parallel()
+                .map(index -> environment.randomLong())
+                .distinct()
+                .count();
+
+        assertEquals(count, distinct);
     }
 
     @Test
