@@ -40,6 +40,10 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
      */
     private static final int LAST_PAUSE_MILLIS = 3_000;
 
+    /** Random bytes are drawn in batches, because each call of the generator computes several hashes. */
+    private static final ThreadLocal<ByteBuffer> RANDOM_BYTES =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocate(256).limit(0));
+
     /** Resolves host names. */
     @FunctionalInterface
     interface Resolver {
@@ -57,9 +61,6 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
     private final Map<String, InetAddress> beganWith = new HashMap<>();
 
     private final SecureRandom random = seededRandom();
-    /** Filled in batches, because each call of the generator computes several hashes. Guarded by this. */
-    private final ByteBuffer randomBytes = ByteBuffer.allocate(256).limit(0);
-
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Uses the JVM's shared loop; callbacks run on the given executor, or on shared threads if it is null. */
@@ -248,7 +249,8 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
     }
 
     @Override
-    public synchronized long randomLong() {
+    public long randomLong() {
+        ByteBuffer randomBytes = RANDOM_BYTES.get();
         if (!randomBytes.hasRemaining()) {
             random.nextBytes(randomBytes.clear().array());
         }
