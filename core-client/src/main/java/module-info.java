@@ -52,11 +52,13 @@ module io.pinfold.client {
     exports io.pinfold.internal.jfr to
             io.pinfold.election;
     exports io.pinfold.internal.lease to
+            io.pinfold.config,
             io.pinfold.election,
             io.pinfold.groups,
             io.pinfold.locks,
             io.pinfold.queue;
     exports io.pinfold.internal.shutdown to
+            io.pinfold.config,
             io.pinfold.election,
             io.pinfold.groups,
             io.pinfold.locks,

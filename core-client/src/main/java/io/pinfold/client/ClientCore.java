@@ -218,6 +218,7 @@ final class ClientCore {
         active.refuseNewWork();
         long startNanos = environment.nanoTime();
         awaitWork(ActiveWork.Work::isFinishing, startNanos + finishTimeout.toNanos());
+        active.removeRequests();
 
         Duration timeout = sessionNotifier.current().timeout();
         Duration limit = timeout.compareTo(LONGEST_CLOSE) < 0 ? timeout : LONGEST_CLOSE;
@@ -254,16 +255,19 @@ final class ClientCore {
         while (true) {
             active.remove(active.ofCallingThread());
             long left = deadlineNanos - environment.nanoTime();
-            if (!active.has(which) || left <= 0) {
-                return !active.has(which);
+            boolean hasEnded = !active.has(which);
+            if (hasEnded || left <= 0) {
+                return hasEnded;
             }
             long nanos = Math.min(left, CLOSE_GRACE.toNanos());
             BoundedWait.until(environment::nanoTime, Blocking::get, active.ended(which), nanos);
         }
     }
 
-    /** Closes the client when it holds no more leases, or after the grace period. */
+    /** Like {@link #close()}, but within the grace period it also waits for leases that the application manages itself. */
     void closeAfterLeases(Duration grace) {
+        long deadlineNanos = environment.nanoTime() + Blocking.toNanos(grace);
+        runtime.activeWork().refuseNewWork();
         try {
             Blocking.get(CompletableFuture.anyOf(observers.withoutLeases(), ended), Blocking.toNanos(grace));
         } catch (TimeoutException e) {
@@ -277,6 +281,7 @@ final class ClientCore {
         } catch (ExecutionException e) {
             throw new IllegalStateException("The end of the leases was reported as a failure", e);
         }
+        awaitWork(ActiveWork.Work::isFinishing, deadlineNanos);
         close(Duration.ZERO);
     }
 

@@ -12,6 +12,8 @@ import io.pinfold.framework.Freshness;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.RecipeLifetime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -65,11 +67,12 @@ public final class ConfigTree implements AutoCloseable {
     /** Held from taking a snapshot until it is queued for the file, so that an older snapshot never follows a newer one. */
     private final ReentrantLock saving = new ReentrantLock();
 
-    private volatile boolean closed;
+    private final RecipeLifetime lifetime;
 
     private ConfigTree(Builder builder) {
         this.client = builder.client;
         this.keys = builder.keys;
+        this.lifetime = LeaseRunner.newLifetime(client.runtime());
         this.writes = new ConfigWrites(client, keys);
         this.refusalReports = new RefusalReports(client, keys, writes.marks());
         LastGoodFile file = builder.file == null
@@ -335,7 +338,7 @@ public final class ConfigTree implements AutoCloseable {
      */
     public <T> Rollout<T> rollout(String key, Codec<T> codec) {
         requireNonNull(codec, "codec");
-        if (closed) {
+        if (lifetime.isReleased()) {
             throw refusal();
         }
         return new Rollout<>(writes, keys, key, codec);
@@ -363,7 +366,7 @@ public final class ConfigTree implements AutoCloseable {
      */
     @Override
     public void close() {
-        closed = true;
+        lifetime.close();
         tree.close();
         values.forEach(ConfigValue::end);
         if (lastGoodFile != null) {
@@ -385,7 +388,7 @@ public final class ConfigTree implements AutoCloseable {
     }
 
     private <R> CompletableFuture<R> ifOpen(Supplier<CompletableFuture<R>> call) {
-        return closed ? CompletableFuture.failedFuture(refusal()) : Failures.unwrapped(call.get());
+        return lifetime.isReleased() ? CompletableFuture.failedFuture(refusal()) : Failures.unwrapped(call.get());
     }
 
     private ClientClosedException refusal() {

@@ -3,6 +3,8 @@ package io.pinfold.config;
 import io.pinfold.ClientClosedException;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.internal.core.WeakValues;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.RecipeLifetime;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,7 +25,7 @@ final class SharedWriter {
     /** Whether this object has changed the value, so that the writer counts it among its users. */
     private final AtomicBoolean writes = new AtomicBoolean();
 
-    private final AtomicBoolean closed = new AtomicBoolean();
+    private final RecipeLifetime lifetime;
 
     SharedWriter(RecipeClient client, ValueZnode znode) {
         this.writer = client.runtime()
@@ -31,6 +33,7 @@ final class SharedWriter {
                 .byKey()
                 .get(new Key(znode.path(), ByteBuffer.wrap(znode.initial())), () -> new ValueWriter(client, znode));
         this.path = znode.path();
+        this.lifetime = LeaseRunner.newLifetime(client.runtime());
     }
 
     /**
@@ -39,7 +42,7 @@ final class SharedWriter {
      * @param mayTakeLong whether the step calls a function of the user
      */
     <R> CompletableFuture<R> change(PendingUpdate.Step<R> step, boolean mayTakeLong) {
-        return closed.get()
+        return lifetime.isReleased()
                 ? CompletableFuture.failedFuture(refusal())
                 : forWriting().change(step, mayTakeLong);
     }
@@ -52,7 +55,7 @@ final class SharedWriter {
     }
 
     boolean isClosed() {
-        return closed.get();
+        return lifetime.isReleased();
     }
 
     /** {@return the exception for calls of a closed object} */
@@ -67,8 +70,10 @@ final class SharedWriter {
 
     /** Accepts no more changes. Without other users, the writer deletes its marker after the changes under way. */
     void close() {
-        if (closed.compareAndSet(false, true) && writes.get()) {
-            writer.close();
-        }
+        lifetime.close(() -> {
+            if (writes.get()) {
+                writer.close();
+            }
+        });
     }
 }

@@ -21,6 +21,8 @@ import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
 import io.pinfold.internal.ListenerHandle;
 import io.pinfold.internal.Timers;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.RecipeLifetime;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -71,7 +73,7 @@ public final class Group<T> implements AutoCloseable {
     private final WatchedTree tree;
     private final Joining<T> joining;
     private volatile @Nullable Seen<T> seen;
-    private volatile boolean closed;
+    private final RecipeLifetime lifetime;
 
     /**
      * Creates a group.
@@ -83,6 +85,7 @@ public final class Group<T> implements AutoCloseable {
         this.path = ZnodePath.check(path);
         this.codec = requireNonNull(codec, "codec");
         this.isMember = node -> node.stat().isEphemeral() || isPersistentMember.test(node);
+        this.lifetime = LeaseRunner.newLifetime(client.runtime());
         this.joining = new Joining<>(client, path, codec);
         this.tree = WatchedTree.builder(client, path).maxDepth(1).build();
     }
@@ -153,7 +156,7 @@ public final class Group<T> implements AutoCloseable {
      *     or completing the future withdraws the attempt
      */
     public CompletableFuture<Membership<T>> joinAsync(String id, T payload) {
-        if (closed) {
+        if (lifetime.isReleased()) {
             return CompletableFuture.failedFuture(isClosed());
         }
         return joining.toFuture(id, payload, null, joined -> joined);
@@ -170,7 +173,7 @@ public final class Group<T> implements AutoCloseable {
      */
     public CompletableFuture<Membership<T>> joinAsync(String id, T payload, Duration patience) {
         requireNonNull(patience, "patience");
-        if (closed) {
+        if (lifetime.isReleased()) {
             return CompletableFuture.failedFuture(isClosed());
         }
         return joining.toFuture(id, payload, patience, joined -> joined);
@@ -256,7 +259,7 @@ public final class Group<T> implements AutoCloseable {
      */
     @Override
     public void close() {
-        closed = true;
+        lifetime.close();
         tree.close();
     }
 
@@ -266,7 +269,7 @@ public final class Group<T> implements AutoCloseable {
     }
 
     private void requireOpen() {
-        if (closed) {
+        if (lifetime.isReleased()) {
             throw isClosed();
         }
     }

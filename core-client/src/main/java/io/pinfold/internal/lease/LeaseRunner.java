@@ -7,6 +7,7 @@ import io.pinfold.framework.Lease;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.internal.shutdown.BoundedWait;
+import io.pinfold.internal.shutdown.RecipeLifetime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,15 @@ public final class LeaseRunner {
      */
     public static ActiveWork activeWork(ClientRuntime runtime) {
         return runtime.shared(ActiveWork.class, ActiveWork::new);
+    }
+
+    /**
+     * {@return the lifetime of a recipe that the calling thread is creating}
+     *
+     * @param runtime belongs to the recipe's client
+     */
+    public static RecipeLifetime newLifetime(ClientRuntime runtime) {
+        return new RecipeLifetime(activeWork(runtime));
     }
 
     /** {@return this runner} The code runs in other threads, with the context class loader of the calling thread. */
@@ -88,8 +98,7 @@ public final class LeaseRunner {
      * @param leases at least one lease
      */
     public LeasedWork begin(List<Lease> leases) {
-        LeasedWork work = new LeasedWork(this, leases);
-        var unused = work.ended().thenRun(active.add(work)::remove);
+        LeasedWork work = new LeasedWork(this, leases, active);
         if (interruptOnLoss) {
             leases.forEach(lease -> SharedFuture.beforeCallers(lease.lost(), why -> work.interrupt()));
         }
@@ -108,7 +117,7 @@ public final class LeaseRunner {
 
     /** {@return whether the calling thread runs code under a lease of the client} */
     public boolean isInsideWork() {
-        return active.runsIn(Thread.currentThread());
+        return !active.current().isEmpty();
     }
 
     /**

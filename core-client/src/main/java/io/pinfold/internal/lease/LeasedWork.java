@@ -46,6 +46,7 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
     private final LeaseRunner runner;
     private final List<Lease> leases;
     private final List<String> paths;
+    private final ActiveWork.Entry entry;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean lossReported;
 
@@ -56,10 +57,11 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
     private volatile boolean interrupted;
     private volatile boolean closed;
 
-    LeasedWork(LeaseRunner runner, List<Lease> leases) {
+    LeasedWork(LeaseRunner runner, List<Lease> leases, ActiveWork active) {
         this.runner = runner;
         this.leases = leases;
         this.paths = leases.stream().map(Lease::path).toList();
+        this.entry = active.add(this); // last, because other threads can then see this object
     }
 
     /**
@@ -222,6 +224,7 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
     private void endIfIdle() {
         if (closed && calls.isEmpty()) {
             ended.complete(null);
+            entry.remove();
         }
     }
 
@@ -258,6 +261,7 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
     public final class Call implements AutoCloseable {
         private final Thread thread = Thread.currentThread();
         private final @Nullable ClassLoader previousLoader = thread.getContextClassLoader();
+        private final Runnable leave = entry.enter();
         private final boolean interruptible;
         private final BooleanSupplier otherInterrupts;
 
@@ -279,6 +283,7 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
             } finally {
                 lock.unlock();
             }
+            leave.run();
             boolean interruptedByOthers = otherInterrupts.getAsBoolean();
             if (INTERRUPTED.remove(this) && thread.equals(Thread.currentThread())) {
                 var unused = Thread.interrupted();

@@ -4,14 +4,22 @@ import io.pinfold.mistakes.MistakeLog;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The application's work under the leases of one client, including all its namespaces. Thread-safe. */
 public final class ActiveWork {
     private static final MistakeLog LOG = new MistakeLog(ActiveWork.class);
+    /** The work of all clients whose code a thread is running, outermost first. Another thread may end a call. */
+    private static final ThreadLocal<List<Entry>> CURRENT = ThreadLocal.withInitial(CopyOnWriteArrayList::new);
 
     /** The work under one lease, or under a set of leases. */
     public interface Work {
@@ -31,10 +39,29 @@ public final class ActiveWork {
         void lossReported();
     }
 
+    /** Requests of a recipe that run none of the application's code. */
+    private record Requests(List<String> paths, Object group) implements Work {
+        @Override
+        public List<Thread> threads() {
+            return List.of();
+        }
+
+        @Override
+        public boolean isFinishing() {
+            return true;
+        }
+
+        @Override
+        public void lossReported() {}
+    }
+
     /** The registration of one piece of work. */
     public final class Entry {
         private final long number = entriesSoFar.getAndIncrement();
         private final Work work;
+        /** Completes first, so that recipes release their znodes before a closing client ends the session. */
+        private final CompletableFuture<Void> finished = new CompletableFuture<>();
+
         private final CompletableFuture<Void> removed = new CompletableFuture<>();
         private volatile boolean givenUp;
 
@@ -42,18 +69,47 @@ public final class ActiveWork {
             this.work = work;
         }
 
+        /** {@return the action that ends a call of the work's code, which begins in the calling thread} */
+        public Runnable enter() {
+            List<Entry> current = CURRENT.get();
+            current.add(this);
+            return () -> current.remove(this);
+        }
+
         /** Ends all waiting for the work. Removing it twice has no effect. */
         public void remove() {
+            finished.complete(null);
             entries.remove(number);
+            work.paths().forEach(path -> byLease.computeIfPresent(path, (same, sharing) -> without(sharing)));
             removed.complete(null);
+        }
+
+        private @Nullable Set<Entry> without(Set<Entry> sharing) {
+            sharing.remove(this);
+            return sharing.isEmpty() ? null : sharing;
+        }
+
+        private Set<Entry> addTo(@Nullable Set<Entry> sharing) {
+            Set<Entry> all = sharing == null ? ConcurrentHashMap.newKeySet(1) : sharing;
+            all.add(this);
+            return all;
+        }
+
+        Work work() {
+            return work;
+        }
+
+        CompletableFuture<Void> finished() {
+            return finished;
         }
     }
 
     private final AtomicLong entriesSoFar = new AtomicLong();
     /** Ordered, so that simulations are repeatable. */
-    private final Map<Long, Entry> entries = new ConcurrentSkipListMap<>();
+    private final NavigableMap<Long, Entry> entries = new ConcurrentSkipListMap<>();
 
-    private volatile boolean clientClosing;
+    private final Map<String, Set<Entry>> byLease = new ConcurrentHashMap<>();
+    private final Signal closing = new Signal();
     private volatile WorkHooks hooks = WorkHooks.NONE;
 
     /** Creates an empty registry. */
@@ -81,7 +137,24 @@ public final class ActiveWork {
     public Entry add(Work work) {
         Entry entry = new Entry(work);
         entries.put(entry.number, entry);
+        work.paths().forEach(path -> byLease.compute(path, (same, sharing) -> entry.addTo(sharing)));
         return entry;
+    }
+
+    /**
+     * {@return the registration of requests that need a working client, such as a claim that may have to be returned} A
+     * closing client waits for it as for running code. Register first and then check {@link #isClientClosing}, so that
+     * the client cannot miss the requests.
+     *
+     * @param path the path of the recipe
+     */
+    public Entry addRequests(String path) {
+        return add(new Requests(List.of(path), new Object()));
+    }
+
+    /** Ends all waiting for {@linkplain #addRequests requests}, because the client no longer sends any. */
+    public void removeRequests() {
+        remove(Requests.class::isInstance);
     }
 
     /**
@@ -90,12 +163,17 @@ public final class ActiveWork {
      * @param path the znode of the lease
      */
     public void lossReported(String path) {
-        select(work -> work.paths().contains(path)).forEach(entry -> entry.work.lossReported());
+        byLease.getOrDefault(path, Set.of()).forEach(entry -> entry.work.lossReported());
     }
 
     /** The client is about to close, as soon as its work has ended. */
     public void refuseNewWork() {
-        clientClosing = true;
+        closing.raise();
+    }
+
+    /** {@return the signal that the client starts to close} It is raised before the client waits for any work. */
+    public Signal closing() {
+        return closing;
     }
 
     /**
@@ -109,7 +187,7 @@ public final class ActiveWork {
 
     /** {@return whether the client is closing, so that recipes should not start more work} */
     public boolean isClientClosing() {
-        return clientClosing;
+        return closing.isRaised();
     }
 
     /**
@@ -128,16 +206,29 @@ public final class ActiveWork {
      * @param which selects the work
      */
     public boolean has(Predicate<Work> which) {
-        return !select(which).isEmpty();
+        return entries.values().stream().anyMatch(entry -> which.test(entry.work));
     }
 
-    /**
-     * {@return whether a thread runs the code of any work}
-     *
-     * @param thread the thread
-     */
-    public boolean runsIn(Thread thread) {
-        return has(work -> work.threads().contains(thread));
+    /** {@return the work whose code the calling thread is running} */
+    public List<Work> current() {
+        return currentEntries().stream().map(Entry::work).toList();
+    }
+
+    List<Entry> currentEntries() {
+        return CURRENT.get().stream()
+                .filter(entry -> entry.equals(entries.get(entry.number)))
+                .toList();
+    }
+
+    /** {@return a mark that separates the work that has begun from all later work} */
+    long mark() {
+        return entriesSoFar.get();
+    }
+
+    /** {@return the application's unfinished work that began after a mark} */
+    Stream<Entry> begunSince(long mark) {
+        return entries.tailMap(mark).values().stream()
+                .filter(entry -> !(entry.work instanceof Requests) && !entry.finished.isDone());
     }
 
     /** {@return selects the work that cannot end while the calling thread waits} */
