@@ -167,9 +167,8 @@ public final class Partitioner implements AutoCloseable {
                 return;
             }
             membership = joined;
-            changes = group.onSettled(
-                    settle,
-                    change -> executor.execute(() -> divide(change.members().ids())));
+            StableMembers stable = new StableMembers(client.runtime(), executor, id, settle, this::divide);
+            changes = group.onChange(change -> executor.execute(() -> stable.changed(change.members())));
         });
     }
 
@@ -237,7 +236,8 @@ public final class Partitioner implements AutoCloseable {
          * {@return this builder}
          *
          * @param quiet how long the members must remain unchanged before the resources are divided again; a second by
-         *     default. If each step of a rolling restart takes less, resources move only once
+         *     default. If the group does not settle within ten times this duration, the resources are divided among
+         *     the members that have stayed for that long
          */
         public Builder settleFor(Duration quiet) {
             this.settle = requireNonNull(quiet, "quiet");
