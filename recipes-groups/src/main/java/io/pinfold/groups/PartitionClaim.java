@@ -54,7 +54,17 @@ final class PartitionClaim {
             Consumer<Partition> onRevoking) {}
 
     /** One period of ownership. */
-    private record Owned(Partition partition, LeasedWork work) {}
+    private static final class Owned {
+        final Partition partition;
+        final LeasedWork work;
+        /** Whether its revocation has begun. Late callbacks of this period then have no effect. */
+        boolean revoked;
+
+        Owned(Partition partition, LeasedWork work) {
+            this.partition = partition;
+            this.work = work;
+        }
+    }
 
     private final Context context;
     private final Predicate<String> isMine;
@@ -62,7 +72,6 @@ final class PartitionClaim {
     private final BackgroundWork work;
     private @Nullable Contention attempt;
     private @Nullable Owned lease;
-    private boolean revoking;
     /** Whether the user has the resource; confined to the executor of the listeners. */
     private boolean assigned;
 
@@ -89,7 +98,7 @@ final class PartitionClaim {
         if (wanted && attempt == null && lease == null) {
             ask();
         } else if (!wanted && lease != null) {
-            revoke();
+            revoke(lease);
         } else if (!wanted && attempt != null) {
             attempt.withdraw();
         }
@@ -138,13 +147,7 @@ final class PartitionClaim {
                 new Owned(new Partition(resource, granted), context.runner().begin(granted));
         lease = place;
         assign(place);
-        SharedFuture.beforeCallers(
-                granted.lost(),
-                why -> context.executor().execute(() -> {
-                    if (place == lease) { // a busy process may learn of the loss when it has another place
-                        revoke();
-                    }
-                }));
+        SharedFuture.beforeCallers(granted.lost(), why -> context.executor().execute(() -> revoke(place)));
         acquireOrRelease();
     }
 
@@ -156,7 +159,7 @@ final class PartitionClaim {
         context.callbacks()
                 .execute(() -> UserCode.call(() -> begin(place))
                         .whenComplete((begun, failure) -> context.executor().execute(() -> {
-                            if (place != lease || revoking) {
+                            if (place.revoked) {
                                 return;
                             }
                             if (failure == null) {
@@ -168,7 +171,7 @@ final class PartitionClaim {
     }
 
     private void assignAgain(Owned place) {
-        if (place == lease && !revoking) {
+        if (!place.revoked) {
             assign(place);
         }
     }
@@ -176,10 +179,10 @@ final class PartitionClaim {
     /** Runs the user's listener, like {@link #end}. */
     private boolean begin(Owned place) {
         try {
-            boolean started = place.work().tryRun(() -> {
+            boolean started = place.work.tryRun(() -> {
                 assigned = true;
                 context.owned().add(resource);
-                context.onAssigned().accept(place.partition());
+                context.onAssigned().accept(place.partition);
             });
             if (!started) {
                 throw new LeaseLostException(
@@ -193,12 +196,11 @@ final class PartitionClaim {
     }
 
     /** Lets the owner stop, and then releases the resource. */
-    private void revoke() {
-        Owned place = lease;
-        if (place == null || revoking) {
+    private void revoke(Owned place) {
+        if (place.revoked) {
             return;
         }
-        revoking = true;
+        place.revoked = true;
         work.succeeded();
         context.callbacks().execute(() -> {
             try {
@@ -213,7 +215,7 @@ final class PartitionClaim {
         if (assigned) {
             assigned = false;
             try {
-                place.work().runCleanup(() -> context.onRevoking().accept(place.partition()));
+                place.work.runCleanup(() -> context.onRevoking().accept(place.partition));
             } finally {
                 context.owned().remove(resource);
             }
@@ -222,10 +224,9 @@ final class PartitionClaim {
 
     private void giveBack(Owned place) {
         lease = null;
-        revoking = false;
         CompletableFuture<Void> now = idle;
-        place.partition().lease().closeAsync().whenComplete((done, failure) -> now.complete(null));
-        place.work().close();
+        place.partition.lease().closeAsync().whenComplete((done, failure) -> now.complete(null));
+        place.work.close();
         acquireOrRelease();
     }
 }

@@ -36,6 +36,15 @@ class LatchTest extends RecipeScene {
     }
 
     @Test
+    void latchIsOpenIfMoreNamesThanItsCountHaveArrived() throws Exception {
+        DistributedLatch latch = DistributedLatch.open(client, path, 1);
+        latch.countDown("a");
+        latch.countDown("b");
+
+        assertTrue(latch.await(Duration.ZERO));
+    }
+
+    @Test
     void stepStaysCountedAfterItsSessionEnded() throws Exception {
         DistributedLatch latch = DistributedLatch.open(client, path, 2);
         CompletableFuture<Void> open = latch.whenOpen();
