@@ -1,13 +1,19 @@
 package io.pinfold.framework;
 
+import io.pinfold.ErrorCode;
+import io.pinfold.ReadOp;
+import io.pinfold.ReadResult;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.internal.Futures;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -22,6 +28,7 @@ public final class LivePlaces {
     private static final long VALID_NANOS = Duration.ofSeconds(5).toNanos();
 
     private static final int MOST = 10_000;
+    private static final int READS_PER_REQUEST = 1000;
 
     private final ClientRuntime runtime;
     /** Since when a path is known to be a place. */
@@ -49,7 +56,12 @@ public final class LivePlaces {
      * @param names the names of the children
      */
     public CompletableFuture<List<String>> among(AsyncClient async, String directory, List<String> names) {
-        return Futures.filter(names, name -> ask(async, ZnodePath.child(directory, name)));
+        List<List<String>> batches = new ArrayList<>();
+        for (int from = 0; from < names.size(); from += READS_PER_REQUEST) {
+            batches.add(names.subList(from, Math.min(names.size(), from + READS_PER_REQUEST)));
+        }
+        return Futures.map(batches, batch -> askTogether(async, directory, batch))
+                .thenApply(live -> live.stream().flatMap(List::stream).toList());
     }
 
     /**
@@ -62,13 +74,58 @@ public final class LivePlaces {
      * @param names the names of the children
      */
     public CompletableFuture<List<String>> lately(AsyncClient async, String directory, List<String> names) {
-        return Futures.filter(names, name -> {
-            String path = ZnodePath.child(directory, name);
-            Long since = known.get(path);
-            return since != null && runtime.nanoTime() - since < VALID_NANOS
-                    ? CompletableFuture.completedFuture(true)
-                    : ask(async, path);
+        List<String> unknown = names.stream()
+                .filter(name -> !isKnown(ZnodePath.child(directory, name)))
+                .toList();
+        return among(async, directory, unknown).thenApply(live -> {
+            Set<String> others = new HashSet<>(unknown);
+            live.forEach(others::remove);
+            return names.stream().filter(name -> !others.contains(name)).toList();
         });
+    }
+
+    private boolean isKnown(String path) {
+        Long since = known.get(path);
+        return since != null && runtime.nanoTime() - since < VALID_NANOS;
+    }
+
+    /** A batch also returns the data. If they are too large or not readable, the metadata are read separately. */
+    private CompletableFuture<List<String>> askTogether(AsyncClient async, String directory, List<String> names) {
+        if (names.size() == 1) {
+            return askSeparately(async, directory, names);
+        }
+        List<ReadOp> reads = names.stream()
+                .<ReadOp>map(name -> new ReadOp.GetData(ZnodePath.child(directory, name)))
+                .toList();
+        return async.multiRead(reads)
+                .handle((results, failure) -> {
+                    if (failure != null && Failures.mayPass(Failures.causeOf(failure))) {
+                        return CompletableFuture.<List<String>>failedFuture(failure);
+                    }
+                    return failure != null || results.stream().anyMatch(LivePlaces::isRefusal)
+                            ? askSeparately(async, directory, names)
+                            : CompletableFuture.completedFuture(placesIn(directory, names, results));
+                })
+                .thenCompose(live -> live);
+    }
+
+    private static boolean isRefusal(ReadResult result) {
+        return result instanceof ReadResult.Failed failed && failed.code() != ErrorCode.NO_NODE;
+    }
+
+    private List<String> placesIn(String directory, List<String> names, List<ReadResult> results) {
+        List<String> live = new ArrayList<>();
+        for (int i = 0; i < names.size(); i++) {
+            if (results.get(i) instanceof ReadResult.Data found && found.stat().isEphemeral()) {
+                remember(ZnodePath.child(directory, names.get(i)));
+                live.add(names.get(i));
+            }
+        }
+        return live;
+    }
+
+    private CompletableFuture<List<String>> askSeparately(AsyncClient async, String directory, List<String> names) {
+        return Futures.filter(names, name -> ask(async, ZnodePath.child(directory, name)));
     }
 
     private CompletableFuture<Boolean> ask(AsyncClient async, String path) {

@@ -9,6 +9,7 @@ import io.pinfold.PinfoldException;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
+import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
@@ -49,6 +50,8 @@ final class PermitAttempt {
     private static final Duration PAUSE = Duration.ofMillis(100);
     /** How long a caller with an expired timeout may still wait for its turn while enough permits seem to be free. */
     private static final Duration TURN = Duration.ofSeconds(1);
+    /** How long a full semaphore must remain unchanged before the server has to confirm all its permits. */
+    private static final Duration CONFIRM_AFTER = Duration.ofSeconds(1);
 
     private static final Set<ErrorCode> CONFLICTS =
             Set.of(ErrorCode.NO_NODE, ErrorCode.NODE_EXISTS, ErrorCode.BAD_VERSION);
@@ -83,6 +86,7 @@ final class PermitAttempt {
     private boolean stale;
 
     private int round;
+    private ClientRuntime.Cancellable confirmation = () -> {};
     private @Nullable CompletableFuture<Optional<Lease>> queueing;
     /** Held by the first caller in the queue; the permits are other znodes. */
     private @Nullable Lease queueLock;
@@ -216,6 +220,7 @@ final class PermitAttempt {
         }
         step = Step.READING;
         stale = false;
+        confirmation.cancel();
         int asked = ++round;
         CompletableFuture<Node> size = async.get(options.size().path(), watcher);
         CompletableFuture<Optional<List<String>>> granted = Failures.ifRefused(
@@ -274,15 +279,25 @@ final class PermitAttempt {
                 setback(Failures.causeOf(failure), this::readStateAgain);
             } else if (free) {
                 createPermits(seen);
-            } else if (!isConfirmed) {
-                pending.queued(); // ends the wait of a caller without patience
-                if (!pending.isDone()) {
-                    compareWithGranted(seen, stored, true); // there may be no further event
-                }
-            } else if (stale) {
-                readState();
             } else {
+                pending.queued(); // ends the wait of a caller without patience
                 step = Step.FULL;
+                if (stale) {
+                    readState();
+                } else if (!isConfirmed && !pending.isDone()) {
+                    confirmLater(seen, stored);
+                }
+            }
+        });
+    }
+
+    /** A permit that the client remembers may have been replaced by a persistent znode, and no further event would follow. */
+    private void confirmLater(PermitState seen, SemaphoreSize.Stored stored) {
+        int asked = round;
+        confirmation = Timers.schedule(client.runtime(), CONFIRM_AFTER, executor, () -> {
+            if (asked == round && step == Step.FULL) {
+                step = Step.READING;
+                compareWithGranted(seen, stored, true);
             }
         });
     }

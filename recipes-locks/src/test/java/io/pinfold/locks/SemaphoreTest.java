@@ -124,6 +124,7 @@ class SemaphoreTest extends RecipeScene {
     @Tag("slow")
     void callerWithManyPermitsIsNotOvertaken() throws Exception {
         Permits two = here.acquire(2);
+        awaitChildren(path + "/locks", 0); // the caller leaves the queue only after the grant
         CompletableFuture<Permits> many = there.permits(3).acquireAsync();
         awaitChildren(path + "/locks", 1);
         CompletableFuture<Permits> few = here.acquireAsync();
