@@ -1,10 +1,13 @@
 package io.pinfold.client;
 
 import io.pinfold.BadArgumentsException;
+import io.pinfold.ClientClosedException;
+import io.pinfold.ConnectionLostException;
 import io.pinfold.NoNodeException;
 import io.pinfold.NotEmptyException;
 import io.pinfold.OperationTimeoutException;
 import io.pinfold.OutcomeUnknownException;
+import io.pinfold.SessionExpiredException;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import java.util.ArrayDeque;
@@ -27,6 +30,10 @@ final class RecursiveDelete {
     private final AsyncClient calls;
     private final Deque<Step> steps = new ArrayDeque<>();
     private boolean mayHaveDeleted;
+    /** Whether a descendant may have been deleted since the top znode was last seen to be the original one. */
+    private boolean hasUncheckedDeletions;
+
+    private boolean lostReply;
 
     /** @param calls completes its futures without the callback executor, whose thread may be the caller */
     RecursiveDelete(AsyncClient calls) {
@@ -39,55 +46,77 @@ final class RecursiveDelete {
         }
         try {
             deleteInRounds(top);
-        } catch (OperationTimeoutException e) {
-            // That exception speaks of a single request, and says that nothing was changed.
-            if (mayHaveDeleted && Thread.currentThread().isInterrupted()) {
+        } catch (OperationTimeoutException
+                | ConnectionLostException
+                | SessionExpiredException
+                | ClientClosedException e) {
+            // These exceptions speak of a single request, and say that nothing was changed.
+            if (mayHaveDeleted) {
                 throw new OutcomeUnknownException(
                         top,
-                        "The thread was interrupted while it deleted " + top + "; some or all of it may be deleted");
+                        "Some or all of " + top + " may be deleted, but the next request failed: " + e.getMessage());
             }
             throw e;
         }
     }
 
     private void deleteInRounds(String top) {
-        long czxid = czxid(top);
+        long czxid = czxid(top, true);
         if (czxid == 0) {
             throw new NoNodeException(top, "There is no znode " + top);
         }
         for (int round = 0; round < ROUNDS; round++) {
-            deleteOnce(top);
-            if (czxid(top) != czxid) {
-                return; // a new znode with this path belongs to its creator
+            if (deleteOnce(top, czxid) || isGone(top, czxid, true)) {
+                return;
             }
         }
         throw new NotEmptyException(
                 top, "Other clients keep creating znodes below " + top + ", so it is not deleted. Stop them first");
     }
 
+    /** {@return whether the original tree no longer exists} A new znode with its path belongs to its creator. */
+    private boolean isGone(String top, long original, boolean sync) {
+        long now = czxid(top, sync);
+        if (now != original && now != 0 && hasUncheckedDeletions) {
+            throw new OutcomeUnknownException(
+                    top,
+                    "Another client deleted " + top + " and created it again during this call, which may have deleted a"
+                            + " part of the new tree. Check the tree, or delete it again");
+        }
+        hasUncheckedDeletions = false;
+        return now != original;
+    }
+
     /** {@return the transaction that created the znode, or 0 if there is none} */
-    private long czxid(String path) {
-        BlockingCalls.call(
-                () -> calls.sync(path), path, false); // a member that lags behind would show an earlier znode
+    private long czxid(String path, boolean sync) {
+        if (sync) { // a member that lags behind would show an earlier znode
+            BlockingCalls.call(() -> calls.sync(path), path, false);
+        }
         return BlockingCalls.call(() -> calls.exists(path, null), path, false)
                 .map(Stat::czxid)
                 .orElse(0L);
     }
 
-    private void deleteOnce(String top) {
+    /** {@return whether the tree is known to be gone} A request cannot depend on a czxid, so it is checked between them. */
+    private boolean deleteOnce(String top, long czxid) {
         steps.push(new Step(top, false));
         for (Step step = steps.poll(); step != null; step = steps.poll()) {
-            if (step.isEmptied()) {
-                deleteLeaves(List.of(step.path())); // the next round finds what remains
-                continue;
+            List<String> paths = step.isEmptied() ? List.of(step.path()) : children(step.path());
+            if (!step.isEmptied()) {
+                steps.push(new Step(step.path(), true));
             }
-            steps.push(new Step(step.path(), true));
-            List<String> children = children(step.path());
-            for (int from = 0; from < children.size(); from += MOST_PENDING) {
-                deleteLeaves(children.subList(from, Math.min(from + MOST_PENDING, children.size())))
-                        .forEach(parent -> steps.push(new Step(parent, false)));
+            for (int from = 0; from < paths.size(); from += MOST_PENDING) {
+                if (isGone(top, czxid, lostReply)) {
+                    return true;
+                }
+                List<String> parents = deleteLeaves(paths.subList(from, Math.min(from + MOST_PENDING, paths.size())));
+                if (!step.isEmptied()) { // otherwise the next round finds what remains
+                    parents.forEach(parent -> steps.push(new Step(parent, false)));
+                }
             }
         }
+        hasUncheckedDeletions = false; // the last request was for the top znode, which cannot leave a part of a tree
+        return false;
     }
 
     private List<String> children(String parent) {
@@ -115,6 +144,7 @@ final class RecursiveDelete {
         for (int i = 0; i < paths.size(); i++) {
             try {
                 BlockingCalls.result(deletions.get(i), paths.get(i), true);
+                hasUncheckedDeletions = true;
             } catch (NotEmptyException e) {
                 parents.add(paths.get(i));
             } catch (NoNodeException e) {
@@ -123,6 +153,8 @@ final class RecursiveDelete {
                 if (Thread.currentThread().isInterrupted()) {
                     throw e;
                 } // otherwise the next round finds out
+                hasUncheckedDeletions = true;
+                lostReply = true;
             }
         }
         return parents;

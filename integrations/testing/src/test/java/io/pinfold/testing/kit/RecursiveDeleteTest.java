@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.BadArgumentsException;
 import io.pinfold.NoNodeException;
 import io.pinfold.Op;
+import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.OpType;
@@ -65,5 +66,37 @@ class RecursiveDeleteTest {
         assertThrows(NoNodeException.class, () -> client.deleteRecursively("/missing"));
         assertThrows(BadArgumentsException.class, () -> client.deleteRecursively("/"));
         assertThrows(BadArgumentsException.class, () -> client.deleteRecursively("/zookeeper"));
+    }
+
+    @SimulatedTest
+    void treeThatWasCreatedAgainIsNeverSilentlyDamaged(SimulatedEnsemble ensemble, PinfoldClient client) {
+        PinfoldClient other = ensemble.client("other");
+        for (int request = 1; request <= 16; request++) {
+            String top = "/app" + request;
+            String[] tree = {top, top + "/parts", top + "/parts/first"};
+            create(client, tree);
+            CompletableFuture<Void> outage = ensemble.faults()
+                    .dropRequestOf(client, OpType.ANY)
+                    .nth(request)
+                    .thenRun(() -> ensemble.faults().isolate(client));
+            ensemble.start("creator" + request, () -> {
+                ensemble.await(outage);
+                other.sync(top);
+                if (other.exists(top).isPresent()) {
+                    other.deleteRecursively(top);
+                }
+                create(other, top, tree[1], tree[2], top + "/plan");
+                ensemble.faults().restore(client);
+            });
+
+            try {
+                client.deleteRecursively(top);
+                assertEquals(
+                        client.exists(top).isPresent(), client.exists(tree[2]).isPresent(), top);
+            } catch (OutcomeUnknownException admitted) {
+                assertTrue(admitted.getMessage().contains("created it again"), admitted.getMessage());
+            }
+            assertTrue(outage.isDone(), top);
+        }
     }
 }
