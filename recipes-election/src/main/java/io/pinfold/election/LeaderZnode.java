@@ -4,10 +4,12 @@ import io.pinfold.BadVersionException;
 import io.pinfold.LeaseLostException;
 import io.pinfold.NoNodeException;
 import io.pinfold.OutcomeUnknownException;
+import io.pinfold.PinfoldException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Failures;
+import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LivePlaces;
 import io.pinfold.framework.PlaceNames;
@@ -44,6 +46,8 @@ final class LeaderZnode {
     private final Queue<Change> changes = new ArrayDeque<>();
     private int version;
     private boolean writing;
+    /** Set while it is unknown whether the current change was written. */
+    private @Nullable OutcomeUnknownException unanswered;
 
     /**
      * Creates the object.
@@ -123,7 +127,10 @@ final class LeaderZnode {
                 written(change, wanted, stat.version());
             } else if (failure instanceof NoNodeException) {
                 over(change, leaderNoMore());
-            } else if (failure instanceof OutcomeUnknownException || failure instanceof BadVersionException) {
+            } else if (failure instanceof OutcomeUnknownException unknown) {
+                unanswered = unknown;
+                readAndContinue(change, wanted);
+            } else if (failure instanceof BadVersionException) {
                 readAndContinue(change, wanted);
             } else {
                 over(change, failure);
@@ -152,7 +159,11 @@ final class LeaderZnode {
 
     private void over(Change change, @Nullable Throwable failure) {
         writing = false;
-        Futures.complete(change.done(), null, failure);
+        Throwable outcome = failure instanceof PinfoldException last && !(last instanceof LeaseLostException)
+                ? IdempotentWrite.outcome(unanswered, last)
+                : failure;
+        unanswered = null;
+        Futures.complete(change.done(), null, outcome);
         writeNext();
     }
 
