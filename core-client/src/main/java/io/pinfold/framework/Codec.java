@@ -8,7 +8,8 @@ import java.util.function.Function;
 
 /**
  * Converts values to the bytes of a znode and back. Both directions are pure functions, called on any thread. Their
- * exceptions reach the caller that requested the value.
+ * exceptions reach the caller that requested the value. They see the context class loader of the thread that passed the
+ * codec to the recipe.
  *
  * @param <T> the type of the values
  */

@@ -12,6 +12,7 @@ import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
+import io.pinfold.internal.lease.ApplicationCodec;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -54,7 +55,7 @@ public final class AtomicValue<T> implements AutoCloseable {
     private AtomicValue(RecipeClient client, String path, Codec<T> codec, T initial) {
         this.client = requireNonNull(client, () -> "The client for " + path + " is null");
         this.path = ZnodePath.check(path);
-        this.codec = codec;
+        this.codec = new ApplicationCodec<>(codec);
         this.initial = initial;
         this.znode = new ValueZnode(client, path, codec.encode(initial));
         this.writer = new SharedWriter(client, znode);

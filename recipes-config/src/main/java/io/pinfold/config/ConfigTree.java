@@ -12,6 +12,7 @@ import io.pinfold.framework.Freshness;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
+import io.pinfold.internal.lease.ApplicationCodec;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.RecipeLifetime;
 import java.nio.file.Path;
@@ -194,10 +195,10 @@ public final class ConfigTree implements AutoCloseable {
      * @throws io.pinfold.BadArgumentsException if the key is not valid
      */
     public <T> ConfigValue<T> value(String key, Codec<T> codec, T fallback, Predicate<? super T> good) {
-        requireNonNull(codec, "codec");
+        Codec<T> bound = new ApplicationCodec<>(codec);
         requireNonNull(good, "good");
         keys.path(key);
-        return follow(key, bytes -> checked(codec.decode(bytes), good), fallback);
+        return follow(key, bytes -> checked(bound.decode(bytes), good), fallback);
     }
 
     <T> ConfigValue<T> follow(String key, Function<byte[], T> reading, T fallback) {
@@ -270,7 +271,7 @@ public final class ConfigTree implements AutoCloseable {
             String key, Codec<T> codec, T initial, UnaryOperator<T> change) {
         requireNonNull(codec, "codec");
         requireNonNull(change, "change");
-        return ifOpen(() -> writes.update(key, codec, initial, change));
+        return ifOpen(() -> writes.update(key, new ApplicationCodec<>(codec), initial, change));
     }
 
     /**
@@ -361,7 +362,8 @@ public final class ConfigTree implements AutoCloseable {
     }
 
     /**
-     * Stops following the server, and accepts no more changes. Does not block. The last snapshot remains available and becomes stale. Closing it
+     * Stops following the server, and accepts no more changes once the work that is running under leases has finished.
+     * Does not block. The last snapshot remains available and becomes stale. Closing it
      * twice has no effect.
      */
     @Override

@@ -15,6 +15,7 @@ import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Waiting;
 import io.pinfold.internal.SyncedRead;
+import io.pinfold.internal.lease.ApplicationCodec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,7 +54,7 @@ public final class Rollout<T> {
         this.writes = writes;
         this.path = keys.path(key);
         this.staged = keys.path(StagedValue.keyOf(key));
-        this.codec = codec;
+        this.codec = new ApplicationCodec<>(codec);
     }
 
     /**

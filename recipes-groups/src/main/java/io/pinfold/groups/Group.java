@@ -21,6 +21,7 @@ import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
 import io.pinfold.internal.ListenerHandle;
 import io.pinfold.internal.Timers;
+import io.pinfold.internal.lease.ApplicationCodec;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.RecipeLifetime;
 import java.time.Duration;
@@ -83,10 +84,10 @@ public final class Group<T> implements AutoCloseable {
     Group(RecipeClient client, String path, Codec<T> codec, Predicate<Node> isPersistentMember) {
         this.client = requireNonNull(client, () -> "The client for " + path + " is null");
         this.path = ZnodePath.check(path);
-        this.codec = requireNonNull(codec, "codec");
+        this.codec = new ApplicationCodec<>(codec);
         this.isMember = node -> node.stat().isEphemeral() || isPersistentMember.test(node);
         this.lifetime = LeaseRunner.newLifetime(client.runtime());
-        this.joining = new Joining<>(client, path, codec);
+        this.joining = new Joining<>(client, path, this.codec);
         this.tree = WatchedTree.builder(client, path).maxDepth(1).build();
     }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.pinfold.Acl;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Codec;
+import io.pinfold.internal.lease.ApplicationCodec;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ public final class WorkQueueBuilder<T> {
         this.client = requireNonNull(client, () -> "The client for " + path + " is null");
         this.path = path;
         this.layout = new OwnLayout(path);
-        this.codec = requireNonNull(codec, "codec");
+        this.codec = new ApplicationCodec<>(codec);
     }
 
     /**
