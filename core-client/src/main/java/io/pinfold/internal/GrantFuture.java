@@ -1,6 +1,7 @@
 package io.pinfold.internal;
 
-import java.util.concurrent.CancellationException;
+import static java.util.Objects.requireNonNull;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -8,8 +9,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -20,22 +19,20 @@ import org.jspecify.annotations.Nullable;
  * The future of something that its receiver must release, such as a lease.
  *
  * <p>{@link CompletableFuture} skips the function of a dependent stage that has already timed out or was cancelled, so
- * nobody would receive the grant. This future counts its receivers: dependent stages, and callers that ask for its value.
- * If all of them ended before their functions began, it releases the grant. The attempt goes on until then, because a
- * caller that kept the future may still wait for it. A dependent stage without receivers cancels itself, so a timeout
- * at the end of a chain reaches its beginning. A grant that any function has seen is never released here. Thread-safe.
+ * nobody would receive the grant. This future reports its stages and callers to {@link GrantReceivers}, which releases
+ * such a grant. Until the grant arrives, every stage behaves as in any other future.
+ *
+ * <p>Stages that this class does not override always count as receivers: {@code thenRun}, and those with two sources.
+ * Thread-safe.
  *
  * @param <T> the type of the grant
  */
 public final class GrantFuture<T> extends CompletableFuture<T> {
-    /** Null in a dependent stage, whose value has passed through a function of the user. */
+    /** Null in a dependent stage. */
     private final @Nullable Consumer<? super T> release;
 
-    private final AtomicInteger receivers = new AtomicInteger();
-    /** Whether the last receiver has left, and the grant has not been released yet. */
-    private final AtomicBoolean abandoned = new AtomicBoolean();
-    /** Connects a dependent stage with its source. Null for kinds of stages that always count as receivers. */
-    private volatile @Nullable Receiver receiver;
+    private final GrantReceivers receivers;
+    private final GrantReceivers.Stage stage;
 
     /**
      * Creates an incomplete future.
@@ -44,10 +41,14 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
      */
     public GrantFuture(Consumer<? super T> release) {
         this.release = release;
+        this.receivers = new GrantReceivers(this);
+        this.stage = receivers.root();
     }
 
-    private GrantFuture() {
+    private GrantFuture(GrantFuture<?> source) {
         this.release = null;
+        this.receivers = source.receivers;
+        this.stage = source.stage.add(this);
     }
 
     /**
@@ -56,98 +57,20 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
      * @param action typically withdraws the attempt
      */
     public void onDone(Runnable action) {
-        var unused = super.whenComplete((grant, failure) -> action.run());
-        receivers.decrementAndGet();
-    }
-
-    /** Decides the race between the function of a dependent stage and the early completion of that stage. */
-    private static final class Receiver {
-        private final GrantFuture<?> source;
-        private final AtomicBoolean decided = new AtomicBoolean();
-
-        Receiver(GrantFuture<?> source) {
-            this.source = source;
+        if (super.whenComplete((grant, failure) -> action.run()) instanceof GrantFuture<T> dependent) {
+            stage.remove(dependent.stage);
         }
-
-        void leave() {
-            if (decided.compareAndSet(false, true) && source.receivers.decrementAndGet() == 0) {
-                source.abandon();
-            }
-        }
-
-        <A, R> Function<A, R> function(Function<A, R> function) {
-            return function.compose(this::begin);
-        }
-
-        <A> Consumer<A> consumer(Consumer<A> action) {
-            return value -> action.accept(begin(value));
-        }
-
-        <A, B, R> BiFunction<A, B, R> biFunction(BiFunction<A, B, R> function) {
-            return (value, failure) -> function.apply(begin(value), failure);
-        }
-
-        <A, B> BiConsumer<A, B> biConsumer(BiConsumer<A, B> action) {
-            return (value, failure) -> action.accept(begin(value), failure);
-        }
-
-        Executor executor(Executor executor) {
-            return task -> {
-                try {
-                    executor.execute(task);
-                } catch (RejectedExecutionException e) {
-                    leave();
-                    throw e;
-                }
-            };
-        }
-
-        private <A> A begin(A value) {
-            if (!decided.compareAndSet(false, true)) {
-                throw new CancellationException(); // the stage is already complete, and ignores it
-            }
-            return value;
-        }
-    }
-
-    private void abandon() {
-        Receiver upstream = receiver;
-        if (release != null) {
-            abandoned.set(true);
-            releaseIfAbandoned();
-        } else if (upstream != null && !upstream.decided.get()) {
-            cancel(false);
-        }
-    }
-
-    private void releaseIfAbandoned() {
-        if (release != null
-                && isDone()
-                && !isCompletedExceptionally()
-                && receivers.get() == 0
-                && abandoned.getAndSet(false)) {
-            T grant = super.join();
-            obtrudeException(
-                    new CancellationException("The lease was released, because no stage was left to receive it"));
-            release.accept(grant);
-        }
-    }
-
-    private boolean completedEarly(boolean completed) {
-        Receiver upstream = receiver;
-        if (completed && upstream != null) {
-            upstream.leave();
-        }
-        return completed;
     }
 
     // A source completes its dependent stages without these three methods.
 
     @Override
     public boolean complete(T value) {
-        boolean completed = completedEarly(super.complete(value));
-        releaseIfAbandoned();
-        return completed;
+        Consumer<? super T> ofGrant = release;
+        if (ofGrant != null && value != null && receivers.offer(value, () -> ofGrant.accept(value))) {
+            return super.complete(value) || receivers.isReleased();
+        }
+        return completedEarly(super.complete(value));
     }
 
     @Override
@@ -160,22 +83,35 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
         return completedEarly(super.cancel(mayInterruptIfRunning));
     }
 
+    private boolean completedEarly(boolean completed) {
+        if (completed) {
+            stage.endEarly();
+        }
+        return completed;
+    }
+
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        receivers.incrementAndGet();
-        return new GrantFuture<>();
+        return stage.needsDependents() ? new GrantFuture<>(this) : new CompletableFuture<>();
     }
 
     /** Stages of other futures, such as {@code other.thenCombine(this, ...)}, receive the grant through this method. */
     @Override
     public CompletableFuture<T> toCompletableFuture() {
-        receivers.incrementAndGet();
+        stage.want();
         return this;
     }
 
     @Override
+    public CompletionStage<T> minimalCompletionStage() {
+        stage.want();
+        return super.minimalCompletionStage();
+    }
+
+    /** A copy protects the application's stages from its timeout. A copy of the grant itself has none to protect. */
+    @Override
     public CompletableFuture<T> copy() {
-        return thenApply(Function.identity());
+        return release == null ? super.copy() : track(super.copy());
     }
 
     @Override
@@ -198,31 +134,31 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
-        receivers.incrementAndGet();
-        return super.get();
+        stage.want();
+        return receivers.receive(super.get());
     }
 
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        receivers.incrementAndGet();
-        return super.get(timeout, unit);
+        stage.want();
+        return receivers.receive(super.get(timeout, unit));
     }
 
     @Override
     public T getNow(T valueIfAbsent) {
-        receivers.incrementAndGet();
-        return super.getNow(valueIfAbsent);
+        stage.want();
+        return receivers.receive(super.getNow(valueIfAbsent));
     }
 
     @Override
     public T join() {
-        receivers.incrementAndGet();
-        return super.join();
+        stage.want();
+        return receivers.receive(super.join());
     }
 
     @Override
     public <U> CompletableFuture<U> thenApply(Function<? super T, ? extends U> function) {
-        return chain(next -> super.thenApply(next.function(function)));
+        return track(super.thenApply(function(function)));
     }
 
     @Override
@@ -232,12 +168,12 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
 
     @Override
     public <U> CompletableFuture<U> thenApplyAsync(Function<? super T, ? extends U> function, Executor executor) {
-        return chain(next -> super.thenApplyAsync(next.function(function), next.executor(executor)));
+        return track(executor, watched -> super.thenApplyAsync(function(function), watched));
     }
 
     @Override
     public <U> CompletableFuture<U> thenCompose(Function<? super T, ? extends CompletionStage<U>> function) {
-        return chain(next -> super.thenCompose(next.function(function)));
+        return track(super.thenCompose(function(function)));
     }
 
     @Override
@@ -248,12 +184,12 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
     @Override
     public <U> CompletableFuture<U> thenComposeAsync(
             Function<? super T, ? extends CompletionStage<U>> function, Executor executor) {
-        return chain(next -> super.thenComposeAsync(next.function(function), next.executor(executor)));
+        return track(executor, watched -> super.thenComposeAsync(function(function), watched));
     }
 
     @Override
     public CompletableFuture<Void> thenAccept(Consumer<? super T> action) {
-        return chain(next -> super.thenAccept(next.consumer(action)));
+        return track(super.thenAccept(consumer(action)));
     }
 
     @Override
@@ -263,12 +199,12 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
 
     @Override
     public CompletableFuture<Void> thenAcceptAsync(Consumer<? super T> action, Executor executor) {
-        return chain(next -> super.thenAcceptAsync(next.consumer(action), next.executor(executor)));
+        return track(executor, watched -> super.thenAcceptAsync(consumer(action), watched));
     }
 
     @Override
     public <U> CompletableFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> function) {
-        return chain(next -> super.handle(next.biFunction(function)));
+        return track(super.handle(biFunction(function)));
     }
 
     @Override
@@ -279,12 +215,12 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
     @Override
     public <U> CompletableFuture<U> handleAsync(
             BiFunction<? super T, Throwable, ? extends U> function, Executor executor) {
-        return chain(next -> super.handleAsync(next.biFunction(function), next.executor(executor)));
+        return track(executor, watched -> super.handleAsync(biFunction(function), watched));
     }
 
     @Override
     public CompletableFuture<T> whenComplete(BiConsumer<? super T, ? super Throwable> action) {
-        return chain(next -> super.whenComplete(next.biConsumer(action)));
+        return track(super.whenComplete(biConsumer(action)));
     }
 
     @Override
@@ -294,13 +230,81 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
 
     @Override
     public CompletableFuture<T> whenCompleteAsync(BiConsumer<? super T, ? super Throwable> action, Executor executor) {
-        return chain(next -> super.whenCompleteAsync(next.biConsumer(action), next.executor(executor)));
+        return track(executor, watched -> super.whenCompleteAsync(biConsumer(action), watched));
     }
 
-    private <U> CompletableFuture<U> chain(Function<Receiver, CompletableFuture<U>> stage) {
-        Receiver next = new Receiver(this);
-        GrantFuture<U> dependent = (GrantFuture<U>) stage.apply(next);
-        dependent.receiver = next;
+    @Override
+    public CompletableFuture<T> exceptionally(Function<Throwable, ? extends T> function) {
+        return track(super.exceptionally(function));
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionallyAsync(Function<Throwable, ? extends T> function) {
+        return exceptionallyAsync(function, defaultExecutor());
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionallyAsync(Function<Throwable, ? extends T> function, Executor executor) {
+        return track(executor, watched -> super.exceptionallyAsync(function, watched));
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionallyCompose(Function<Throwable, ? extends CompletionStage<T>> function) {
+        return track(super.exceptionallyCompose(function));
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionallyComposeAsync(Function<Throwable, ? extends CompletionStage<T>> function) {
+        return exceptionallyComposeAsync(function, defaultExecutor());
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionallyComposeAsync(
+            Function<Throwable, ? extends CompletionStage<T>> function, Executor executor) {
+        return track(executor, watched -> super.exceptionallyComposeAsync(function, watched));
+    }
+
+    private <R> Function<T, R> function(Function<? super T, R> function) {
+        return function.compose(receivers::receive);
+    }
+
+    private Consumer<T> consumer(Consumer<? super T> action) {
+        requireNonNull(action, "action");
+        return value -> action.accept(receivers.receive(value));
+    }
+
+    private <R> BiFunction<T, Throwable, R> biFunction(BiFunction<? super T, Throwable, R> function) {
+        requireNonNull(function, "function");
+        return (value, failure) -> function.apply(receivers.receive(value), failure);
+    }
+
+    private BiConsumer<T, Throwable> biConsumer(BiConsumer<? super T, ? super Throwable> action) {
+        requireNonNull(action, "action");
+        return (value, failure) -> action.accept(receivers.receive(value), failure);
+    }
+
+    private static <U> CompletableFuture<U> track(CompletableFuture<U> dependent) {
+        if (dependent instanceof GrantFuture<U> known) {
+            known.stage.track();
+        }
         return dependent;
+    }
+
+    /** The function of a stage is also skipped if its executor rejects it, which may happen while the stage is created. */
+    private static <U> CompletableFuture<U> track(Executor executor, Function<Executor, CompletableFuture<U>> create) {
+        requireNonNull(executor, "executor");
+        CompletableFuture<Void> rejected = new CompletableFuture<>();
+        CompletableFuture<U> dependent = create.apply(task -> {
+            try {
+                executor.execute(task);
+            } catch (RejectedExecutionException e) {
+                rejected.complete(null);
+                throw e;
+            }
+        });
+        if (dependent instanceof GrantFuture<U> known) {
+            var unused = rejected.thenRun(known.stage::endEarly);
+        }
+        return track(dependent);
     }
 }
