@@ -225,7 +225,7 @@ class ArchitectureTest {
                 .whereLayer("mistakes")
                 .mayOnlyBeAccessedByLayers("client", "framework", "internal", "shutdown")
                 .whereLayer("core")
-                .mayOnlyBeAccessedByLayers("client", "internal", "framework")
+                .mayOnlyBeAccessedByLayers("client", "internal", "framework", "runner")
                 .whereLayer("kerberos")
                 .mayOnlyBeAccessedByLayers("client")
                 .whereLayer("net")

@@ -284,8 +284,9 @@ public final class ClientBuilder {
     }
 
     /**
-     * Closes the client when the JVM shuts down. The application's threads and shutdown hooks keep running meanwhile,
-     * so the client first waits until they have released its leases. After the grace period it closes anyway: leases
+     * Closes the client when the JVM shuts down. Recipes stop taking work at once. The application's threads and shutdown
+     * hooks keep running, so the client first waits until running work has finished and all leases are released.
+     * After the grace period it closes anyway: leases
      * that are still held are lost, and their holders are notified first. Code that a recipe runs then has 15 seconds to
      * stop, as in {@link PinfoldClient#close()}.
      *

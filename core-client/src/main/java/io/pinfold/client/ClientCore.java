@@ -15,7 +15,9 @@ import io.pinfold.internal.shutdown.ShutdownHook;
 import io.pinfold.mistakes.MistakeLog;
 import io.pinfold.wire.Request;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -217,7 +219,10 @@ final class ClientCore {
         ActiveWork active = runtime.activeWork();
         active.refuseNewWork();
         long startNanos = environment.nanoTime();
-        awaitWork(ActiveWork.Work::isFinishing, startNanos + finishTimeout.toNanos());
+        if (awaitWork(ActiveWork.Work::isFinishing, startNanos + finishTimeout.toNanos())) {
+            active.stopOpenEndedWork();
+            awaitWork(ActiveWork.Work::isFinishing, startNanos + FINISH_TIMEOUT.toNanos());
+        }
         active.removeRequests();
 
         Duration timeout = sessionNotifier.current().timeout();
@@ -267,7 +272,12 @@ final class ClientCore {
     /** Like {@link #close()}, but within the grace period it also waits for leases that the application manages itself. */
     void closeAfterLeases(Duration grace) {
         long deadlineNanos = environment.nanoTime() + Blocking.toNanos(grace);
-        runtime.activeWork().refuseNewWork();
+        ActiveWork active = runtime.activeWork();
+        Set<String> held = observers.leases();
+        List<String> unmanaged =
+                held.stream().filter(path -> !active.hasWorkUnder(path)).toList();
+        active.refuseNewWorkUnless(
+                () -> unmanaged.stream().anyMatch(path -> held.contains(path) && !active.hasWorkUnder(path)));
         try {
             Blocking.get(CompletableFuture.anyOf(observers.withoutLeases(), ended), Blocking.toNanos(grace));
         } catch (TimeoutException e) {
@@ -282,7 +292,8 @@ final class ClientCore {
             throw new IllegalStateException("The end of the leases was reported as a failure", e);
         }
         awaitWork(ActiveWork.Work::isFinishing, deadlineNanos);
-        close(Duration.ZERO);
+        // Work that was admitted until now has not had its time yet.
+        close(active.refusesCallers() ? Duration.ZERO : Collections.min(List.of(grace, FINISH_TIMEOUT)));
     }
 
     // ---- the loop ------------------------------------------------------------------------------------------------

@@ -1,9 +1,12 @@
 package io.pinfold.client;
 
 import io.pinfold.internal.jfr.FlightRecording;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class ObserverNotifier implements ClientObserver {
     private final ClientObserver recorder;
     private final List<ClientObserver> observers;
-    private final AtomicInteger leases = new AtomicInteger();
+    /** The number of leases for each path, which can be the same in several namespaces. */
+    private final Map<String, Integer> leases = new ConcurrentHashMap<>();
     /** Completes when the client holds no leases; created by the first request for it. */
     private volatile @Nullable CompletableFuture<Void> withoutLeases;
 
@@ -20,11 +24,16 @@ final class ObserverNotifier implements ClientObserver {
         this.observers = observers;
     }
 
+    /** {@return a live view of the znodes of the client's leases} */
+    Set<String> leases() {
+        return Collections.unmodifiableSet(leases.keySet());
+    }
+
     /** {@return completes as soon as the client holds no lease} */
     CompletableFuture<Void> withoutLeases() {
         CompletableFuture<Void> none = new CompletableFuture<>();
         withoutLeases = none;
-        if (leases.get() == 0) {
+        if (leases.isEmpty()) {
             none.complete(null);
         }
         return none;
@@ -67,13 +76,14 @@ final class ObserverNotifier implements ClientObserver {
 
     @Override
     public void leaseBegan(String path, long fencingToken) {
-        leases.incrementAndGet();
+        leases.merge(path, 1, Integer::sum);
         notifyObservers(observer -> observer.leaseBegan(path, fencingToken));
     }
 
     @Override
     public void leaseEnded(Hold hold) {
-        CompletableFuture<Void> none = leases.decrementAndGet() == 0 ? withoutLeases : null;
+        leases.computeIfPresent(hold.path(), (path, count) -> count == 1 ? null : count - 1);
+        CompletableFuture<Void> none = leases.isEmpty() ? withoutLeases : null;
         if (none != null) {
             none.complete(null);
         }

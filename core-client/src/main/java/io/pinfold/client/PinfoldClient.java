@@ -239,6 +239,8 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
      * @param path the znode
      * @throws io.pinfold.NoNodeException if there is no such znode
      * @throws io.pinfold.NotEmptyException if other clients keep creating descendants
+     * @throws io.pinfold.OutcomeUnknownException if another client created the tree again while requests were in flight,
+     *     so that a part of the new tree may be deleted; or if the call ends halfway because no server answers
      * @throws BadArgumentsException for {@code /} and {@code /zookeeper}
      */
     public void deleteRecursively(String path) {
@@ -611,7 +613,8 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
      * Ends the session, so that the server deletes its ephemeral znodes at once.
      *
      * <p>First waits for the code that recipes run under leases, such as jobs, queue handlers and leaders. Code that ends
-     * by itself gets up to 10 seconds with a working client. Then all leases count as lost and calls fail, but other
+     * by itself gets up to 10 seconds with a working client, and leaders and owners of partitions get the rest of that
+     * time to stop. Then all leases count as lost and calls fail, but other
      * processes get the leases only when the remaining code has returned, or 15 seconds after this call. An interrupt
      * does not end this wait. Code that closes its own client does not wait for itself.
      *

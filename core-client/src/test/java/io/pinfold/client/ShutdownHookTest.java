@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.client.ClientObserver.Hold;
 import io.pinfold.client.ClientObserver.HoldEnd;
 import io.pinfold.client.net.NettyEnvironment;
+import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.internal.shutdown.ShutdownHook;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +16,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -101,5 +103,26 @@ class ShutdownHookTest {
         assertFalse(Runtime.getRuntime().removeShutdownHook(removed));
         assertTrue(Runtime.getRuntime().removeShutdownHook(kept));
         end.complete(null);
+    }
+
+    @Test
+    void hookStopsRecipesAtOnceAndCallersAfterTheApplicationsOwnLeases() throws Exception {
+        ActiveWork active = core.runtime().activeWork();
+        CompletableFuture<Void> closing = new CompletableFuture<>();
+        active.closing().listen(() -> closing.complete(null));
+        ActiveWork.Entry managed = active.addRequests("/managed");
+        core.runtime().observer().leaseBegan("/managed", 1);
+        core.runtime().observer().leaseBegan("/own", 2);
+        Thread hook = new Thread(() -> core.closeAfterLeases(FOR_EVER));
+        hook.start();
+
+        closing.get(1, TimeUnit.MINUTES);
+        assertFalse(active.refusesCallers());
+        end("/own");
+        assertTrue(active.refusesCallers());
+
+        end("/managed");
+        managed.remove();
+        hook.join();
     }
 }

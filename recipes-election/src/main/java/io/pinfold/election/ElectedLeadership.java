@@ -112,10 +112,15 @@ final class ElectedLeadership extends ForwardingLease implements Leadership {
             callbacks.execute(() -> endedStages.execute(() -> ended.settle(now)));
             callbacks.execute(() -> settings.termListener().accept(now));
             if (reason == Reason.UNHEALTHY || reason == Reason.UNCERTAIN) { // the lease goes on, and would not tell
-                LeaseLost why = new LeaseLost(path(), term(), LeaseLost.Reason.TIME_RAN_OUT);
-                callbacks.execute(() -> lost.settle(why));
+                reportLoss(LeaseLost.Reason.TIME_RAN_OUT);
+            } else if (reason == Reason.CLIENT_CLOSED) {
+                reportLoss(LeaseLost.Reason.CLIENT_CLOSED);
             }
         }
+    }
+
+    private void reportLoss(LeaseLost.Reason reason) {
+        callbacks.execute(() -> lost.settle(new LeaseLost(path(), term(), reason)));
     }
 
     /** The stages that depend on {@link #ended()} count as code of this work, because its end depends on them. */

@@ -116,6 +116,7 @@ final class ElectionRun {
     }
 
     void start() {
+        runner.stopWithClient(() -> endTerm(Reason.CLIENT_CLOSED), over);
         executor.executeInline(() -> {
             sessions = client.addSessionListener((session, now) -> endPauseWithClient(), executor);
             campaign();
@@ -141,9 +142,13 @@ final class ElectionRun {
 
     /** Ends the current term, if there is one, and campaigns again when the leader has stopped. */
     void resign() {
+        endTerm(Reason.RESIGNED);
+    }
+
+    private void endTerm(Reason why) {
         executor.execute(() -> {
             if (leading != null) {
-                leading.end(Reason.RESIGNED);
+                leading.end(why);
             }
         });
     }
@@ -178,6 +183,10 @@ final class ElectionRun {
             finish(CompletableFuture.completedFuture(null)); // it was stopped before it started
             return;
         }
+        if (runner.isClientClosing()) {
+            pauseUntilClosed();
+            return;
+        }
         state = ElectionState.CAMPAIGNING;
         int number = ++campaigns;
         Consumer<Runnable> whileCurrent = step -> executor.execute(() -> {
@@ -205,6 +214,9 @@ final class ElectionRun {
                 lease.ifPresent(Lease::close);
             }
             finish(by.gone());
+        } else if (lease != null && runner.isClientClosing()) {
+            lastTermGone = lease.orElseThrow().closeAsync();
+            pauseUntilClosed();
         } else if (lease != null) {
             lead(ElectedLeadership.begin(client, settings, recorder, lease.orElseThrow()));
         } else {
@@ -218,9 +230,15 @@ final class ElectionRun {
         }
     }
 
+    /** The run does not fail yet, because the application may still close the election before its client. */
+    private void pauseUntilClosed() {
+        state = ElectionState.PAUSED;
+        endPauseWithClient();
+    }
+
     /** The timers of a process stop soon after its last client, so a longer pause would never end. */
     private void endPauseWithClient() {
-        if (state == ElectionState.PAUSED && client.session().state() == SessionState.CLOSED) {
+        if (state == ElectionState.PAUSED && !over.isDone() && client.session().state() == SessionState.CLOSED) {
             fail(
                     new ClientClosedException(
                             settings.path(), "Cannot use " + settings.path() + ": its client was closed"),

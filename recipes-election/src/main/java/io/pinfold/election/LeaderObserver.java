@@ -22,6 +22,8 @@ import io.pinfold.framework.SharedFuture;
 import io.pinfold.internal.Backoff;
 import io.pinfold.internal.Listeners;
 import io.pinfold.internal.Timers;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.RecipeLifetime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +56,7 @@ public final class LeaderObserver implements AutoCloseable {
     private final SerialExecutor executor;
 
     private final AsyncClient async;
+    private final RecipeLifetime lifetime;
     private final BackgroundWork work;
     private final LeaderWatcher watcher;
     private final ElectionLayout layout;
@@ -97,6 +100,7 @@ public final class LeaderObserver implements AutoCloseable {
                 new Listeners<>(executor, new SerialExecutor(client.runtime().callbackExecutor()));
         this.async = client.async(executor);
         this.work = new BackgroundWork(client, path, executor);
+        this.lifetime = LeaseRunner.newLifetime(client.runtime());
         this.age = new CopyAge(client);
         this.watcher = everyTerm
                 ? new AllTermsWatcher(async, path, layout.names(), new Reports())
@@ -190,7 +194,7 @@ public final class LeaderObserver implements AutoCloseable {
      * executor}
      */
     public CompletableFuture<List<Candidate>> candidatesAsync() {
-        if (end.isDone()) {
+        if (lifetime.isReleased()) {
             return CompletableFuture.failedFuture(
                     new ClientClosedException(path, "The observer of " + path + " is closed"));
         }
@@ -229,6 +233,7 @@ public final class LeaderObserver implements AutoCloseable {
     /** Stops observing. Does not block. Closing it twice has no effect. */
     @Override
     public void close() {
+        lifetime.close();
         executor.execute(this::finish);
     }
 

@@ -167,6 +167,7 @@ public final class Partitioner implements AutoCloseable {
                 return;
             }
             membership = joined;
+            runner.stopWithClient(this::close, left);
             StableMembers stable = new StableMembers(client.runtime(), executor, id, settle, this::divide);
             changes = group.onChange(change -> executor.execute(() -> stable.changed(change.members())));
         });

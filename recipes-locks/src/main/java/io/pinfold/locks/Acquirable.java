@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A shared resource that callers acquire: a lock, one side of a read-write lock, or permits. Each successful call
@@ -68,11 +69,12 @@ public interface Acquirable<L> {
      * @throws E if the work fails
      * @throws io.pinfold.LeaseLostException if the lease was lost before the work returned, so that the work may be
      *     incomplete, or may have overlapped with that of the next holder
+     * @throws IllegalStateException if the thread is already doing work under this lock, and would wait for itself
      * @throws InterruptedException if the thread is interrupted while it waits for the resource
      */
     default <E extends Exception> void withLock(Work<? super L, E> work) throws E, InterruptedException {
         requireNonNull(work, "work");
-        LockedWork.run(this, acquire(), work);
+        LockedWork.run(this, LockedWork.acquire(this), work);
     }
 
     /**
@@ -87,7 +89,7 @@ public interface Acquirable<L> {
      */
     default <T, E extends Exception> T callWithLock(Computation<? super L, T, E> work) throws E, InterruptedException {
         requireNonNull(work, "work");
-        return LockedWork.call(this, acquire(), work);
+        return LockedWork.call(this, LockedWork.acquire(this), work);
     }
 
     /**
@@ -108,6 +110,25 @@ public interface Acquirable<L> {
             LockedWork.run(this, lease.get(), work);
         }
         return lease.isPresent();
+    }
+
+    /**
+     * Like {@link #tryWithLock}, for work with a result.
+     *
+     * @param timeout like for {@link #tryAcquire(Duration)}; it does not limit the work
+     * @param work the work, which must not return null
+     * @param <T> the type of its result
+     * @param <E> the type of its exceptions
+     * @return its result; empty if the resource was not available in time
+     * @throws E if the work fails
+     * @throws InterruptedException if the thread is interrupted while it waits for the resource
+     */
+    default <T, E extends Exception> Optional<T> tryCallWithLock(Duration timeout, Computation<? super L, T, E> work)
+            throws E, InterruptedException {
+        requireNonNull(work, "work");
+        AtomicReference<T> result = new AtomicReference<>();
+        this.<E>tryWithLock(timeout, lease -> result.set(requireNonNull(work.call(lease), "The work returned null")));
+        return Optional.ofNullable(result.get());
     }
 
     /**

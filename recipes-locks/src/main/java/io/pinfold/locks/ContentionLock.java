@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param <L> the kind of lease
  */
-final class ContentionLock<L extends Lease> implements Acquirable<L> {
+final class ContentionLock<L extends Lease> implements ClientLock<L> {
     private final RecipeClient client;
     private final PlaceTerms options;
     private final LeaseKind<L> kind;
@@ -91,8 +91,14 @@ final class ContentionLock<L extends Lease> implements Acquirable<L> {
                 .toFuture(place -> place.map(kind::granted).map(LeasedCode::checked));
     }
 
-    ClientRuntime runtime() {
+    @Override
+    public ClientRuntime runtime() {
         return client.runtime();
+    }
+
+    @Override
+    public boolean isBlockedBy(String lease) {
+        return ClientLock.excludes(lease, options);
     }
 
     @Override

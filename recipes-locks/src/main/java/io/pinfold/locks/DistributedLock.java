@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElseGet;
 
 import io.pinfold.Acl;
 import io.pinfold.ZnodePath;
-import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.BlockingRead;
 import io.pinfold.framework.Lease;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +56,8 @@ public final class DistributedLock implements Acquirable<Lease> {
 
     private final RecipeClient client;
     private final PlaceTerms options;
-    private final Acquirable<Lease> untracked;
-    private final Acquirable<Lease> acquirable;
+    private final ClientLock<Lease> untracked;
+    private final ClientLock<Lease> acquirable;
     private final LockRevocation revocation;
 
     private DistributedLock(Builder builder) {
@@ -175,8 +175,26 @@ public final class DistributedLock implements Acquirable<Lease> {
         return revocation.forceRelease(place);
     }
 
-    ClientRuntime runtime() {
-        return client.runtime();
+    @Override
+    public <E extends Exception> void withLock(Work<? super Lease, E> work) throws E, InterruptedException {
+        acquirable.withLock(work);
+    }
+
+    @Override
+    public <T, E extends Exception> T callWithLock(Computation<? super Lease, T, E> work)
+            throws E, InterruptedException {
+        return acquirable.callWithLock(work);
+    }
+
+    @Override
+    public <E extends Exception> boolean tryWithLock(Duration timeout, Work<? super Lease, E> work)
+            throws E, InterruptedException {
+        return acquirable.tryWithLock(timeout, work);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> withLockAsync(Computation<? super Lease, ? extends CompletionStage<T>, ?> work) {
+        return acquirable.withLockAsync(work);
     }
 
     @Override
@@ -185,7 +203,7 @@ public final class DistributedLock implements Acquirable<Lease> {
     }
 
     /** {@return the lock for recipes that track its leases themselves} */
-    Acquirable<Lease> untracked() {
+    ClientLock<Lease> untracked() {
         return untracked;
     }
 

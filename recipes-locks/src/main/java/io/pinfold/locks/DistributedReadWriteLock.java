@@ -47,10 +47,10 @@ import org.jspecify.annotations.Nullable;
 public final class DistributedReadWriteLock {
     private final RecipeClient client;
     private final String path;
-    private final Acquirable<Lease> untrackedRead;
-    private final Acquirable<WriteLease> untrackedWrite;
-    private final Acquirable<Lease> read;
-    private final Acquirable<WriteLease> write;
+    private final ClientLock<Lease> untrackedRead;
+    private final ClientLock<WriteLease> untrackedWrite;
+    private final ClientLock<Lease> read;
+    private final ClientLock<WriteLease> write;
     private final LockRevocation revocation;
 
     private DistributedReadWriteLock(Builder builder) {
@@ -91,7 +91,7 @@ public final class DistributedReadWriteLock {
     }
 
     /** {@return one of the two locks, for recipes that track its leases themselves} */
-    Acquirable<? extends Lease> untracked(boolean isForWriting) {
+    ClientLock<? extends Lease> untracked(boolean isForWriting) {
         return isForWriting ? untrackedWrite : untrackedRead;
     }
 

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.pinfold.Acl;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
-import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.BlockingRead;
 import io.pinfold.framework.Failures;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -222,8 +222,26 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
                 .forceRelease(place);
     }
 
-    ClientRuntime runtime() {
-        return client.runtime();
+    @Override
+    public <E extends Exception> void withLock(Work<? super Permits, E> work) throws E, InterruptedException {
+        one.withLock(work);
+    }
+
+    @Override
+    public <T, E extends Exception> T callWithLock(Computation<? super Permits, T, E> work)
+            throws E, InterruptedException {
+        return one.callWithLock(work);
+    }
+
+    @Override
+    public <E extends Exception> boolean tryWithLock(Duration timeout, Work<? super Permits, E> work)
+            throws E, InterruptedException {
+        return one.tryWithLock(timeout, work);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> withLockAsync(Computation<? super Permits, ? extends CompletionStage<T>, ?> work) {
+        return one.withLockAsync(work);
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.pinfold.internal.GrantFuture;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ final class DowngradableLease extends ForwardingLease implements WriteLease {
     private final byte[] owner;
     private final List<Acl> acl;
     private final ReadLockThreads readers;
+    private volatile Consumer<Lease> onDowngrade = reader -> {};
 
     DowngradableLease(RecipeClient client, Lease place, byte[] owner, List<Acl> acl, ReadLockThreads readers) {
         super(place);
@@ -42,6 +44,11 @@ final class DowngradableLease extends ForwardingLease implements WriteLease {
         this.owner = owner;
         this.acl = acl;
         this.readers = readers;
+    }
+
+    /** Passes the reader's lease to a listener before this lease is closed. */
+    void onDowngrade(Consumer<Lease> listener) {
+        onDowngrade = listener;
     }
 
     @Override
@@ -88,6 +95,7 @@ final class DowngradableLease extends ForwardingLease implements WriteLease {
         } else if (answer.isDone()) {
             reader.close();
         } else {
+            onDowngrade.accept(reader);
             close();
             if (!answer.complete(reader)) {
                 reader.close();

@@ -35,6 +35,9 @@ final class JobAttempt {
 
     private final RecipeClient client;
     private final JobOptions options;
+    /** Whether running work asks for the job, which it may do while the client closes. */
+    private final boolean nested;
+
     private final PlaceTerms place;
     private final JobRecording recording;
     private final SerialExecutor executor;
@@ -48,6 +51,7 @@ final class JobAttempt {
     private JobAttempt(RecipeClient client, JobOptions options, PlaceTerms place) {
         this.client = client;
         this.options = options;
+        this.nested = new LeaseRunner(client.runtime()).isInsideWork();
         this.place = place;
         this.recording = new JobRecording(client, options);
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
@@ -117,7 +121,7 @@ final class JobAttempt {
     }
 
     private void give(Lease lease, long slot) {
-        if (LeaseRunner.activeWork(client.runtime()).isClientClosing()) { // the run could not finish
+        if (!nested && LeaseRunner.activeWork(client.runtime()).refusesCallers()) { // the run could not finish
             lease.close();
             fail(new ClientClosedException(options.path(), "Cannot run " + options.path() + ": its client was closed"));
             return;

@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Contention;
 import io.pinfold.framework.Failures;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to its executor, which runs on the client's callback executor.
  */
-final class LocalQueue implements AttemptedAcquirable<Lease> {
+final class LocalQueue implements AttemptedAcquirable<Lease>, ClientLock<Lease> {
     private final RecipeClient client;
     private final PlaceTerms options;
     private final int handOvers;
@@ -55,6 +56,16 @@ final class LocalQueue implements AttemptedAcquirable<Lease> {
                 (from, data) -> executor.execute(() -> dataChanged(from, data, options.onDataChanged())));
         this.handOvers = handOvers;
         this.limits = limits;
+    }
+
+    @Override
+    public ClientRuntime runtime() {
+        return client.runtime();
+    }
+
+    @Override
+    public boolean isBlockedBy(String lease) {
+        return ClientLock.excludes(lease, options);
     }
 
     @Override

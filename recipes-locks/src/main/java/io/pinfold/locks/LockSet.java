@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import static java.util.Collections.unmodifiableSortedMap;
 import static java.util.Objects.requireNonNull;
 
 import io.pinfold.client.Blocking;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Several locks that are acquired together, in a fixed order and within one timeout.
@@ -38,8 +40,8 @@ public final class LockSet implements Acquirable<LeaseSet> {
     private static final Duration NO_LIMIT = ChronoUnit.FOREVER.getDuration();
 
     private final RecipeClient client;
-    private final SortedMap<String, Acquirable<? extends Lease>> locks;
-    private final Acquirable<LeaseSet> tracked;
+    private final SortedMap<String, ClientLock<? extends Lease>> locks;
+    private final ClientLock<LeaseSet> tracked;
 
     private LockSet(Builder builder) {
         this.client = builder.client;
@@ -109,11 +111,29 @@ public final class LockSet implements Acquirable<LeaseSet> {
     }
 
     private PendingAcquire<LeaseSet> begin(Duration timeout) {
-        return LockSetAttempt.begin(client, locks, timeout);
+        return LockSetAttempt.begin(client, unmodifiableSortedMap(locks), timeout);
     }
 
-    ClientRuntime runtime() {
-        return client.runtime();
+    @Override
+    public <E extends Exception> void withLock(Work<? super LeaseSet, E> work) throws E, InterruptedException {
+        tracked.withLock(work);
+    }
+
+    @Override
+    public <T, E extends Exception> T callWithLock(Computation<? super LeaseSet, T, E> work)
+            throws E, InterruptedException {
+        return tracked.callWithLock(work);
+    }
+
+    @Override
+    public <E extends Exception> boolean tryWithLock(Duration timeout, Work<? super LeaseSet, E> work)
+            throws E, InterruptedException {
+        return tracked.tryWithLock(timeout, work);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> withLockAsync(Computation<? super LeaseSet, ? extends CompletionStage<T>, ?> work) {
+        return tracked.withLockAsync(work);
     }
 
     @Override
@@ -122,7 +142,17 @@ public final class LockSet implements Acquirable<LeaseSet> {
     }
 
     /** Starts an attempt for each call. Immutable. */
-    private final class Attempts implements Acquirable<LeaseSet> {
+    private final class Attempts implements ClientLock<LeaseSet> {
+        @Override
+        public ClientRuntime runtime() {
+            return client.runtime();
+        }
+
+        @Override
+        public boolean isBlockedBy(String lease) {
+            return locks.values().stream().anyMatch(lock -> lock.isBlockedBy(lease));
+        }
+
         @Override
         public LeaseSet acquire() throws InterruptedException {
             Blocking.failIfInterrupted();
@@ -157,7 +187,7 @@ public final class LockSet implements Acquirable<LeaseSet> {
     /** The locks of a set. Not thread-safe. */
     public static final class Builder {
         private final RecipeClient client;
-        private final SortedMap<String, Acquirable<? extends Lease>> locks = new TreeMap<>();
+        private final SortedMap<String, ClientLock<? extends Lease>> locks = new TreeMap<>();
 
         private Builder(RecipeClient client) {
             this.client = requireNonNull(client, "client");
@@ -202,7 +232,7 @@ public final class LockSet implements Acquirable<LeaseSet> {
             return new LockSet(this);
         }
 
-        private Builder add(String path, Acquirable<? extends Lease> lock) {
+        private Builder add(String path, ClientLock<? extends Lease> lock) {
             if (locks.put(path, lock) != null) {
                 throw new IllegalArgumentException(
                         "The lock " + path + " is in the set twice, and would wait for itself");

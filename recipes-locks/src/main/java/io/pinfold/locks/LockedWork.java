@@ -1,5 +1,6 @@
 package io.pinfold.locks;
 
+import io.pinfold.ZnodePath;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Lease;
@@ -20,6 +21,20 @@ import org.jspecify.annotations.Nullable;
 final class LockedWork {
     private LockedWork() {}
 
+    /** Waits for a lock without a timeout, unless the calling thread would wait for itself. */
+    static <L> L acquire(Acquirable<L> lock) throws InterruptedException {
+        if (lock instanceof ClientLock<L> own) {
+            for (String held : new LeaseRunner(own.runtime()).enclosingLeases()) {
+                if (own.isBlockedBy(held)) {
+                    throw new IllegalStateException("This thread already holds the lock " + ZnodePath.parent(held)
+                            + " and would wait for itself, because withLock is not reentrant. Pass the lease to the inner"
+                            + " code, or use one DistributedLock.asJavaLock() in both places");
+                }
+            }
+        }
+        return lock.acquire();
+    }
+
     static <L, E extends Exception> void run(Acquirable<L> lock, L granted, Acquirable.Work<? super L, E> code)
             throws E {
         LockedWork.<L, Boolean, E>call(lock, granted, lease -> {
@@ -32,11 +47,9 @@ final class LockedWork {
             throws E {
         List<Lease> leases = leasesOf(granted);
         LeaseRunner runner = new LeaseRunner(runtimeOf(lock)).interruptOnLoss(true);
-        try {
+        try (LeasedWork work = begin(runner, leases)) {
             runner.ensureClientOpen(leases.get(0).path());
-            try (LeasedWork work = runner.begin(leases)) {
-                return work.call(() -> code.call(granted));
-            }
+            return work.call(() -> code.call(granted));
         } finally {
             LeaseSet.closeAll(leases);
         }
@@ -65,7 +78,7 @@ final class LockedWork {
             Callable<CompletionStage<T>> code,
             CompletableFuture<T> result) {
         List<Lease> leases = leasesOf(granted);
-        LeasedWork work = runner.begin(leases);
+        LeasedWork work = begin(runner, leases);
         return UserCode.call(() -> {
                     if (!nested) {
                         runner.ensureClientOpen(leases.get(0).path());
@@ -79,6 +92,14 @@ final class LockedWork {
                 });
     }
 
+    private static LeasedWork begin(LeaseRunner runner, List<Lease> leases) {
+        LeasedWork work = runner.begin(leases);
+        if (leases.get(0) instanceof DowngradableLease writer) {
+            writer.onDowngrade(work::continueUnder);
+        }
+        return work;
+    }
+
     private static List<Lease> leasesOf(Object granted) {
         if (granted instanceof Lease lease) {
             return List.of(lease);
@@ -89,20 +110,8 @@ final class LockedWork {
         throw new UnsupportedOperationException("withLock needs a Lease or a LeaseSet, not " + granted.getClass());
     }
 
-    /** {@link Acquirable} is public and released, so it cannot require a method for this. */
+    /** {@return null for the application's own implementations} */
     private static @Nullable ClientRuntime runtimeOf(Acquirable<?> lock) {
-        if (lock instanceof DistributedLock known) {
-            return known.runtime();
-        }
-        if (lock instanceof DistributedSemaphore known) {
-            return known.runtime();
-        }
-        if (lock instanceof LockSet known) {
-            return known.runtime();
-        }
-        if (lock instanceof TrackedAcquirable<?> known) {
-            return known.runtime();
-        }
-        return lock instanceof ContentionLock<?> known ? known.runtime() : null;
+        return lock instanceof ClientLock<?> own ? own.runtime() : null;
     }
 }

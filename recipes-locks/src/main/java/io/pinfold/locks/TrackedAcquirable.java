@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
  *
  * @param <L> the kind of lease
  */
-final class TrackedAcquirable<L extends AutoCloseable> implements Acquirable<L> {
+final class TrackedAcquirable<L extends AutoCloseable> implements ClientLock<L> {
     /** Makes the tracked form of one lease, for the path of its recipe. */
     interface Tracking extends BiFunction<String, Lease, Lease> {}
 
@@ -55,7 +55,7 @@ final class TrackedAcquirable<L extends AutoCloseable> implements Acquirable<L> 
     }
 
     /** {@return a lock with plain leases} */
-    static Acquirable<Lease> of(RecipeClient client, Acquirable<Lease> lock, String path) {
+    static ClientLock<Lease> of(RecipeClient client, Acquirable<Lease> lock, String path) {
         return new TrackedAcquirable<>(
                 client, lock, List.of(path), (lease, tracking) -> tracking.apply(path, lease), Lease::close);
     }
@@ -92,8 +92,14 @@ final class TrackedAcquirable<L extends AutoCloseable> implements Acquirable<L> 
         return map(untracked.tryAcquireAsync(timeout), lease -> lease.map(tracking), lease -> lease.ifPresent(release));
     }
 
-    ClientRuntime runtime() {
+    @Override
+    public ClientRuntime runtime() {
         return runtime;
+    }
+
+    @Override
+    public boolean isBlockedBy(String lease) {
+        return untracked instanceof ClientLock<L> lock && lock.isBlockedBy(lease);
     }
 
     @Override

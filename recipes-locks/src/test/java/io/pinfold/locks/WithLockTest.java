@@ -12,6 +12,8 @@ import io.pinfold.framework.Lease;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Timeout;
 
@@ -92,5 +94,55 @@ class WithLockTest {
         ensemble.faults().expire(client);
 
         assertThrows(LeaseLostException.class, () -> ensemble.await(result));
+    }
+
+    @SimulatedTest
+    void resultIsEmptyAfterTheTimeout(PinfoldClient client) throws Exception {
+        DistributedLock lock = DistributedLock.at(client, PATH);
+
+        assertEquals(
+                Optional.of(Optional.empty()),
+                lock.tryCallWithLock(Duration.ZERO, outer -> lock.tryCallWithLock(Duration.ZERO, inner -> "ran")));
+    }
+
+    @SimulatedTest
+    void nestedCallIsRefusedExactlyIfItWouldWaitForItself(PinfoldClient client) throws Exception {
+        client.create("/app", null);
+        DistributedReadWriteLock prices = DistributedReadWriteLock.at(client, "/prices");
+        List<Acquirable<?>> locks = List.of(
+                DistributedLock.at(client, PATH),
+                DistributedLock.builder(client, PATH)
+                        .localHandOff(2)
+                        .onRevokeRequested(lease -> {})
+                        .build(),
+                DistributedLock.at(client.namespace("/app"), PATH),
+                DistributedLock.at(client, "/app" + PATH),
+                prices.read(),
+                DistributedReadWriteLock.at(client, "/prices").write(),
+                LockSet.builder(client).lock(PATH).read("/prices").build(),
+                DistributedSemaphore.builder(client, "/permits").permits(2).build());
+        for (Acquirable<?> outer : locks) {
+            for (Acquirable<?> inner : locks) {
+                outer.withLock(held -> {
+                    if (inner.tryWithLock(Duration.ofSeconds(1), lease -> {})) {
+                        inner.withLock(lease -> {});
+                    } else {
+                        Exception refusal =
+                                assertThrows(IllegalStateException.class, () -> inner.withLock(lease -> {}));
+                        assertTrue(refusal.getMessage().contains("asJavaLock()"));
+                    }
+                });
+            }
+        }
+    }
+
+    @SimulatedTest
+    void workThatReleasedItsLeaseMayLockAgain(PinfoldClient client) throws Exception {
+        DistributedLock lock = DistributedLock.at(client, PATH);
+
+        assertEquals("ran", lock.callWithLock(outer -> {
+            outer.close();
+            return lock.callWithLock(inner -> "ran");
+        }));
     }
 }

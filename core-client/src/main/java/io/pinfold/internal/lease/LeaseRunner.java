@@ -5,6 +5,7 @@ import io.pinfold.client.Blocking;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SharedFuture;
+import io.pinfold.internal.core.Namespace;
 import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.internal.shutdown.BoundedWait;
 import io.pinfold.internal.shutdown.RecipeLifetime;
@@ -99,10 +100,28 @@ public final class LeaseRunner {
      */
     public LeasedWork begin(List<Lease> leases) {
         LeasedWork work = new LeasedWork(this, leases, active);
-        if (interruptOnLoss) {
-            leases.forEach(lease -> SharedFuture.beforeCallers(lease.lost(), why -> work.interrupt()));
-        }
+        leases.forEach(lease -> watch(lease, work));
         return work;
+    }
+
+    void watch(Lease lease, LeasedWork work) {
+        if (interruptOnLoss) {
+            SharedFuture.beforeCallers(lease.lost(), why -> work.interrupt());
+        }
+    }
+
+    /**
+     * Lets a closing client stop the work that lasts {@linkplain #untilClosed until the recipe is closed}, and wait for it.
+     *
+     * @param stop tells the code to stop; must not block
+     * @param end completes when the recipe has ended
+     */
+    public void stopWithClient(Runnable stop, CompletableFuture<?> end) {
+        Runnable unsubscribe = active.stopping().listen(() -> {
+            closing();
+            stop.run();
+        });
+        var unused = end.whenComplete((result, failure) -> unsubscribe.run());
     }
 
     /** The recipe is being closed, so a closing client keeps the leases valid while the code stops. */
@@ -120,6 +139,23 @@ public final class LeaseRunner {
         return !active.current().isEmpty();
     }
 
+    /** {@return the znodes, in this runner's namespace, of the leases that stay held until the calling code returns} */
+    public List<String> enclosingLeases() {
+        return active.current().stream()
+                .flatMap(work -> ((LeasedWork) work).heldByCallingThread())
+                .flatMap(path -> namespace().relative(path).stream())
+                .toList();
+    }
+
+    Namespace namespace() {
+        return runtime == null ? new Namespace() : runtime.shared(Namespace.class, Namespace::new);
+    }
+
+    /** {@return whether the calling thread must not start work, because the client is closing} */
+    public boolean refusesCaller() {
+        return active.refusesCallers() && !isInsideWork();
+    }
+
     /**
      * Refuses new work while the client is closing, unless it is a part of work that is finishing in the calling thread.
      *
@@ -127,7 +163,7 @@ public final class LeaseRunner {
      * @throws ClientClosedException if the work must not start
      */
     public void ensureClientOpen(String path) {
-        if (active.isClientClosing() && !isInsideWork()) {
+        if (refusesCaller()) {
             throw new ClientClosedException(path, "Cannot use " + path + ": its client was closed");
         }
     }

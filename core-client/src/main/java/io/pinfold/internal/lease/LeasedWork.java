@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,6 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
 
     private final LeaseRunner runner;
     private final List<Lease> leases;
-    private final List<String> paths;
     private final ActiveWork.Entry entry;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean lossReported;
@@ -59,8 +59,7 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
 
     LeasedWork(LeaseRunner runner, List<Lease> leases, ActiveWork active) {
         this.runner = runner;
-        this.leases = leases;
-        this.paths = leases.stream().map(Lease::path).toList();
+        this.leases = new CopyOnWriteArrayList<>(leases);
         this.entry = active.add(this); // last, because other threads can then see this object
     }
 
@@ -159,6 +158,26 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
         return new Call(interruptible);
     }
 
+    /**
+     * Lets the running code continue under a lease that replaces one of its own, so that it is told of that lease's loss.
+     *
+     * @param successor the new lease
+     */
+    public void continueUnder(Lease successor) {
+        leases.add(successor);
+        entry.index();
+        runner.watch(successor, this);
+    }
+
+    /** {@return the absolute paths of the valid leases, if the calling thread is certain to be running the code} */
+    Stream<String> heldByCallingThread() {
+        boolean isRunning =
+                calls.stream().anyMatch(call -> call.interruptible && call.thread.equals(Thread.currentThread()));
+        return leases.stream()
+                .filter(lease -> isRunning && !lease.isOver())
+                .map(lease -> runner.namespace().absolute(lease.path()));
+    }
+
     /** {@return whether no more code can start} */
     public boolean isOver() {
         return closed || interrupted || leases.stream().anyMatch(Lease::isOver);
@@ -178,7 +197,7 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
 
     private LeaseLostException lost(String when) {
         String path = leases.stream()
-                .filter(Lease::isOver)
+                .filter(lease -> lease.state() == LeaseState.LOST)
                 .findFirst()
                 .orElse(leases.get(0))
                 .path();
@@ -234,7 +253,7 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
 
     @Override
     public List<String> paths() {
-        return paths;
+        return leases.stream().map(Lease::path).toList();
     }
 
     @Override
@@ -244,7 +263,7 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
 
     @Override
     public Object group() {
-        return runner.isSerial() ? runner : paths;
+        return runner.isSerial() ? runner : paths();
     }
 
     @Override

@@ -1,5 +1,5 @@
 /**
- * Runs application code under a lease, for all recipes and integrations. {@code docs/concepts.md} states the contract.
+ * Runs application code under a lease, for all recipes and integrations. {@code docs/lifecycle.md} states the contract.
  * This package is exported only to Pinfold's own modules.
  */
 @NullMarked

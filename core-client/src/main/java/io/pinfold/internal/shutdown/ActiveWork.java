@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -80,8 +81,20 @@ public final class ActiveWork {
         public void remove() {
             finished.complete(null);
             entries.remove(number);
-            work.paths().forEach(path -> byLease.computeIfPresent(path, (same, sharing) -> without(sharing)));
+            unindex();
             removed.complete(null);
+        }
+
+        /** Lets the work be found by its current leases. */
+        public void index() {
+            work.paths().forEach(path -> byLease.compute(path, (same, sharing) -> addTo(sharing)));
+            if (finished.isDone()) {
+                unindex();
+            }
+        }
+
+        private void unindex() {
+            work.paths().forEach(path -> byLease.computeIfPresent(path, (same, sharing) -> without(sharing)));
         }
 
         private @Nullable Set<Entry> without(Set<Entry> sharing) {
@@ -110,6 +123,8 @@ public final class ActiveWork {
 
     private final Map<String, Set<Entry>> byLease = new ConcurrentHashMap<>();
     private final Signal closing = new Signal();
+    private final Signal stopping = new Signal();
+    private volatile BooleanSupplier admitsAllCallers = () -> false;
     private volatile WorkHooks hooks = WorkHooks.NONE;
 
     /** Creates an empty registry. */
@@ -137,7 +152,7 @@ public final class ActiveWork {
     public Entry add(Work work) {
         Entry entry = new Entry(work);
         entries.put(entry.number, entry);
-        work.paths().forEach(path -> byLease.compute(path, (same, sharing) -> entry.addTo(sharing)));
+        entry.index();
         return entry;
     }
 
@@ -168,7 +183,41 @@ public final class ActiveWork {
 
     /** The client is about to close, as soon as its work has ended. */
     public void refuseNewWork() {
+        refuseNewWorkUnless(() -> false);
+    }
+
+    /**
+     * Like {@link #refuseNewWork}, but the application may still start work itself for a while.
+     *
+     * @param hasUnknownWork whether the application is finishing work whose threads Pinfold does not know
+     */
+    public void refuseNewWorkUnless(BooleanSupplier hasUnknownWork) {
+        admitsAllCallers = hasUnknownWork;
         closing.raise();
+    }
+
+    /** {@return whether only running work may start more work, for example with {@code withLock}} */
+    public boolean refusesCallers() {
+        return isClientClosing() && !admitsAllCallers.getAsBoolean();
+    }
+
+    /**
+     * {@return whether any work runs under a lease}
+     *
+     * @param path the znode of the lease
+     */
+    public boolean hasWorkUnder(String path) {
+        return byLease.containsKey(path);
+    }
+
+    /** The work that ends by itself has ended, so it no longer needs the leaderships and partitions of its process. */
+    public void stopOpenEndedWork() {
+        stopping.raise();
+    }
+
+    /** {@return the signal for work that does not end by itself to stop, while its client still works} */
+    public Signal stopping() {
+        return stopping;
     }
 
     /** {@return the signal that the client starts to close} It is raised before the client waits for any work. */

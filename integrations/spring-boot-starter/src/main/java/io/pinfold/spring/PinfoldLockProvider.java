@@ -54,7 +54,7 @@ public final class PinfoldLockProvider implements LockProvider {
     }
 
     private Optional<SimpleLock> begin(LockConfiguration configuration, Lease lease) {
-        if (runner.isClientClosing()) {
+        if (runner.refusesCaller()) {
             lease.close(); // the task could not finish, and would still count for lockAtLeastFor
             return Optional.empty();
         }
