@@ -45,6 +45,7 @@
     <module>recipes-queue</module>
     <module>recipes-config</module>
     <module>recipes-groups</module>
+    <module>checks/runner</module>
     <module>integrations/watchdog</module>
     <module>integrations/health</module>
     <module>tools/console</module>

@@ -21,6 +21,27 @@
     <logback.version>1.5.34</logback.version><!-- the same -->
   </properties>
 
+  <profiles>
+    <profile>
+      <!-- A test extends the contract of the recipes, which a build without tests does not have. -->
+      <id>tests-of-others</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.pinfold</groupId>
+          <artifactId>pinfold-runner-checks</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+
   <dependencyManagement>
     <dependencies>
       <dependency>

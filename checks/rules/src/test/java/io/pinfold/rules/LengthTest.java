@@ -36,7 +36,6 @@ class LengthTest {
             "addTo in ConfigTrials.java has 160 lines",
             "addTo in LockTrials.java has 86 lines",
             "addTo in QueueTrials.java has 148 lines",
-            "RunnerContractTest.java has 512 lines",
             "ConsoleTest.java has 541 lines");
 
     @Test

@@ -1,4 +1,4 @@
-package io.pinfold.spring;
+package io.pinfold.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

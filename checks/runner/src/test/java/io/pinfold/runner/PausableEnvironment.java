@@ -1,4 +1,4 @@
-package io.pinfold.spring;
+package io.pinfold.runner;
 
 import io.pinfold.client.net.ClientEnvironment;
 import io.pinfold.client.net.NettyEnvironment;

@@ -1,0 +1,115 @@
+package io.pinfold.runner;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pinfold.LeaseLostException;
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.Lease;
+import io.pinfold.internal.lease.CallerContext;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.lease.LeasedWork;
+import io.pinfold.locks.DistributedLock;
+import io.pinfold.testing.junit.SimulatedTest;
+import io.pinfold.testing.kit.SimulatedEnsemble;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.slf4j.MDC;
+
+/** The runner itself, in simulated time and without a recipe around it. */
+class LeasedWorkTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private static Lease lease(PinfoldClient client, String path) throws InterruptedException {
+        return DistributedLock.at(client, path).acquire();
+    }
+
+    @SimulatedTest
+    void lossOfAnyLeaseInterruptsTheWorkAndIsNamed(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        Lease second = lease(client, "/second");
+        try (LeasedWork work = new LeaseRunner(client.runtime())
+                .interruptOnLoss(true)
+                .begin(List.of(lease(client, "/first"), second))) {
+            assertThat(work.call(() -> "result")).isEqualTo("result");
+            assertThat(work.wasInterrupted()).isFalse();
+
+            assertThatThrownBy(() -> work.call(() -> {
+                        ensemble.start("operator", () -> client.delete(second.path()));
+                        ensemble.advance(SECOND.multipliedBy(30));
+                        return "result";
+                    }))
+                    .isInstanceOf(LeaseLostException.class)
+                    .hasMessageContaining(second.path())
+                    .satisfies(lost ->
+                            assertThat(lost.getSuppressed()).singleElement().isInstanceOf(InterruptedException.class));
+
+            assertThat(Thread.interrupted()).isFalse();
+            assertThat(work.wasInterrupted()).isTrue();
+            assertThat(work.isLost()).isTrue();
+            assertThat(work.tryRun(() -> {})).isFalse();
+        }
+    }
+
+    @SimulatedTest
+    void workEndsWhenItIsClosedAndItsLastCallHasReturned(PinfoldClient client) throws Exception {
+        LeaseRunner runner = new LeaseRunner(client.runtime());
+        Lease lease = lease(client, "/lock");
+        LeasedWork work = runner.begin(lease);
+        assertThat(work.tryRun(() -> assertThat(runner.enclosingLeases()).containsExactly(lease.path())))
+                .isTrue();
+        assertThat(runner.isInsideWork()).isFalse();
+
+        LeasedWork.Call call = work.enter(false);
+        work.close();
+        assertThat(runner.isInsideWork()).isTrue();
+        assertThat(runner.enclosingLeases()).isEmpty();
+        assertThat(work.ended()).isNotDone();
+        call.close();
+
+        assertThat(work.ended()).isDone();
+        assertThat(LeaseRunner.activeWork(client.runtime()).hasWorkUnder(lease.path()))
+                .isFalse();
+    }
+
+    @SimulatedTest
+    void threadGetsItsOwnContextBack(PinfoldClient client) throws Exception {
+        Thread thread = Thread.currentThread();
+        ClassLoader own = thread.getContextClassLoader();
+        ClassLoader application = new ClassLoader(own) {};
+        thread.setContextClassLoader(application);
+        MDC.put("order", "42");
+        LeaseRunner runner = new LeaseRunner(client.runtime()).inOtherThreads();
+        Callable<List<Object>> code = CallerContext.capture(
+                client.runtime(), () -> List.of(MDC.get("order"), thread.getContextClassLoader()));
+        thread.setContextClassLoader(own);
+        MDC.clear();
+
+        try (LeasedWork work = runner.begin(lease(client, "/lock"))) {
+            assertThat(work.call(code::call)).containsExactly("42", application);
+        }
+
+        assertThat(thread.getContextClassLoader()).isSameAs(own);
+        assertThat(MDC.get("order")).isNull();
+    }
+
+    @SimulatedTest
+    void workThatExceededOneTimeoutIsNotAwaitedAgain(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        LeaseRunner runner = new LeaseRunner(client.runtime());
+        try (LeasedWork work = runner.begin(lease(client, "/lock"))) {
+            Duration start = ensemble.elapsed();
+
+            runner.awaitFinishingWork(SECOND);
+            runner.awaitFinishingWork(SECOND);
+
+            assertThat(ensemble.elapsed().minus(start)).isBetween(Duration.ofMillis(900), Duration.ofMillis(1100));
+            assertThat(runner.await(work.ended(), SECOND)).isFalse();
+            assertThat(work.call(() -> runner.await(work.ended(), SECOND))).isTrue();
+            assertThat(work.call(() -> new LeaseRunner(client.runtime()).await(work.ended(), SECOND)))
+                    .isFalse();
+        }
+        assertThat(runner.await(completedFuture(null), SECOND)).isTrue();
+    }
+}

@@ -1,0 +1,124 @@
+package io.pinfold.runner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pinfold.ClientClosedException;
+import io.pinfold.Op;
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.config.ConfigTree;
+import io.pinfold.config.DistributedCounter;
+import io.pinfold.config.IdGenerator;
+import io.pinfold.election.LeaderElection;
+import io.pinfold.election.LeaderObserver;
+import io.pinfold.election.Leadership;
+import io.pinfold.framework.Codec;
+import io.pinfold.groups.Group;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.locks.DistributedLock;
+import io.pinfold.testing.junit.SimulatedTest;
+import io.pinfold.testing.kit.SimulatedEnsemble;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** What running work can rely on while its application shuts down. */
+class ShutdownTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    @SimulatedTest
+    void runningWorkCanUseRecipesThatWereClosed(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        DistributedCounter counter = DistributedCounter.at(client, "/counter");
+        IdGenerator ids = IdGenerator.blocksOf(10, client, "/ids");
+        ConfigTree config = ConfigTree.at(client, "/config");
+        Group<String> group = Group.at(client, "/group", Codec.TEXT);
+        LeaderObserver observer = LeaderObserver.at(client, "/election");
+        config.update("limit", Codec.INT, 0, old -> 7);
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        ensemble.start(
+                "work",
+                () -> DistributedLock.at(client, "/lock").withLock(lease -> {
+                    ensemble.advance(SECOND.multipliedBy(3));
+                    assertThat(counter.incrementAndGet()).isEqualTo(1);
+                    assertThat(ids.next()).isZero();
+                    assertThat(config.value("limit", Codec.INT, 0).get()).isEqualTo(7);
+                    config.update("limit", Codec.INT, 0, old -> old + 1);
+                    group.join("member", "").close();
+                    assertThat(observer.candidates()).isEmpty();
+                    done.complete(null);
+                }));
+        ensemble.advance(SECOND);
+
+        for (AutoCloseable resource : List.of(counter, ids, config, group, observer, client)) {
+            resource.close();
+        }
+
+        assertThat(done).isDone();
+        PinfoldClient other = ensemble.client("other");
+        other.sync("/");
+        assertThat(other.children("/counter")).as("markers of writers").isEmpty();
+    }
+
+    @SimulatedTest
+    void leaderStopsAfterTheRunningWorkAndSavesItsState(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        LeaderElection election = LeaderElection.at(client, "/election");
+        CompletableFuture<Void> run = election.runAsync(leadership -> leadership
+                .lost()
+                .thenCompose(why -> client.async()
+                        .multi(List.of(
+                                leadership.check(),
+                                Op.create(
+                                        "/state", Codec.TEXT.encode(why.reason().name()))))));
+        ensemble.until(election::hasLeadership);
+        ensemble.start(
+                "work",
+                () -> DistributedLock.at(client, "/lock").withLock(lease -> {
+                    ensemble.advance(SECOND.multipliedBy(2));
+                    assertThat(election.hasLeadership()).isTrue();
+                }));
+        ensemble.advance(SECOND);
+        Duration start = ensemble.elapsed();
+
+        client.close();
+
+        assertThat(ensemble.elapsed().minus(start)).isLessThan(SECOND.multipliedBy(3));
+        assertThat(ensemble.read("/state", Codec.TEXT)).contains("CLIENT_CLOSED");
+        assertThatThrownBy(() -> ensemble.await(run)).isInstanceOf(ClientClosedException.class);
+    }
+
+    @SimulatedTest
+    void candidateOfAClosingClientPassesItsTurnOn(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        LeaderElection other = LeaderElection.at(ensemble.client("other"), "/election");
+        Leadership first = other.campaign();
+        LeaderElection election = LeaderElection.at(client, "/election");
+        CompletableFuture<Void> run = election.start();
+        ensemble.advance(SECOND);
+
+        LeaseRunner.activeWork(client.runtime()).refuseNewWork();
+        first.close();
+
+        assertThat(other.tryCampaign(SECOND.multipliedBy(5))).isPresent();
+        election.close();
+        assertThat(ensemble.await(run)).isNull();
+    }
+
+    @SimulatedTest
+    void clientWaitsForRequestsThatBeginWhileItCloses(SimulatedEnsemble ensemble, PinfoldClient client) {
+        ActiveWork active = LeaseRunner.activeWork(client.runtime());
+        ActiveWork.Entry claim = active.addRequests("/queue");
+        ensemble.start("recipe", () -> {
+            ensemble.advance(SECOND);
+            ActiveWork.Entry giveBack = active.addRequests("/queue");
+            claim.remove();
+            ensemble.advance(SECOND);
+            client.create("/returned", new byte[0]);
+            giveBack.remove();
+        });
+
+        client.close();
+
+        assertThat(ensemble.read("/returned")).isPresent();
+    }
+}
