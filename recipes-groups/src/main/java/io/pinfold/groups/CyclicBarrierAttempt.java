@@ -1,5 +1,7 @@
 package io.pinfold.groups;
 
+import io.pinfold.groups.CyclicBarrierView.Party;
+import io.pinfold.ReadResult;
 import io.pinfold.ClientClosedException;
 import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
@@ -36,7 +38,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process's wait for one round of a cyclic barrier. It learns the state from snapshots of the barrier's znodes, and
+ * One process's wait for one round of a cyclic barrier. It learns the state from a {@link CyclicBarrierView}, and
  * changes it by transactions that fail if the round has changed.
  *
  * <p>Confined to {@code executor}; any thread may complete the future.
@@ -50,8 +52,6 @@ final class CyclicBarrierAttempt {
     /** The end of the names of processes that know all marks; others take each mark for {@link #PASSED}. */
     private static final String KNOWS_MARKS = "-m";
 
-    private static final Pattern ARRIVAL = Pattern.compile("(\\d+)-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(-m)?");
-
     private final RecipeClient client;
     private final String path;
     private final int parties;
@@ -63,9 +63,9 @@ final class CyclicBarrierAttempt {
     private final CompletableFuture<Arrival> passed = new CompletableFuture<>();
     private final Set<String> seen = new HashSet<>();
 
-    private @Nullable WatchedTree tree;
-    /** The last snapshot that was acted on; those that arrive during a transaction are not. */
-    private @Nullable TreeSnapshot checked;
+    private final CyclicBarrierView view;
+    /** Whether the view has changed since the transaction under way was sent. */
+    private boolean changed;
     /** The own znode, once it exists or may exist. */
     private @Nullable String own;
 
@@ -93,6 +93,7 @@ final class CyclicBarrierAttempt {
         this.othersMissing = othersMissing;
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
         this.async = client.async(executor);
+        this.view = new CyclicBarrierView(client, path, executor, this::checkState, this::viewFailed);
         this.guid = client.runtime().newGuid();
     }
 
@@ -115,7 +116,7 @@ final class CyclicBarrierAttempt {
                     } else if (cause != null) {
                         fail(cause);
                     } else if (!passed.isDone()) {
-                        watch();
+                        view.start();
                     }
                 });
     }
@@ -131,28 +132,23 @@ final class CyclicBarrierAttempt {
         }
     }
 
-    private void watch() {
-        WatchedTree watched = WatchedTree.builder(client, path).maxDepth(1).build();
-        tree = watched;
-        watched.onChange(step -> executor.execute(this::checkState));
-        watched.ready().whenComplete((snapshot, failure) -> {
-            if (failure != null) {
-                fail(Failures.causeOf(failure));
-            }
-        });
+    private void viewFailed(PinfoldException cause) {
+        fail(cause instanceof NoNodeException ? deleted() : cause);
+    }
+
+    private NoNodeException deleted() {
+        return new NoNodeException(path, "Another client deleted the barrier " + path);
     }
 
     private void checkState() {
-        WatchedTree watched = tree;
-        if (busy || passed.isDone() || watched == null) {
+        changed = true;
+        Optional<ReadResult.Data> barrier = view.barrier();
+        if (busy || passed.isDone() || barrier.isEmpty()) {
             return;
         }
-        TreeSnapshot now = watched.snapshot();
-        checked = now;
-        Optional<Node> barrier = now.get(path);
         // If the barrier was deleted and created again, the own znode is gone.
-        if (barrier.isEmpty() || round >= 0 && barrier.get().stat().czxid() != barrierCzxid) {
-            fail(new NoNodeException(path, "Another client deleted the barrier " + path));
+        if (round >= 0 && barrier.get().stat().czxid() != barrierCzxid) {
+            fail(deleted());
             return;
         }
         RoundState state;
@@ -162,19 +158,19 @@ final class CyclicBarrierAttempt {
             fail(new IllegalStateException("Another program uses " + path + ": " + notOurs.getMessage()));
             return;
         }
-        int version = barrier.get().version();
+        int version = barrier.get().stat().version();
         barrierCzxid = barrier.get().stat().czxid();
         if (round < 0) {
-            arrive(now, state, version);
+            arrive(state, version);
         } else if (state.round() == round) {
-            count(now, state, version);
+            count(state, version);
         } else {
-            conclude(now, state, version);
+            conclude(state, version);
         }
     }
 
-    private void arrive(TreeSnapshot now, RoundState state, int version) {
-        if (onlyAsLast && arrivals(now, state.round()).size() < parties - 1) {
+    private void arrive(RoundState state, int version) {
+        if (onlyAsLast && view.parties(state.round()).size() < parties - 1) {
             othersMissing.run();
             return;
         }
@@ -220,42 +216,36 @@ final class CyclicBarrierAttempt {
         });
     }
 
-    private void count(TreeSnapshot now, RoundState state, int version) {
-        List<String> paths = arrivals(now, round).stream().map(Node::path).toList();
-        if (lost || !paths.containsAll(seen)) {
-            List<Op> ops = markLeftBehind(now, state);
-            ops.add(Op.set(path, state.ended(RoundState.BROKEN).bytes(), version));
-            run(async, ops, failure -> {});
+    private void count(RoundState state, int version) {
+        List<Party> present = view.parties(round);
+        List<String> paths = present.stream().map(Party::path).toList();
+        if (lost || !seen.stream().allMatch(view::exists)) {
+            breakRound(state, version);
             return;
         }
         List<String> needed = paths.subList(0, Math.min(parties, paths.size()));
         seen.addAll(needed); // those that came later may leave without harm
-        if (needed.size() == parties && needed.get(parties - 1).equals(own)) {
-            trip(now, needed, state, version);
-        } else {
+        if (needed.size() < parties || !needed.get(parties - 1).equals(own)) {
             othersMissing.run();
+        } else if (view.ensureRead(present.subList(0, parties)) && view.ensureRead(view.parties(round - 1))) {
+            trip(needed, state, version);
         }
     }
 
-    /** {@return the znodes of the processes that wait in a round, in the order of arrival} */
-    private List<Node> arrivals(TreeSnapshot now, long inRound) {
-        List<Node> here = new ArrayList<>(now.below(path));
-        here.removeIf(node -> {
-            Matcher name = ARRIVAL.matcher(ZnodePath.name(node.path()));
-            return !node.stat().isEphemeral()
-                    || !name.matches()
-                    || !name.group(1).equals(Long.toString(inRound));
-        });
-        here.sort(Comparator.comparingLong(node -> node.stat().czxid()));
-        return here;
+    private void breakRound(RoundState state, int version) {
+        if (view.ensureDeparturesRead() && view.ensureRead(view.parties(round - 1))) {
+            List<Op> ops = markLeftBehind(state);
+            ops.add(Op.set(path, state.ended(RoundState.BROKEN).bytes(), version));
+            run(async, ops, failure -> {});
+        }
     }
 
     /**
      * Completes the round for the processes that are still waiting. If one of them has left, the transaction fails, and
      * the round is broken. A mark in each znode shows whether its process has passed or was not needed.
      */
-    private void trip(TreeSnapshot now, List<String> arrivals, RoundState state, int version) {
-        List<Op> ops = markLeftBehind(now, state);
+    private void trip(List<String> arrivals, RoundState state, int version) {
+        List<Op> ops = markLeftBehind(state);
         arrivals.forEach(arrival -> ops.add(Op.set(arrival, PASSED)));
         ops.add(Op.set(path, state.ended(RoundState.TRIPPED).bytes(), version));
         run(async, ops, failure -> {});
@@ -265,33 +255,30 @@ final class CyclicBarrierAttempt {
      * The barrier's data only show how the last round ended. Before they are overwritten, processes that have waited
      * since then and have not read them get a mark.
      */
-    private List<Op> markLeftBehind(TreeSnapshot now, RoundState state) {
+    private List<Op> markLeftBehind(RoundState state) {
         List<Op> ops = new ArrayList<>();
-        for (Node left : arrivals(now, state.round() - 1)) {
-            if (left.path().endsWith(KNOWS_MARKS) && !isMarked(left)) {
+        for (Party left : view.parties(state.round() - 1)) {
+            if (left.path().endsWith(KNOWS_MARKS) && left.mark().length == 0) {
                 ops.add(Op.set(left.path(), state.tripped(state.round() - 1) ? SURPLUS : BROKEN));
             }
         }
         return ops;
     }
 
-    private static boolean isMarked(Node arrival) {
-        byte[] data = arrival.data();
-        return data != null && data.length > 0;
-    }
-
-    private void conclude(TreeSnapshot now, RoundState state, int version) {
-        if (!now.exact()) {
-            return; // another snapshot follows
+    private void conclude(RoundState state, int version) {
+        List<Party> arrival = view.parties(round).stream()
+                .filter(party -> party.path().equals(own))
+                .toList();
+        if (!view.ensureRead(arrival)) {
+            return;
         }
-        Optional<Node> arrival = Optional.ofNullable(own).flatMap(now::get);
-        boolean marked = arrival.filter(CyclicBarrierAttempt::isMarked).isPresent();
-        byte[] mark = marked ? arrival.map(Node::data).orElse(BROKEN) : new byte[0];
-        boolean surplus = marked ? Arrays.equals(mark, SURPLUS) : arrival.isPresent() && state.tripped(round);
+        byte[] mark = arrival.isEmpty() ? BROKEN : arrival.get(0).mark();
+        boolean marked = mark.length > 0;
+        boolean surplus = marked ? Arrays.equals(mark, SURPLUS) : state.tripped(round);
         if (marked && !surplus && !Arrays.equals(mark, BROKEN)) {
             passed.complete(new Arrival(round));
         } else if (surplus) {
-            comeAgain(now, state, version);
+            comeAgain(state, version);
         } else {
             fail(broken(round));
         }
@@ -303,19 +290,20 @@ final class CyclicBarrierAttempt {
     }
 
     /** The others completed the round without this process. */
-    private void comeAgain(TreeSnapshot now, RoundState state, int version) {
+    private void comeAgain(RoundState state, int version) {
         if (own != null) {
             async.deleteGuaranteed(own);
         }
         seen.clear();
         round = -1;
         guid = client.runtime().newGuid();
-        arrive(now, state, version);
+        arrive(state, version);
     }
 
     /** Runs a transaction, passes on its failure (null after a success), and then checks the state again. */
     private void run(AsyncClient calls, List<Op> ops, Consumer<@Nullable PinfoldException> answer) {
         busy = true;
+        changed = false;
         calls.multi(ops).whenComplete((results, failure) -> {
             busy = false;
             if (passed.isDone()) {
@@ -334,23 +322,13 @@ final class CyclicBarrierAttempt {
         boolean isRefused = cause instanceof TransactionFailedException;
         if (cause == null
                 || isRefused && (cause.code() == ErrorCode.BAD_VERSION || cause.code() == ErrorCode.NO_NODE)) {
-            // Changes that the server already had will arrive in a later snapshot.
-            checkStateIfChanged();
+            if (changed) { // otherwise the events are still on their way
+                checkState();
+            }
         } else if (!isRefused && Failures.mayPass(cause)) {
             client.runtime().schedule(PAUSE, () -> executor.execute(this::checkState));
         } else {
             fail(cause);
-        }
-    }
-
-    private void checkStateIfChanged() {
-        WatchedTree watched = tree;
-        if (watched != null) {
-            async.sync(path).whenComplete((synced, failure) -> {
-                if (watched.snapshot() != checked || failure != null) {
-                    checkState();
-                }
-            });
         }
     }
 
@@ -359,9 +337,7 @@ final class CyclicBarrierAttempt {
     }
 
     private void finish() {
-        if (tree != null) {
-            tree.close();
-        }
+        view.close();
         sessions.close();
         if (own != null && !busy) {
             async.deleteGuaranteed(own);

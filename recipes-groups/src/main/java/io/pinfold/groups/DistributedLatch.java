@@ -184,26 +184,7 @@ public final class DistributedLatch {
     }
 
     private CompletableFuture<Void> whenOpen(Runnable ifClosed) {
-        WatchedTree tree =
-                WatchedTree.builder(client, path).maxDepth(1).withoutData().build();
-        CompletableFuture<TreeSnapshot> ended = tree.when(snapshot -> {
-            boolean over = isGone(snapshot) || snapshot.size() - 1 >= count;
-            if (!over) {
-                ifClosed.run();
-            }
-            return over;
-        });
-        CompletableFuture<Void> open = Failures.unwrapped(ended.thenAccept(snapshot -> {
-            if (isGone(snapshot)) {
-                throw new NoNodeException(path, "Another client deleted the latch " + path);
-            }
-        }));
-        open.whenComplete((done, failure) -> tree.close());
-        return open;
-    }
-
-    private boolean isGone(TreeSnapshot snapshot) {
-        return snapshot.get(path).isEmpty();
+        return new LatchWait(client, path, count, ifClosed).begin();
     }
 
     @Override

@@ -1,0 +1,203 @@
+package io.pinfold.groups;
+
+import io.pinfold.PinfoldException;
+import io.pinfold.ReadOp;
+import io.pinfold.ReadResult;
+import io.pinfold.WatchEvent;
+import io.pinfold.ZnodePath;
+import io.pinfold.client.AsyncClient;
+import io.pinfold.client.RecipeClient;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one process knows about a cyclic barrier. One request reads the barrier and all its parties at the same moment.
+ * It is repeated when the round ends, or on demand. Parties that arrive or leave in between cost no request,
+ * because their events contain their names.
+ *
+ * <p>Confined to its executor.
+ */
+final class CyclicBarrierView implements WatchedChildren.Listener {
+    private static final Pattern PARTY = Pattern.compile("\\d+-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(-m)?");
+
+    /**
+     * The znode of a waiting process.
+     *
+     * @param path its path
+     * @param znode its content; null if it has arrived since the last read was sent
+     */
+    record Party(String path, ReadResult.@Nullable Data znode) {
+        boolean isRead() {
+            return znode != null;
+        }
+
+        /** {@return how its round ended for this party; empty if no other process has recorded that} */
+        byte[] mark() {
+            byte[] data = znode == null ? null : znode.data();
+            return data == null ? new byte[0] : data;
+        }
+
+        private long order() {
+            return znode == null ? Long.MAX_VALUE : znode.stat().czxid();
+        }
+    }
+
+    private final String path;
+    private final AsyncClient async;
+    private final WatchedChildren children;
+    private final Runnable onChange;
+    private final Consumer<PinfoldException> onFailure;
+
+    /** The results of the last read, by the name of the child. */
+    private final Map<String, ReadResult> lastRead = new HashMap<>();
+
+    private ReadResult.@Nullable Data barrier;
+    private boolean hasUnreadDeparture;
+    /** The number of reads so far. Only the reply to the last one counts. */
+    private int reads;
+
+    private boolean reading;
+    /** Whether a round has ended while a read was under way. */
+    private boolean readAgain;
+
+    CyclicBarrierView(
+            RecipeClient client,
+            String path,
+            Executor executor,
+            Runnable onChange,
+            Consumer<PinfoldException> onFailure) {
+        this.path = path;
+        this.async = client.async(executor);
+        this.children = new WatchedChildren(client, path, executor, this);
+        this.onChange = onChange;
+        this.onFailure = onFailure;
+    }
+
+    void start() {
+        children.start();
+    }
+
+    void close() {
+        children.close();
+    }
+
+    /** {@return the barrier's znode; empty while the view is being updated, after which it reports a change} */
+    Optional<ReadResult.Data> barrier() {
+        return reading || !children.isCurrent() ? Optional.empty() : Optional.ofNullable(barrier);
+    }
+
+    /** {@return the parties of a round, in the order of their arrival} */
+    List<Party> parties(long round) {
+        String prefix = round + "-";
+        List<Party> parties = new ArrayList<>();
+        for (String name : children.names()) {
+            if (name.startsWith(prefix)) {
+                ReadResult result = lastRead.get(name);
+                if (result instanceof ReadResult.Data znode && znode.stat().isEphemeral()) {
+                    parties.add(new Party(ZnodePath.child(path, name), znode));
+                } else if (result == null && isParty(name)) {
+                    parties.add(new Party(ZnodePath.child(path, name), null));
+                }
+            }
+        }
+        parties.sort(Comparator.comparingLong(Party::order));
+        return parties;
+    }
+
+    boolean exists(String party) {
+        return children.names().contains(ZnodePath.name(party));
+    }
+
+    /** {@return whether all these parties have been read; if not, reads them and then reports a change} */
+    boolean ensureRead(List<Party> parties) {
+        boolean allRead = parties.stream().allMatch(Party::isRead);
+        if (!allRead) {
+            read();
+        }
+        return allRead;
+    }
+
+    /**
+     * {@return whether no party has left since the last read; otherwise reads again and then reports a change}
+     * The event of a departure may belong to a transaction that also deletes the barrier.
+     */
+    boolean ensureDeparturesRead() {
+        boolean allRead = !hasUnreadDeparture;
+        if (!allRead) {
+            read();
+        }
+        return allRead;
+    }
+
+    @Override
+    public void listed() {
+        read();
+    }
+
+    @Override
+    public void changed(WatchEvent event) {
+        boolean isBarrier = event.path().equals(path);
+        if (isBarrier && reading) {
+            readAgain = true;
+        } else if (isBarrier) {
+            read();
+        } else if (event.type() != WatchEvent.Type.NODE_DATA_CHANGED) { // marks change together with the barrier
+            hasUnreadDeparture |= event.type() == WatchEvent.Type.NODE_DELETED;
+            onChange.run();
+        }
+    }
+
+    @Override
+    public void failed(PinfoldException cause) {
+        onFailure.accept(cause);
+    }
+
+    private void read() {
+        int asked = ++reads;
+        reading = true;
+        readAgain = false;
+        List<String> names =
+                children.names().stream().filter(CyclicBarrierView::isParty).toList();
+        List<ReadOp> ops = new ArrayList<>();
+        names.forEach(name -> ops.add(new ReadOp.GetData(ZnodePath.child(path, name))));
+        ops.add(new ReadOp.GetData(path));
+        var unused = async.multiRead(ops).whenComplete((results, failure) -> {
+            if (asked != reads || !children.isCurrent()) {
+                return; // the next listing starts another read
+            }
+            if (results == null) {
+                children.recoverFrom(failure);
+            } else if (results.get(names.size()) instanceof ReadResult.Failed refusal) {
+                children.recoverFrom(PinfoldException.of(refusal.code(), path));
+            } else {
+                onRead(names, results);
+            }
+        });
+    }
+
+    private void onRead(List<String> names, List<ReadResult> results) {
+        lastRead.clear();
+        for (int i = 0; i < names.size(); i++) {
+            lastRead.put(names.get(i), results.get(i));
+        }
+        barrier = (ReadResult.Data) results.get(names.size());
+        hasUnreadDeparture = false;
+        reading = false;
+        onChange.run();
+        if (readAgain) {
+            read();
+        }
+    }
+
+    private static boolean isParty(String name) {
+        return PARTY.matcher(name).matches();
+    }
+}
