@@ -1,86 +1,176 @@
 package io.pinfold.config;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.pinfold.CreateMode;
+import io.pinfold.ErrorCode;
+import io.pinfold.Op;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.CreateOptions;
+import io.pinfold.client.Watcher;
+import io.pinfold.framework.Failures;
 import io.pinfold.internal.Timers;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a writer its turn that keeps losing against faster ones: it creates an ephemeral znode below the value. The
- * others notice it in the metadata that their own changes return, and pause until the znode is gone.
+ * Lets writers that keep conflicting take turns. Each creates an ephemeral sequential znode below the value, waits for
+ * the deletion of the one before it, and deletes its own in the transaction of its change.
  *
- * <p>Confined to its writer.
+ * <p>A writer notices the queue in the metadata that its change returns, and lets it drain before its next change.
+ * Clients of version 0.3.0 and older depend on that: they continue only when they find the queue empty.
+ *
+ * <p>Turns only avoid conflicts; the versions keep the value correct. So a writer ignores a turn that takes too long.
+ *
+ * <p>Confined to its writer's executor.
  */
 final class Turns {
     private static final String NAME = "_pinfold-turn-";
     private static final int COUNTER_DIGITS = 10;
-    private static final Duration LOOK_EVERY = Duration.ofMillis(5);
-    /** The number of checks before a writer continues anyway, because the requester may have lost its connection. */
-    private static final int MOST_LOOKS = 100;
+    private static final Comparator<String> BY_NUMBER =
+            Comparator.comparing(name -> name.substring(name.length() - COUNTER_DIGITS));
+    /** How long the first turn may last, because its writer may have crashed. */
+    private static final Duration TURN_TIMEOUT = Duration.ofSeconds(1);
+    /** With this many writers in the queue, a turn is cheaper than the conflicts without one. */
+    private static final int CROWD = 4;
 
     private final AsyncClient async;
     private final ClientRuntime runtime;
+    private final Executor executor;
     private final String path;
-    private @Nullable CompletableFuture<String> own;
+    /** The turns that have timed out, while they exist. */
+    private final Set<String> stalled = new HashSet<>();
+
+    private boolean requested;
+    private @Nullable String own;
+    /** The number of turns that the last request found before its own. */
+    private int ahead;
+
     private int seenChildren = -1;
 
-    Turns(AsyncClient async, ClientRuntime runtime, String path) {
+    Turns(AsyncClient async, ClientRuntime runtime, Executor executor, String path) {
         this.async = async;
         this.runtime = runtime;
+        this.executor = executor;
         this.path = path;
     }
 
-    void ask() {
-        if (own == null) {
-            CreateOptions options = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
-            own = async.create(ZnodePath.child(path, NAME), new byte[0], options.withGuard())
-                    .thenApply(made -> made.path());
-        }
+    /** {@return a future that completes when it is this writer's turn} */
+    CompletableFuture<Void> request() {
+        requested = true;
+        CreateOptions options = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
+        return async.create(ZnodePath.child(path, NAME), new byte[0], options.withGuard())
+                .thenCompose(made -> {
+                    own = made.path();
+                    return list().thenApply(queue -> queue.stream()
+                            .filter(name -> BY_NUMBER.compare(name, made.path()) < 0)
+                            .toList());
+                })
+                .thenCompose(earlier -> {
+                    ahead = earlier.size();
+                    return awaitEnd(earlier);
+                });
     }
 
-    /** The change that requested the turn is done. */
-    void end() {
+    /** {@return whether the current change has requested a turn} */
+    boolean isRequested() {
+        return requested;
+    }
+
+    /** {@return the operation that passes the turn on, if this writer has one} */
+    Optional<Op> endingOp() {
+        return Optional.ofNullable(own).map(Op::delete);
+    }
+
+    /** The transaction with {@link #endingOp} has succeeded. */
+    void ended() {
+        own = null;
+    }
+
+    /** The current change continues without its turn. */
+    void abandon() {
         if (own != null) {
-            own.thenAccept(async::deleteGuaranteed);
+            async.deleteGuaranteed(own);
             own = null;
         }
     }
 
+    /** The current change is over. */
+    void end() {
+        abandon();
+        requested = false;
+        ahead = 0;
+    }
+
     /**
-     * {@return a future that completes when no other writer requests a turn} Costs nothing unless the children of the
-     * value changed.
+     * Waits for the writers in the queue, and once more for those that join it meanwhile. Waiting any longer would starve
+     * a slow writer. Costs nothing unless the children of the value have changed.
+     *
+     * @return a future of whether the queue was crowded
      */
-    CompletableFuture<Void> giveWay(int childrenVersion) {
+    CompletableFuture<Boolean> giveWay(int childrenVersion) {
         if (childrenVersion == seenChildren) {
-            return CompletableFuture.completedFuture(null);
+            return completedFuture(false);
         }
         seenChildren = childrenVersion;
-        return giveWay(MOST_LOOKS, "");
+        int before = ahead;
+        return list().thenCompose(queue -> queue.isEmpty()
+                ? completedFuture(before >= CROWD)
+                : awaitEnd(queue)
+                        .thenCompose(over -> list())
+                        .thenCompose(this::awaitEnd)
+                        .thenApply(over -> before + queue.size() >= CROWD));
     }
 
-    private CompletableFuture<Void> giveWay(int looks, String last) {
-        return async.children(path, null)
-                .thenApply(children -> children.names().stream()
-                        .filter(name ->
-                                name.startsWith(NAME, Math.max(0, name.length() - NAME.length() - COUNTER_DIGITS)))
-                        .min((one, other) -> number(one).compareTo(number(other)))
-                        .orElse(""))
-                .exceptionally(failure -> "")
-                .thenCompose(first -> {
-                    int left = first.equals(last) ? looks - 1 : MOST_LOOKS;
-                    if (first.isEmpty() || left == 0) {
-                        return CompletableFuture.completedFuture(null);
-                    }
-                    return Timers.delay(runtime, LOOK_EVERY).thenCompose(over -> giveWay(left, first));
-                });
+    /** {@return the turns that have not timed out, in order} */
+    private CompletableFuture<List<String>> list() {
+        return async.children(path, null).thenApply(children -> {
+            stalled.retainAll(children.names());
+            return children.names().stream()
+                    .filter(name -> name.startsWith(NAME, name.length() - NAME.length() - COUNTER_DIGITS))
+                    .filter(name -> !stalled.contains(name))
+                    .sorted(BY_NUMBER)
+                    .toList();
+        });
     }
 
-    private static String number(String name) {
-        return name.substring(name.length() - COUNTER_DIGITS);
+    /** Waits until the last of some turns has ended or timed out. */
+    private CompletableFuture<Void> awaitEnd(List<String> turns) {
+        if (turns.isEmpty()) {
+            return completedFuture(null);
+        }
+        return awaitDeletion(turns.get(turns.size() - 1)).thenCompose(deleted -> {
+            if (deleted) {
+                return completedFuture(null);
+            }
+            stalled.add(turns.get(0)); // the listing forgets it if it has ended
+            Set<String> awaited = Set.copyOf(turns);
+            return list().thenCompose(queue ->
+                    awaitEnd(queue.stream().filter(awaited::contains).toList()));
+        });
+    }
+
+    /** {@return a future of whether a turn has ended within the timeout} */
+    private CompletableFuture<Boolean> awaitDeletion(String name) {
+        String turn = ZnodePath.child(path, name);
+        CompletableFuture<Boolean> deleted = new CompletableFuture<>();
+        Watcher watcher = event -> deleted.complete(true);
+        CompletableFuture<Boolean> watched = async.get(turn, watcher).thenCompose(node -> {
+            ClientRuntime.Cancellable timeout = Timers.schedule(runtime, TURN_TIMEOUT, executor, () -> {
+                async.removeWatcher(turn, watcher);
+                deleted.complete(false);
+            });
+            return deleted.whenComplete((inTime, failure) -> timeout.cancel());
+        });
+        return Failures.ifRefused(watched, ErrorCode.NO_NODE, true);
     }
 }

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * both znodes have the expected versions. After a lost reply the marker shows whether the transaction took effect. If
  * not, the same transaction is sent again; at most one of the two can take effect, however late the first arrives.
  *
- * <p>A writer that keeps losing against others creates a znode below the value. The others see this in the value's
- * {@code cversion}, and pause ({@link Turns}).
+ * <p>A writer that keeps losing against others queues for its turn below the value. The others see this in the
+ * value's {@code cversion}, and pause ({@link Turns}).
  *
  * <p>Confined to {@code executor}, except for {@link #close} and the users' functions, which run on the client's
  * callback executor.
@@ -46,7 +46,10 @@ import org.jspecify.annotations.Nullable;
 final class ValueWriter {
     private static final int ATTEMPTS = 10;
     private static final int CHANGES_AT_ONCE = 1000;
-    private static final int CONFLICTS_BEFORE_PAUSE = 3;
+    private static final int CONFLICTS_BEFORE_TURN = 3;
+    /** The index of the operation that ends the turn, in a transaction that has one. */
+    private static final int END_OF_TURN = 2;
+
     private static final Duration IDLE = Duration.ofMinutes(1);
     /** How long a function may take before the other changes go on without it. */
     private static final Duration PATIENCE = Duration.ofMillis(100);
@@ -100,7 +103,7 @@ final class ValueWriter {
         this.executor = znode.executor();
         this.answers = SerialExecutor.forEach(client.runtime().callbackExecutor());
         this.async = client.async(executor);
-        this.turns = new Turns(async, client.runtime(), path);
+        this.turns = new Turns(async, client.runtime(), executor, path);
         this.marker = newMarker();
     }
 
@@ -185,6 +188,11 @@ final class ValueWriter {
     }
 
     private void next() {
+        next(false);
+    }
+
+    /** @param isCrowded whether so many writers are active that a change without a turn would only conflict */
+    private void next(boolean isCrowded) {
         if (busy || pausing || waiting.isEmpty()) {
             return;
         }
@@ -200,7 +208,9 @@ final class ValueWriter {
         conflicts = 0;
         fresh = false;
         doubt = false;
-        if (known == null) {
+        if (isCrowded) {
+            awaitTurn();
+        } else if (known == null) {
             refresh();
         } else {
             compute(known);
@@ -307,7 +317,9 @@ final class ValueWriter {
 
     private void send(Node from) {
         attempts++;
-        async.multi(List.of(Op.set(path, newData, from.version()), marker.op())).whenComplete((results, failure) -> {
+        List<Op> ops = new ArrayList<>(List.of(Op.set(path, newData, from.version()), marker.op()));
+        turns.endingOp().ifPresent(ops::add);
+        async.multi(ops).whenComplete((results, failure) -> {
             if (results != null) {
                 Stat now = ((OpResult.DataSet) results.get(0)).stat();
                 known = new Node(path, newData, now);
@@ -321,13 +333,13 @@ final class ValueWriter {
     }
 
     private void giveWay(int childrenVersion) {
-        turns.end();
-        CompletableFuture<Void> free = turns.giveWay(childrenVersion);
+        turns.ended();
+        CompletableFuture<Boolean> free = turns.giveWay(childrenVersion);
         if (!free.isDone()) {
             pausing = true;
-            free.whenComplete((over, failure) -> executor.execute(() -> {
+            free.whenComplete((isCrowded, failure) -> executor.execute(() -> {
                 pausing = false;
-                next();
+                next(Boolean.TRUE.equals(isCrowded));
             }));
         }
     }
@@ -335,7 +347,10 @@ final class ValueWriter {
     private void refused(Node from, PinfoldException cause) {
         boolean overtaken = cause instanceof TransactionFailedException refusal
                 && (refusal.code() == ErrorCode.BAD_VERSION || refusal.code() == ErrorCode.NO_NODE);
-        if (overtaken && doubt) {
+        if (cause instanceof TransactionFailedException failed && failed.failedOp() == END_OF_TURN) {
+            turns.abandon(); // for example, its session has expired
+            send(from);
+        } else if (overtaken && doubt) {
             resolveOutcome(from, true);
         } else if (overtaken) {
             startOver(((TransactionFailedException) cause).failedOp() > 0);
@@ -371,14 +386,28 @@ final class ValueWriter {
                     path,
                     "Cannot change " + path + " within the operation timeout: other clients changed it " + conflicts
                             + " times in the meantime. Nothing was changed"));
-        } else if (conflicts < CONFLICTS_BEFORE_PAUSE) {
+        } else if (conflicts < CONFLICTS_BEFORE_TURN) {
             refresh();
+        } else if (!turns.isRequested()) {
+            awaitTurn();
         } else {
-            turns.ask();
             // Random pauses separate writers that keep conflicting with each other.
             znode.pause(1 + Math.floorMod(client.runtime().newGuid().hashCode(), conflicts))
                     .thenRun(this::refresh);
         }
+    }
+
+    private void awaitTurn() {
+        turns.request().whenComplete((granted, failure) -> {
+            if (failure != null && znode.isLate(begunNanos)) {
+                fail(new OperationTimeoutException(
+                        path,
+                        "Cannot change " + path + " within the operation timeout: no server answered while this client"
+                                + " waited for other writers. Nothing was changed"));
+            } else {
+                refresh(); // a change is also correct without a turn
+            }
+        });
     }
 
     /** Determines whether the transaction took effect. */

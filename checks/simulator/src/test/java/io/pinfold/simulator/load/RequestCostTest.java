@@ -40,12 +40,15 @@ class RequestCostTest {
                 row("full semaphore", LeaseLoads::fullSemaphore, 20, 22),
                 row("election", LeaseLoads::election, 5, 7),
                 row("job", LeaseLoads::job, 5, 7),
+                row("counter", ValueLoads::counter, 5, 11),
                 row("setting", ValueLoads::setting, 5, 4),
                 row("barrier", GroupLoads::barrier, 10, 8),
+                row("cyclic barrier", GroupLoads::cyclicBarrier, 10, 12),
+                row("latch", GroupLoads::latch, 10, 12),
                 row("double barrier", GroupLoads::doubleBarrier, 10, 26),
                 row("group", GroupLoads::group, 5, 4),
                 row("registry", GroupLoads::registry, 5, 4),
-                row("rebalancing", GroupLoads::rebalancing, 3, 35));
+                row("rebalancing", GroupLoads::rebalancing, 3, 20));
     }
 
     private static DynamicTest row(String name, Load load, int usualSize, int maxUsualRequests) {
