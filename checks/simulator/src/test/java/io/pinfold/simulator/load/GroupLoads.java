@@ -34,15 +34,6 @@ final class GroupLoads {
                         .arrive());
     }
 
-    /** More processes arrive than a round needs. */
-    static void crowdedCyclicBarrier(LoadRun run, int processes) {
-        meet(
-                run,
-                processes,
-                (party, round) -> DistributedCyclicBarrier.at(run.client(party), "/rounds", 2)
-                        .arrive());
-    }
-
     static void doubleBarrier(LoadRun run, int parties) {
         meet(
                 run,

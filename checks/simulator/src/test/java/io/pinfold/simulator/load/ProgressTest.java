@@ -35,6 +35,7 @@ class ProgressTest {
                 row("semaphore", LeaseLoads::unequalSemaphore, ofSeconds(1)),
                 row("election", LeaseLoads::election, ofSeconds(1)),
                 row("counter", ValueLoads::counter, ofSeconds(1)),
+                row("paced counter", ValueLoads::pacedCounter, ofSeconds(1)),
                 row("cyclic barrier", GroupLoads::cyclicBarrier, ofSeconds(1)),
                 row("double barrier", GroupLoads::doubleBarrier, ofSeconds(1)),
                 row("latch", GroupLoads::latch, ofSeconds(1)),
