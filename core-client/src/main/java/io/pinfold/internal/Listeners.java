@@ -1,9 +1,11 @@
 package io.pinfold.internal;
 
 import io.pinfold.client.Subscription;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -17,7 +19,7 @@ import java.util.function.Supplier;
 public final class Listeners<T> {
     private final Executor owner;
     private final Executor callbacks;
-    private final List<Entry> all = new CopyOnWriteArrayList<>();
+    private final Set<Entry> all = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /**
      * Creates an empty list.
@@ -64,7 +66,7 @@ public final class Listeners<T> {
      * @param event the argument of the calls
      */
     public void publish(T event) {
-        all.forEach(entry -> entry.call(event));
+        List.copyOf(all).forEach(entry -> entry.call(event));
     }
 
     private final class Entry {

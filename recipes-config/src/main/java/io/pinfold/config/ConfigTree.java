@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -64,7 +63,7 @@ public final class ConfigTree implements AutoCloseable {
     private final @Nullable String member;
     private final ConfigSnapshot atFirst;
     private final RefusalReports refusalReports;
-    private final List<ConfigValue<?>> values = new CopyOnWriteArrayList<>();
+    private final FollowedValues values = new FollowedValues(this::onSnapshot);
     /** Held from taking a snapshot until it is queued for the file, so that an older snapshot never follows a newer one. */
     private final ReentrantLock saving = new ReentrantLock();
 
@@ -133,8 +132,8 @@ public final class ConfigTree implements AutoCloseable {
     }
 
     private CompletableFuture<Void> valuesLoaded() {
-        CompletableFuture<Void> all =
-                CompletableFuture.allOf(values.stream().map(ConfigValue::loaded).toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<Void> all = CompletableFuture.allOf(
+                values.all().stream().map(ConfigValue::loaded).toArray(CompletableFuture<?>[]::new));
         // The caller's code must not run on the executor of a value, which it would block.
         return all.isDone()
                 ? all
@@ -202,8 +201,7 @@ public final class ConfigTree implements AutoCloseable {
     }
 
     <T> ConfigValue<T> follow(String key, Function<byte[], T> reading, T fallback) {
-        ConfigValue<T> value = new ConfigValue<>(this, client, key, reading, fallback);
-        values.add(value);
+        ConfigValue<T> value = new ConfigValue<>(this, values, client, key, reading, fallback);
         if (value.problem().isPresent()) {
             save(); // the file may contain a refused value, because no process had validated it
         }
@@ -216,18 +214,8 @@ public final class ConfigTree implements AutoCloseable {
     }
 
     /** Calls a listener with each snapshot from the server, also with those that change no key. */
-    Subscription onSnapshot(Consumer<ConfigSnapshot> listener) {
+    private Subscription onSnapshot(Consumer<ConfigSnapshot> listener) {
         return tree.onChange(step -> listener.accept(new ConfigSnapshot(keys, step.after(), atFirst)));
-    }
-
-    void forget(ConfigValue<?> value) {
-        values.remove(value);
-    }
-
-    /** Keeps one closed value of its key, which still tells the file which data are valid. */
-    void keepOnly(ConfigValue<?> closedValue) {
-        values.removeIf(
-                other -> other != closedValue && other.isClosed() && other.key().equals(closedValue.key()));
     }
 
     private static <T> T checked(T value, Predicate<? super T> good) {
@@ -370,7 +358,7 @@ public final class ConfigTree implements AutoCloseable {
     public void close() {
         lifetime.close();
         tree.close();
-        values.forEach(ConfigValue::end);
+        values.all().forEach(ConfigValue::end);
         if (lastGoodFile != null) {
             lastGoodFile.close();
         }
@@ -427,7 +415,7 @@ public final class ConfigTree implements AutoCloseable {
 
     private ConfigEntry goodOne(ConfigEntry entry) {
         ConfigEntry found = entry;
-        for (ConfigValue<?> value : values) {
+        for (ConfigValue<?> value : values.all()) {
             found = value.key().equals(entry.key()) ? value.goodOne(found) : found;
             found = StagedValue.keyOf(value.key()).equals(entry.key()) ? goodStagedOne(value, found) : found;
         }

@@ -12,6 +12,7 @@ import io.pinfold.internal.Listeners;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ import org.slf4j.LoggerFactory;
  * this process, otherwise the one in the {@linkplain ConfigTree.Builder#lastGood file}, otherwise the one that another
  * process still has, otherwise the fallback. {@link #problem()} returns the reason, the log has a warning, and {@link
  * ConfigTree#refusals()} reports it to the publisher. When the key is deleted, the value becomes the fallback.
+ *
+ * <p>A value without listeners need not be closed: it is garbage-collected when the application no longer refers to it.
  *
  * <p>Thread-safe: the value is in a volatile field; the rest is confined to {@code following}.
  *
@@ -44,7 +47,8 @@ public final class ConfigValue<T> implements AutoCloseable {
     /** Completes when the value reflects a snapshot from the server, or is closed. */
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
-    private final Subscription changes;
+    private final FollowedValues values;
+    private final FollowedValues.Entry registration;
 
     private volatile T value;
     private volatile @Nullable String problem;
@@ -52,12 +56,21 @@ public final class ConfigValue<T> implements AutoCloseable {
     private volatile @Nullable ConfigEntry good;
 
     private @Nullable ConfigEntry seen;
-    private RefusalReports.@Nullable Reporting refusal;
+    /** A separate object, so that the report can be withdrawn after this value has been garbage-collected. */
+    private final AtomicReference<RefusalReports.@Nullable Reporting> refusal = new AtomicReference<>();
+
     private volatile boolean closed;
 
     /** Creates a value; {@code reading} throws an exception for data that are not valid. */
-    ConfigValue(ConfigTree tree, RecipeClient client, String key, Function<byte[], T> reading, T fallback) {
+    ConfigValue(
+            ConfigTree tree,
+            FollowedValues values,
+            RecipeClient client,
+            String key,
+            Function<byte[], T> reading,
+            T fallback) {
         this.tree = tree;
+        this.values = values;
         this.client = client;
         this.key = key;
         this.reading = reading;
@@ -72,10 +85,22 @@ public final class ConfigValue<T> implements AutoCloseable {
         if (isKnown) {
             loaded.complete(null);
         }
-        this.changes = tree.onSnapshot(snapshot -> following.execute(() -> {
+        this.registration = values.add(this, cleanup(loaded, refusal));
+    }
+
+    private static Runnable cleanup(
+            CompletableFuture<Void> loaded, AtomicReference<RefusalReports.@Nullable Reporting> refusal) {
+        return () -> {
+            loaded.complete(null);
+            withdraw(refusal);
+        };
+    }
+
+    void update(ConfigSnapshot snapshot) {
+        following.execute(() -> {
             take(snapshot);
             loaded.complete(null);
-        }));
+        });
     }
 
     /** {@return the key} */
@@ -103,6 +128,7 @@ public final class ConfigValue<T> implements AutoCloseable {
      */
     public Subscription onChange(BiConsumer<? super T, ? super T> listener) {
         requireNonNull(listener, "listener");
+        values.retain(registration, this);
         return listeners.add(change -> listener.accept(change.before(), change.after()));
     }
 
@@ -120,21 +146,12 @@ public final class ConfigValue<T> implements AutoCloseable {
     /** Stops following the key. Does not block. The value remains. */
     @Override
     public void close() {
-        changes.close();
-        if (problem == null) {
-            tree.forget(this);
-        } else {
-            tree.keepOnly(this);
-        }
+        values.close(registration, this);
         end();
     }
 
     CompletableFuture<Void> loaded() {
         return loaded;
-    }
-
-    boolean isClosed() {
-        return closed;
     }
 
     /** Withdraws the report to other processes. The value remains. */
@@ -143,7 +160,7 @@ public final class ConfigValue<T> implements AutoCloseable {
             closed = true;
             loaded.complete(null);
             asking.close();
-            withdrawRefusal();
+            withdraw(refusal);
         });
     }
 
@@ -189,7 +206,7 @@ public final class ConfigValue<T> implements AutoCloseable {
 
     private void accept(@Nullable ConfigEntry entry, T next) {
         problem = null;
-        withdrawRefusal();
+        withdraw(refusal);
         become(entry, next);
     }
 
@@ -210,8 +227,9 @@ public final class ConfigValue<T> implements AutoCloseable {
         String reason = failure instanceof IllegalArgumentException && message != null ? message : failure.toString();
         problem = reason;
         LOG.warn("config-rejected root={} key={} reason={}", tree.root(), key, reason);
-        withdrawRefusal();
-        refusal = tree.refusalReports().report(new Refusal(key, client.runtime().processName(), reason), entry, good);
+        withdraw(refusal);
+        refusal.set(
+                tree.refusalReports().report(new Refusal(key, client.runtime().processName(), reason), entry, good));
         askElsewhere();
     }
 
@@ -237,18 +255,19 @@ public final class ConfigValue<T> implements AutoCloseable {
         if (good == null && problem != null) {
             read(entry).thenAccept(found -> {
                 become(entry, found);
-                if (refusal != null) { // the other process may be the next one to end
-                    refusal.offer(entry);
+                RefusalReports.Reporting report = refusal.get();
+                if (report != null) { // the other process may be the next one to end
+                    report.offer(entry);
                     tree.save();
                 }
             });
         }
     }
 
-    private void withdrawRefusal() {
-        if (refusal != null) {
-            refusal.close();
-            refusal = null;
+    private static void withdraw(AtomicReference<RefusalReports.@Nullable Reporting> refusal) {
+        RefusalReports.Reporting report = refusal.getAndSet(null);
+        if (report != null) {
+            report.close();
         }
     }
 
