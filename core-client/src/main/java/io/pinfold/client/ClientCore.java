@@ -9,6 +9,7 @@ import io.pinfold.client.session.SaslExchange;
 import io.pinfold.client.session.ServerAddress;
 import io.pinfold.client.session.SessionEffects;
 import io.pinfold.client.session.SessionOptions;
+import io.pinfold.internal.core.InlineBudget;
 import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.internal.shutdown.BoundedWait;
 import io.pinfold.internal.shutdown.ShutdownHook;
@@ -45,6 +46,8 @@ final class ClientCore {
     private static final Duration CLOSE_GRACE = Duration.ofMillis(500);
     /** After this many tasks the loop handles its connections, so that busy callers cannot starve them. */
     private static final int TASKS_PER_TURN = 4096;
+    /** The same limit as a duration, because the loop also sends the heartbeats of other clients. */
+    private static final long MAX_TURN_NANOS = 10_000_000;
 
     private static final long LONGEST_CALLBACK_NANOS = 4_000_000_000L;
     private static final long NOT_ARMED = Long.MAX_VALUE;
@@ -64,12 +67,15 @@ final class ClientCore {
     private final ChangeRules rules;
     private final DefaultClientRuntime runtime;
     private final ConcurrentLinkedQueue<Runnable> submitted = new ConcurrentLinkedQueue<>();
+    private final InlineBudget inlineSteps;
     private final AtomicBoolean woken = new AtomicBoolean();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     /** Set by the loop at its end; from then on calls are answered in the callers' threads. */
     private volatile boolean closed;
 
     private int watches;
+    /** Whether the last turn has left tasks for the next one. */
+    private boolean hasBacklog;
 
     private boolean blockReported;
     private @Nullable ServerConnection serverConnection;
@@ -91,6 +97,7 @@ final class ClientCore {
         this.failures = new CallFailures(settings, environment, sessionNotifier);
         this.rules = new ChangeRules(settings.rule(), settings.acl());
         this.runtime = new DefaultClientRuntime(environment, settings.operationTimeout(), observers);
+        this.inlineSteps = runtime.shared(InlineBudget.class, () -> new InlineBudget(this::submit));
         this.login = settings.login() == null ? null : settings.login().get();
         SessionOptions options = new SessionOptions(
                 settings.servers().servers(),
@@ -316,32 +323,52 @@ final class ClientCore {
     }
 
     private void runTasks() {
-        woken.set(false);
-        for (int i = 0; i < TASKS_PER_TURN; i++) {
+        try {
+            hasBacklog = runSomeTasks();
+            endTurn();
+        } finally {
+            scheduleNextTurn();
+        }
+    }
+
+    private void scheduleNextTurn() {
+        if (hasBacklog) {
+            // Netty would run an ordinary task before it handles timers and sockets again.
+            environment.schedule(0, this::runTasks);
+        } else {
+            woken.set(false);
+            if (!closed && !submitted.isEmpty() && woken.compareAndSet(false, true)) {
+                environment.execute(this::runTasks);
+            }
+        }
+    }
+
+    /** {@return whether the turn has reached its limit} */
+    private boolean runSomeTasks() {
+        long startNanos = environment.nanoTime();
+        for (int i = 0; i < TASKS_PER_TURN && environment.nanoTime() - startNanos < MAX_TURN_NANOS; i++) {
             Runnable task = submitted.poll();
             if (task == null) {
-                break;
+                return false;
             }
             guarded(task);
         }
-        endTurn();
-        if (!submitted.isEmpty() && woken.compareAndSet(false, true)) {
-            environment.execute(this::runTasks);
-        }
+        return true;
     }
 
     /** Sends the collected requests and sets the timer; called once after each batch of inputs. */
     private void endTurn() {
+        inlineSteps.renew();
         forget(session.removeLeftOverWatches());
         session.flush();
         if (watches != session.watches()) {
             watches = session.watches();
             observers.watchesChanged(watches);
         }
-        if (session.hasEnded()) {
-            finish();
-        } else {
+        if (!session.hasEnded()) {
             setTimer(session.wakeAtNanos());
+        } else if (!hasBacklog && !inlineSteps.hasDeferred()) {
+            finish();
         }
     }
 

@@ -26,12 +26,12 @@ import io.pinfold.client.Watcher;
 import io.pinfold.framework.KnownDirectories.Prediction;
 import io.pinfold.internal.Backoff;
 import io.pinfold.internal.SyncedRead;
+import io.pinfold.internal.core.InlineBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,9 +60,6 @@ final class ContenderCalls implements ContenderActions {
     private final ClientRuntime runtime;
     private final Contender contender;
     private final SerialExecutor steps;
-    /** Makes a step of what the client delivers. */
-    private final Executor inputs;
-
     private final PendingAcquire<Lease> pending;
     private final CreateOptions options;
     /** Completes when the contender has no znode left. */
@@ -107,8 +104,10 @@ final class ContenderCalls implements ContenderActions {
         this.directories = KnownDirectories.of(client);
         this.runtime = client.runtime();
         this.contender = new Contender(placeOptions.names(), placeOptions.ranking(), waits, runtime::newGuid, this);
-        this.steps = new SerialExecutor(isInline ? Runnable::run : runtime.callbackExecutor());
-        this.inputs = isInline ? steps::executeInline : steps;
+        this.steps = new SerialExecutor(
+                isInline
+                        ? runtime.shared(InlineBudget.class, () -> new InlineBudget(Runnable::run))
+                        : runtime.callbackExecutor());
         this.pending = new PendingAcquire<>(client, placeOptions.directory(), Lease::close, this::withdraw);
         this.options =
                 CreateOptions.EPHEMERAL_SEQUENTIAL.withAcl(placeOptions.acl()).withParents();
@@ -123,7 +122,7 @@ final class ContenderCalls implements ContenderActions {
     void begin() {
         steps.executeInline(() -> {
             listening = client.addSessionListener(
-                    (session, state) -> inputs.execute(() -> onSession(session, state)), Runnable::run);
+                    (session, state) -> steps.execute(() -> onSession(session, state)), Runnable::run);
             contender.enter();
         });
     }
@@ -186,7 +185,7 @@ final class ContenderCalls implements ContenderActions {
         CompletableFuture<Created> creation = prediction.missing().isEmpty()
                 ? createAndList(prediction, request, round)
                 : createWithDirectories(prediction, request, round);
-        creation.whenComplete((created, failure) -> inputs.execute(() -> onCreated(guid, created, failure)));
+        creation.whenComplete((created, failure) -> steps.execute(() -> onCreated(guid, created, failure)));
         return creation;
     }
 
@@ -214,7 +213,7 @@ final class ContenderCalls implements ContenderActions {
                     if (stat == null) { // from a server before 3.7.2; the contender then looks the node up
                         throw new OutcomeUnknownException(node.path(), "The reply has no metadata");
                     }
-                    inputs.execute(() -> contender.listed(round, List.of(ZnodePath.name(node.path()))));
+                    steps.execute(() -> contender.listed(round, List.of(ZnodePath.name(node.path()))));
                     return new Created(node.path(), stat);
                 })
                 .exceptionallyCompose(failure -> {
@@ -239,7 +238,7 @@ final class ContenderCalls implements ContenderActions {
     }
 
     private void takeListing(CompletableFuture<PlaceListing> listing, int round) {
-        listing.whenComplete((children, failure) -> inputs.execute(() -> {
+        listing.whenComplete((children, failure) -> steps.execute(() -> {
             if (children != null) {
                 pending.answered();
                 contender.listed(round, children);
@@ -254,25 +253,25 @@ final class ContenderCalls implements ContenderActions {
     @Override
     public void identify(String name, int round) {
         async.exists(path(name), null)
-                .whenComplete((stat, failure) -> inputs.execute(() -> onIdentified(round, stat, failure)));
+                .whenComplete((stat, failure) -> steps.execute(() -> onIdentified(round, stat, failure)));
     }
 
     @Override
     public void checkPredecessor(String name) {
         livePlaces
                 .lately(async, placeOptions.directory(), List.of(name))
-                .whenComplete((live, failure) -> inputs.execute(() -> onPredecessorChecked(name, live, failure)));
+                .whenComplete((live, failure) -> steps.execute(() -> onPredecessorChecked(name, live, failure)));
     }
 
     @Override
     public void watchPredecessor(String name) {
         if (!name.equals(predecessor)) {
             predecessor = name;
-            predecessorWatcher = event -> inputs.execute(() -> onPredecessorEvent(name, event));
+            predecessorWatcher = event -> steps.execute(() -> onPredecessorEvent(name, event));
             predecessorPlace = places.find(name);
         }
         async.get(path(name), predecessorWatcher)
-                .whenComplete((node, failure) -> inputs.execute(() -> onPredecessorRead(name, node, failure)));
+                .whenComplete((node, failure) -> steps.execute(() -> onPredecessorRead(name, node, failure)));
     }
 
     @Override
@@ -290,16 +289,16 @@ final class ContenderCalls implements ContenderActions {
     public void watchOwn(String name) {
         if (!name.equals(own)) {
             own = name;
-            ownWatcher = event -> inputs.execute(() -> onOwnEvent(name, event));
+            ownWatcher = event -> steps.execute(() -> onOwnEvent(name, event));
         }
         async.get(path(name), ownWatcher)
-                .whenComplete((node, failure) -> inputs.execute(() -> onOwnRead(name, node, failure)));
+                .whenComplete((node, failure) -> steps.execute(() -> onOwnRead(name, node, failure)));
     }
 
     @Override
     public void pause(int round, int setbacks) {
         if (setbacks <= 1) {
-            inputs.execute(() -> contender.pauseOver(round));
+            steps.execute(() -> contender.pauseOver(round));
         } else {
             after(Backoff.delay(PAUSE_FIRST, PAUSE_MAX, setbacks - 2), () -> contender.pauseOver(round));
         }
@@ -364,7 +363,7 @@ final class ContenderCalls implements ContenderActions {
         own = null;
         forgetPlace();
         listening.close();
-        deletion.whenComplete((nothing, failure) -> inputs.execute(() -> gone.complete(null)));
+        deletion.whenComplete((nothing, failure) -> steps.execute(() -> gone.complete(null)));
     }
 
     private void forgetPlace() {

@@ -3,6 +3,7 @@ package io.pinfold.locks;
 import io.pinfold.framework.PlaceNames;
 import io.pinfold.framework.Ranking;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ final class ReadWriteQueue {
      */
     static Ranking reading() {
         return (own, names) -> {
-            Before writers = Before.of(own, names, true);
+            Before writers = Before.of(own, names, WRITERS);
             return writers.last == null
                     ? Ranking.Standing.HELD
                     : new Ranking.Standing(Optional.of(writers.last), writers.count == 1);
@@ -55,7 +56,7 @@ final class ReadWriteQueue {
      */
     static Ranking writing() {
         return (own, names) -> {
-            Before all = Before.of(own, names, false);
+            Before all = Before.of(own, names, READERS).and(Before.of(own, names, WRITERS));
             return all.last == null
                     ? Ranking.Standing.HELD
                     : new Ranking.Standing(Optional.of(all.last), all.count == 1 && !isWriter(all.last));
@@ -64,23 +65,31 @@ final class ReadWriteQueue {
 
     /** The places before another one: their number, and the last of them. */
     private record Before(int count, @Nullable String last) {
-        static Before of(String own, Collection<String> names, boolean onlyWriters) {
-            int ours = number(own).orElseThrow();
-            int count = 0;
-            String last = null;
-            int distance = 0;
-            for (String name : names) {
-                OptionalInt number = onlyWriters ? WRITERS.sequence(name) : number(name);
-                int ahead = number.orElse(ours) - ours; // serial-number arithmetic, because the sequence wraps around
-                if (ahead < 0) {
-                    count++;
-                    if (last == null || ahead > distance || ahead == distance && isWriter(last)) {
-                        last = name;
-                        distance = ahead;
-                    }
+        /** The waiters of a client share the sorted listing, so each of them needs only a binary search. */
+        static Before of(String own, Collection<String> names, PlaceNames kind) {
+            List<String> queue = kind.inOrder(names);
+            int low = 0;
+            int high = queue.size();
+            while (low < high) {
+                int middle = (low + high) >>> 1;
+                if (precedes(queue.get(middle), own)) {
+                    low = middle + 1;
+                } else {
+                    high = middle;
                 }
             }
-            return new Before(count, last);
+            return new Before(low, low == 0 ? null : queue.get(low - 1));
+        }
+
+        /** Of two last places with the same number, this one's counts. */
+        Before and(Before other) {
+            boolean otherIsLater = last == null || other.last != null && precedes(last, other.last);
+            return new Before(count + other.count, otherIsLater ? other.last : last);
+        }
+
+        /** Uses serial-number arithmetic, because the sequence wraps around. */
+        private static boolean precedes(String first, String second) {
+            return number(first).orElseThrow() - number(second).orElseThrow() < 0;
         }
     }
 }

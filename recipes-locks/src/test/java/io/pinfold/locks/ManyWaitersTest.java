@@ -88,7 +88,7 @@ class ManyWaitersTest {
                 next.close();
             }
 
-            // close() waits only briefly, but failing the waiters occupies the I/O thread, which later tests share.
+            // close() waits only briefly, and the remaining waiters fail in the background.
             client.close();
             for (CompletableFuture<Lease> waiter : waiters.subList(TURNS + 1, WAITERS)) {
                 Throwable failure = waiter.handle((granted, cause) -> cause).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
