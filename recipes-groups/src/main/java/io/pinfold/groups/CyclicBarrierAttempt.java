@@ -1,7 +1,5 @@
 package io.pinfold.groups;
 
-import io.pinfold.groups.CyclicBarrierView.Party;
-import io.pinfold.ReadResult;
 import io.pinfold.ClientClosedException;
 import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
@@ -9,32 +7,28 @@ import io.pinfold.NoNodeException;
 import io.pinfold.Op;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
+import io.pinfold.ReadResult;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.CreateOptions;
-import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
-import io.pinfold.framework.TreeSnapshot;
-import io.pinfold.framework.WatchedTree;
+import io.pinfold.groups.CyclicBarrierView.Party;
 import io.pinfold.internal.SyncedRead;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,5 @@
 package io.pinfold.groups;
 
-import io.pinfold.NoNodeException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Blocking;
@@ -9,9 +8,7 @@ import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.BlockingRead;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
-import io.pinfold.framework.TreeSnapshot;
 import io.pinfold.framework.Waiting;
-import io.pinfold.framework.WatchedTree;
 import io.pinfold.internal.SyncedRead;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
