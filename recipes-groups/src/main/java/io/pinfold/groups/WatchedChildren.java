@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
@@ -58,6 +59,7 @@ final class WatchedChildren {
     /** Replies and timers of earlier generations are ignored. */
     private int generation;
 
+    private boolean wasListed;
     private boolean current;
     private boolean closed;
 
@@ -115,25 +117,29 @@ final class WatchedChildren {
 
     private void list() {
         int asked = invalidate();
-        // A server without a quorum refuses the sync; its state is better than none.
-        var unused = Failures.ifRefused(async.sync(path).thenApply(synced -> true), ErrorCode.NOT_READ_ONLY, false)
-                .thenCompose(synced -> async.children(path, null))
-                .whenComplete((children, failure) -> {
-                    if (asked != generation) {
-                        return;
-                    }
-                    if (children == null) {
-                        recoverFrom(failure);
-                    } else {
-                        onListed(children.names());
-                    }
-                });
+        var unused = sync().thenCompose(synced -> async.children(path, null)).whenComplete((children, failure) -> {
+            if (asked != generation) {
+                return;
+            }
+            if (children == null) {
+                recoverFrom(failure);
+            } else {
+                onListed(children.names());
+            }
+        });
+    }
+
+    /** A server without a quorum refuses the sync. Its state is better than none, but may be older than the last listing. */
+    private CompletableFuture<Boolean> sync() {
+        CompletableFuture<Boolean> synced = async.sync(path).thenApply(done -> true);
+        return wasListed ? synced : Failures.ifRefused(synced, ErrorCode.NOT_READ_ONLY, false);
     }
 
     private void onListed(List<String> listed) {
         work.succeeded();
         names.clear();
         names.addAll(listed);
+        wasListed = true;
         current = true;
         int scheduled = generation;
         audit = Timers.schedule(client.runtime(), AUDIT_INTERVAL, executor, () -> {
