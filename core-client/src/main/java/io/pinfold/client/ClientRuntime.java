@@ -35,6 +35,14 @@ public interface ClientRuntime {
     Executor callbackExecutor();
 
     /**
+     * {@return the executor for work that is expected to block, such as a queue's handlers} It starts each task at once, so the
+     * recipe must limit their number. If the application has {@linkplain ClientBuilder#callbacks set an executor}, this is that one.
+     */
+    default Executor workerExecutor() {
+        return callbackExecutor();
+    }
+
+    /**
      * {@return random bits as a lower-case UUID, for unique names; of version 8, while other clients use version 4, so
      * that the name of a znode shows which kind of client created it}
      */

@@ -75,6 +75,11 @@ record DefaultClientRuntime(
     }
 
     @Override
+    public Executor workerExecutor() {
+        return environment.workers();
+    }
+
+    @Override
     public String processName() {
         return environment.processName();
     }

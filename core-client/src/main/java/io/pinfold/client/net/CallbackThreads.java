@@ -26,7 +26,7 @@ final class CallbackThreads implements Executor {
     private static final int MOST = 256;
     private static final int PATIENCE_MILLIS = 10;
     /** Short, because idle threads keep the class loader of an application that has closed its clients. */
-    private static final int IDLE_SECONDS = 1;
+    static final int IDLE_SECONDS = 1;
 
     private final int ready;
     private final int most;

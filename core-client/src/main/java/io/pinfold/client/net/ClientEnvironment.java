@@ -36,6 +36,11 @@ public interface ClientEnvironment {
     /** {@return the executor for users' code, which may block} */
     Executor callbacks();
 
+    /** {@return the executor for users' code that is expected to block} */
+    default Executor workers() {
+        return callbacks();
+    }
+
     /** Runs callbacks for which no thread could be started; to be called now and then. */
     default void runWaitingCallbacks() {}
 

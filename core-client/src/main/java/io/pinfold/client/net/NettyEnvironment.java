@@ -52,6 +52,7 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
 
     private final EventLoop loop;
     private final Executor callbacks;
+    private final Executor workers;
     private final @Nullable TlsConfig tlsConfig;
     /** Confined to the callback threads; used by one of them at a time, because connections are opened one at a time. */
     private volatile @Nullable ReloadingSslContext tls;
@@ -78,6 +79,7 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
         this.tlsConfig = tls;
         this.loop = SharedThreads.ofThisJvm().acquire().next();
         this.callbacks = callbacks == null ? sharedCallbacks() : callbacks;
+        this.workers = callbacks == null ? SharedThreads.ofThisJvm().workerThreads() : callbacks;
     }
 
     /** The default generator reads {@code /dev/urandom} for its numbers, which would block the callers of asynchronous methods. */
@@ -241,6 +243,11 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
     @Override
     public Executor callbacks() {
         return callbacks;
+    }
+
+    @Override
+    public Executor workers() {
+        return workers;
     }
 
     @Override

@@ -2,19 +2,29 @@ package io.pinfold.client.net;
 
 import io.netty.channel.EventLoopGroup;
 import io.pinfold.netty.EventLoops;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The threads that all clients of a JVM share: one loop, started for the first client and stopped with the last one, and
- * threads for callbacks. All are daemons. Thread-safe by a lock.
+ * threads for callbacks and workers. All are daemons. Thread-safe by a lock.
  */
 final class SharedThreads {
     private static final SharedThreads OF_THIS_JVM = new SharedThreads();
 
     private final ReentrantLock lock = new ReentrantLock();
     private final CallbackThreads callbacks = new CallbackThreads();
+    private final Executor workers = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            CallbackThreads.IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            new DaemonThreads("pinfold-client-worker"));
 
     /** Guarded by the lock. */
     private @Nullable EventLoopGroup loop;
@@ -68,6 +78,17 @@ final class SharedThreads {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** {@return the executor with a thread for each task} If the process cannot start one, the task waits for a callback thread. */
+    Executor workerThreads() {
+        return task -> {
+            try {
+                workers.execute(task);
+            } catch (OutOfMemoryError noMoreThreads) {
+                callbacks.execute(task);
+            }
+        };
     }
 
     /** {@return the executor for tasks that may block} */
