@@ -185,6 +185,28 @@ public final class Waiting {
     }
 
     /**
+     * Like {@link #forChange(Supplier, String)}, for a change that is repeated through outages.
+     *
+     * @param change makes the change; its future is cancelled if the timeout passes or the thread is interrupted
+     * @param path the znode, for the message
+     * @param timeout the maximum time to wait
+     * @param <T> the type of the answer
+     * @return the answer
+     * @throws OutcomeUnknownException also after the timeout
+     */
+    public static <T> T forChange(Supplier<CompletableFuture<T>> change, String path, Duration timeout) {
+        long timeoutNanos = Blocking.toNanos(timeout); // before anything is sent
+        CompletableFuture<T> answer = Blocking.begin(path, change);
+        String when = isDoneWithin(answer, timeoutNanos) ? "an interrupt" : timeout.toMillis() + " ms";
+        if (answer.cancel(false)) {
+            throw new OutcomeUnknownException(
+                    path,
+                    "Stopped waiting for the change of " + path + " after " + when + ": it may or may not take effect");
+        }
+        return forChange(answer, path);
+    }
+
+    /**
      * Waits for the answer to a change under way.
      *
      * @param change the change under way

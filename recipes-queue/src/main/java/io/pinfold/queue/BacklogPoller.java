@@ -1,9 +1,5 @@
 package io.pinfold.queue;
 
-import io.pinfold.Stat;
-import io.pinfold.client.ClientRuntime;
-import io.pinfold.client.Session;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -13,178 +9,161 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the {@link QueueWatcher} while several consumers work quickly through a backlog. Watches would tell every consumer about
- * every claim, and all consumers would race for the first item.
+ * every claim.
  *
  * <p>Instead, a consumer lists one bucket near the head of the queue, and claims a run of consecutive items from a random position in
- * it. The range of that position doubles after a lost race and shrinks after a complete run. Twice a second, the consumer also looks
- * for new items and checks its own claims. It returns to the watches when the backlog or the other consumers' traffic is gone, and
- * after any failure. Only the watcher can therefore report that the queue is empty.
+ * it. The range of that position doubles after a lost race and shrinks after a complete run. Some runs begin at the head, so that no
+ * item is passed over for long. Twice a second, the consumer also looks for new items and checks its own claims.
  *
  * <p>In between, {@link ClaimableItems} is out of date. That is safe, because the server rejects the claim of an item that is claimed or
  * deleted, and because new items are always learned in the order of their arrival, which the order within a key depends on.
  *
- * <p>Confined to the queue's executor.
+ * <p>A poller ends when its reader is cancelled. Confined to the queue's executor.
  */
-final class BacklogPoller {
-    static final Duration INTERVAL = Duration.ofMillis(500);
-    /** Polling begins after this many claims of other consumers within an interval, and ends below a quarter of that. */
-    private static final int MIN_FOREIGN_CLAIMS = 128;
+final class BacklogPoller implements ItemChooser {
+    interface Listener {
+        /** There is a new run. */
+        void changed();
 
-    private static final int MIN_BACKLOG = 256;
-    /** If priorities scatter the head of the queue over more buckets, listings cost more than events. */
-    private static final int MAX_HEAD_BUCKETS = 8;
+        /** The consumer must check its own claims. */
+        void deletionsMissed();
+
+        /** The backlog or the traffic is gone. */
+        void resync();
+    }
 
     private static final int RUN_LENGTH = 32;
     private static final int MAX_SPREAD = 4096;
+    /** For all consumers together. */
+    private static final double HEAD_RUNS_PER_POLL = 3;
 
-    private final QueueContext context;
+    private final SourceEnvironment environment;
     private final ClaimableItems claimable;
-    private final HeldClaims heldClaims;
-    private final QueueWatcher watcher;
-    private final Runnable onRefreshed;
+    private final QueueReader reader;
+    private final PollingPolicy policy;
+    private final Listener listener;
     private final Deque<Item> run = new ArrayDeque<>();
 
-    /** The session in which polling began; null while the watcher is in use. Any thread reads it. */
-    private volatile @Nullable Session session;
-
-    private ClientRuntime.Cancellable timer = () -> {};
-    private int pendingRefreshes;
+    private boolean isListing;
     /** A run begins among this many items at the head of the queue. */
-    private int spread = MIN_BACKLOG;
+    private int spread = PollingPolicy.MIN_BACKLOG;
+    /** What all consumers claim in two intervals. A larger spread would avoid more races, but delay some items for longer. */
+    private int spreadLimit = MAX_SPREAD;
 
-    private int nextBucket;
-    private long intervalStartNanos;
-    private int foreignClaims;
+    /** How many runs this consumer should begin at the head. It earns them in proportion to its share of the claims. */
+    private double headRuns;
+
     private int ownClaims;
     /** The child version of the claims' directory at the last poll, which counts each claim twice; null before the first poll. */
     private @Nullable Integer claimsVersion;
 
     BacklogPoller(
-            QueueContext context,
+            SourceEnvironment environment,
             ClaimableItems claimable,
-            HeldClaims heldClaims,
-            QueueWatcher watcher,
-            Runnable onRefreshed) {
-        this.context = context;
+            QueueReader reader,
+            PollingPolicy policy,
+            Listener listener) {
+        this.environment = environment;
         this.claimable = claimable;
-        this.heldClaims = heldClaims;
-        this.watcher = watcher;
-        this.onRefreshed = onRefreshed;
-        this.intervalStartNanos = context.now();
+        this.reader = reader;
+        this.policy = policy;
+        this.listener = listener;
     }
 
-    boolean isActive() {
-        return session != null;
-    }
-
-    /** The watcher has seen a claim of another client. */
-    void onForeignClaim() {
-        if (context.now() - intervalStartNanos > INTERVAL.toNanos()) {
-            intervalStartNanos = context.now();
-            foreignClaims = 0;
-        }
-        boolean hasBuckets = !context.layout().isFlat(); // otherwise each listing would contain the whole queue
-        if (++foreignClaims == MIN_FOREIGN_CLAIMS && hasBuckets && watcher.isCurrent() && hasBacklog(2)) {
-            session = context.client().session();
-            claimsVersion = null;
-            nextBucket = claimable.head(1).get(0).bucket();
-            watcher.suspend();
-            poll();
-        }
-    }
-
-    /** {@return the next item to claim, which is busy from now on; empty until the next refresh has ended} */
-    Optional<Item> next() {
+    @Override
+    public Optional<Item> next(boolean mayStandBy) {
         while (!run.isEmpty()) {
             Item item = run.remove();
-            if (claimable.begin(item)) {
-                ownClaims++;
+            if (claimable.isFree(item)) {
                 return Optional.of(item);
             }
         }
-        moveOn(spread - spread / 8);
+        nextRun(spread - spread / 8);
         return Optional.empty();
     }
 
-    /** Another consumer works on the same items. */
-    void onLostRace() {
-        moveOn(2 * spread);
+    @Override
+    public void won(Item item) {
+        ownClaims++;
     }
 
-    void close() {
-        session = null;
-        timer.cancel();
+    @Override
+    public void lost(Item item, long rival) {
+        nextRun(2 * spread);
     }
 
-    private void moveOn(int nextSpread) {
-        if (pendingRefreshes == 0) {
-            spread = Math.max(2 * RUN_LENGTH, Math.min(MAX_SPREAD, nextSpread));
-            refresh(CompletableFuture.completedFuture(null));
-        }
-    }
-
-    private void poll() {
-        timer = context.later(INTERVAL, this::poll);
-        heldClaims.checkAll();
+    /** The interval begins after the replies, so that a distant consumer has time for other requests. */
+    void poll() {
+        listener.deletionsMissed();
         int lastKnown = claimable.lastBucket();
-        CompletableFuture<?> newItems = new Buckets(context).numbers().thenCompose(all -> {
-            claimable.bucketsListed(all);
-            return watcher.listItems(
-                    all.stream().filter(bucket -> bucket >= lastKnown).toList());
-        });
-        CompletableFuture<?> traffic = context.async()
-                .exists(context.layout().claims(), null)
-                .thenAccept(stat -> checkTraffic(stat.map(Stat::cversion).orElse(0)));
-        refresh(CompletableFuture.allOf(newItems, traffic));
+        CompletableFuture<Void> newItems = reader.listBuckets().thenCompose(all -> listInOrder(all, lastKnown));
+        CompletableFuture<Integer> version =
+                reader.await(environment.childVersion(environment.layout().claims()));
+        var unused = newItems.thenAcceptBoth(version, (listed, current) -> polled(current));
     }
 
-    private void checkTraffic(int version) {
-        if (claimsVersion != null && (version - claimsVersion) / 2 - ownClaims < MIN_FOREIGN_CLAIMS / 4) {
-            stop();
+    private CompletableFuture<Void> listInOrder(List<Integer> buckets, int first) {
+        CompletableFuture<Void> listed = CompletableFuture.completedFuture(null);
+        for (int bucket : buckets) {
+            if (bucket >= first) {
+                listed = listed.thenCompose(done -> reader.listItems(bucket));
+            }
+        }
+        return listed;
+    }
+
+    private void polled(int version) {
+        if (claimsVersion != null) {
+            int allClaims = (version - claimsVersion) / 2;
+            if (!policy.hasTraffic(allClaims - ownClaims)) {
+                listener.resync();
+                return;
+            }
+            headRuns += HEAD_RUNS_PER_POLL * ownClaims / allClaims;
+            spreadLimit = Math.min(MAX_SPREAD, 2 * allClaims);
         }
         claimsVersion = version;
         ownClaims = 0;
+        reader.later(PollingPolicy.INTERVAL, this::poll);
+        nextRun(spread); // a new item may be more urgent
     }
 
-    /** Lists the claims and one bucket, and chooses the next run when these and the other reads have ended. */
-    private void refresh(CompletableFuture<?> otherReads) {
-        run.clear();
-        pendingRefreshes++;
-        int bucket = nextBucket;
-        var unused = CompletableFuture.allOf(otherReads, watcher.listMarkers(), watcher.listItems(List.of(bucket)))
-                .whenComplete((done, failure) -> {
-                    pendingRefreshes--;
-                    if (failure != null || session != context.client().session() || !hasBacklog(1)) {
-                        stop();
-                    } else if (pendingRefreshes == 0) {
-                        chooseRun(bucket);
-                        onRefreshed.run();
-                    }
-                });
-    }
-
-    /** Chooses a run in the bucket that was just listed, and the bucket for the next one. */
-    private void chooseRun(int bucket) {
-        List<Item> head = claimable.head(spread);
-        int priority = head.get(0).priority();
-        head.removeIf(item -> item.priority() != priority);
-        nextBucket = head.get(context.random(head.size())).bucket();
-        head.removeIf(item -> item.bucket() != bucket);
-        int start = head.isEmpty() ? 0 : context.random(head.size()) / RUN_LENGTH * RUN_LENGTH;
-        claimable.from(start, bucket, head).limit(RUN_LENGTH).forEach(run::add);
-    }
-
-    /** @param margin is larger for the start of polling than for its end, so that the two do not alternate */
-    private boolean hasBacklog(int margin) {
-        List<Item> first = claimable.head(margin * MIN_BACKLOG);
-        long buckets = first.stream().mapToInt(Item::bucket).distinct().count();
-        return first.size() == margin * MIN_BACKLOG && margin * buckets <= MAX_HEAD_BUCKETS;
-    }
-
-    private void stop() {
-        if (isActive()) {
-            close();
-            watcher.resume();
+    /** Lists the claims and one bucket, and then chooses a run in that bucket. */
+    private void nextRun(int nextSpread) {
+        if (isListing) {
+            return;
         }
+        if (!policy.hasBacklog()) {
+            listener.resync();
+            return;
+        }
+        isListing = true;
+        run.clear();
+        spread = Math.max(2 * RUN_LENGTH, Math.min(spreadLimit, nextSpread));
+        List<Item> head = head();
+        boolean isAtHead = headRuns >= 1;
+        headRuns -= isAtHead ? 1 : 0;
+        int bucket = head.get(isAtHead ? 0 : position(head)).bucket();
+        var unused = reader.listMarkers().runAfterBoth(reader.listItems(bucket), () -> {
+            isListing = false;
+            List<Item> candidates =
+                    head().stream().filter(item -> item.bucket() == bucket).toList();
+            int start = isAtHead ? 0 : position(candidates);
+            run.addAll(candidates.subList(start, Math.min(candidates.size(), start + RUN_LENGTH)));
+            listener.changed();
+        });
+    }
+
+    /** Runs are aligned, so the last item of the oldest bucket is as likely to be chosen as a complete run. */
+    private int position(List<Item> items) {
+        return items.isEmpty() ? 0 : environment.random(items.size()) / RUN_LENGTH * RUN_LENGTH;
+    }
+
+    /** {@return the items within the spread that have the highest priority} */
+    private List<Item> head() {
+        List<Item> head = claimable.head(spread);
+        return head.stream()
+                .takeWhile(item -> item.priority() == head.get(0).priority())
+                .toList();
     }
 }

@@ -28,6 +28,11 @@ final class BatchTake<T> {
 
     /** {@return the first item within the timeout, and the others that are available then} */
     List<Delivery<T>> within(Duration timeout) throws InterruptedException {
+        return claim(timeout).stream().map(ClaimDelivery::received).toList();
+    }
+
+    /** Like {@link #within}, but the items do not count as delivered yet. */
+    List<ClaimDelivery<T>> claim(Duration timeout) throws InterruptedException {
         dispatcher.begin(Kind.BOUNDED_CALLER).await(timeout).ifPresent(taken::add);
         int wanted = taken.size();
         while (taken.size() == wanted && wanted > 0 && wanted < most && dispatcher.isConnected()) {
@@ -35,7 +40,7 @@ final class BatchTake<T> {
             wanted += width;
             takeAvailable(width);
         }
-        return taken.stream().map(ClaimDelivery::received).toList();
+        return taken;
     }
 
     private void takeAvailable(int width) throws InterruptedException {

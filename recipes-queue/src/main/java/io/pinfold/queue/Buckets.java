@@ -8,7 +8,6 @@ import io.pinfold.internal.Futures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -80,12 +79,7 @@ record Buckets(QueueContext context) {
         }
         return context.async()
                 .children(context.layout().items(), null)
-                .thenApply(children -> children.names().stream()
-                        .map(OwnLayout::bucketNumber)
-                        .filter(OptionalInt::isPresent)
-                        .map(OptionalInt::getAsInt)
-                        .sorted()
-                        .toList());
+                .thenApply(children -> OwnLayout.bucketNumbers(children.names()));
     }
 
     /** {@return the number of items; the buckets are read one after the other} */

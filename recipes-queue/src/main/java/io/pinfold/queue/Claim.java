@@ -12,6 +12,7 @@ import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.NodeLease;
 import io.pinfold.framework.SharedFuture;
+import io.pinfold.queue.ClaimLifecycle.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,19 +29,37 @@ import org.jspecify.annotations.Nullable;
  * claim can have, and a znode below the item with a unique name. Every transaction that removes the item first deletes
  * the latter.
  *
- * <p>The lease decides whether the claim holds. When it has ended, {@link ClaimRemoval} makes the item free.
+ * <p>The lease decides whether the claim holds. When it has ended, {@link ClaimRemoval} makes the item free. {@link
+ * ClaimLifecycle} decides which of these steps comes when.
  *
  * <p>Confined to the queue's executor, except for the lease and the methods that end the claim, which any thread may
  * call.
  */
 final class Claim {
+    interface Listener {
+        /** {@link Claim#isAcknowledging} or {@link Claim#isReturning} has changed. */
+        void claimChanged(Claim claim);
+
+        /** The item is about to be released, and this consumer should prefer other items for a time. */
+        void postponed(Item item, Duration time);
+
+        /** The znodes of the claim are deleted, or their session has ended. */
+        void claimEnded(Claim claim, boolean isItemRemoved);
+    }
+
     /** Whether users' code got the item. */
     private enum Reception {
         /** The item waits for its recipient. */
         WAITING,
+        /** The item waits for the thread of a handler or a subscriber. */
+        QUEUED,
         RECEIVED,
         /** The item has waited too long, or there is no recipient any more, so the claim is no delivery. */
-        RETURNED
+        RETURNED;
+
+        boolean isOpen() {
+            return this == WAITING || this == QUEUED;
+        }
     }
 
     /** The index of the item among the operations of {@link #removal}. */
@@ -50,7 +70,10 @@ final class Claim {
     private final ClaimedItem content;
     private final NodeLease node;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
-    private final CompletableFuture<Duration> postponed = new CompletableFuture<>();
+    private final ClaimLifecycle lifecycle = new ClaimLifecycle(new Steps());
+    private final Listener listener;
+    private final Runnable onCounted;
+    private final String itemPath;
     private final AtomicReference<Reception> reception = new AtomicReference<>(Reception.WAITING);
     /** The delay before the next delivery; written before the lease is closed. */
     private volatile Duration delay = Duration.ZERO;
@@ -58,22 +81,30 @@ final class Claim {
     /** The znodes that a removal of the item did not find, and need not delete. */
     private final Set<String> missing = new HashSet<>();
 
-    /** Whether a transaction that may end the claim is under way. */
-    private boolean settling;
-    /** Whether the lease has ended, so that the item becomes free after the delay. */
-    private boolean released;
-    /** Whether the item is being made free. */
-    private boolean returning;
+    /** Whether the transaction in flight is an acknowledgement, which unlike a move never waits for space. */
+    private boolean acknowledging;
 
     private ClientRuntime.Cancellable limit = () -> {};
 
-    Claim(QueueContext context, ClaimZnodes znodes, ClaimedItem content) {
+    /**
+     * Begins the lease.
+     *
+     * @param onCounted runs, in any thread and at least once, when the item's delivery count no longer has to be corrected
+     */
+    Claim(QueueContext context, ClaimZnodes znodes, ClaimedItem content, Listener listener, Runnable onCounted) {
         this.context = context;
         this.znodes = znodes;
         this.content = content;
+        this.listener = listener;
+        this.onCounted = onCounted;
+        this.itemPath = context.layout().item(content.item());
         this.node = NodeLease.begin(
-                context.client(), znodes.session(), path(), znodes.token(), () -> context.step(this::released), gone);
-        gone.thenRun(() -> context.step(() -> limit.cancel()));
+                context.client(),
+                znodes.session(),
+                path(),
+                znodes.token(),
+                () -> context.step(lifecycle::released),
+                gone);
     }
 
     ClaimedItem content() {
@@ -93,14 +124,14 @@ final class Claim {
         return node.lease();
     }
 
-    /** {@return a future that completes when the znodes of the claim are deleted or their session has ended} */
-    CompletableFuture<Void> gone() {
-        return gone;
+    /** {@return the paths of the claim's own znode, of the item and of the marker} */
+    List<String> requiredZnodes() {
+        return List.of(path(), itemPath, markerPath());
     }
 
     /** {@return the path of the item} */
     String itemPath() {
-        return context.layout().item(content.item());
+        return itemPath;
     }
 
     /** {@return the path of the marker, which another claim may have after this one} */
@@ -112,7 +143,25 @@ final class Claim {
 
     /** {@return whether users' code may have the item, which is a delivery from now on; any thread} */
     boolean receive() {
-        return reception.compareAndSet(Reception.WAITING, Reception.RECEIVED);
+        boolean isReceived = decide(Reception.RECEIVED);
+        if (isReceived) {
+            onCounted.run();
+        }
+        return isReceived;
+    }
+
+    boolean isReceived() {
+        return reception.get() == Reception.RECEIVED;
+    }
+
+    /** The recipient is a handler or a subscriber, which may have to wait for a thread. */
+    void queue() {
+        reception.compareAndSet(Reception.WAITING, Reception.QUEUED);
+    }
+
+    /** {@return whether the reception was still open} */
+    private boolean decide(Reception result) {
+        return reception.getAndUpdate(now -> now.isOpen() ? result : now).isOpen();
     }
 
     /** Sets the time limit for the handling, or for the wait if users' code does not have the item yet. */
@@ -121,7 +170,7 @@ final class Claim {
         if (!gone.isDone()) {
             node.limit(handling);
             limit = context.later(handling, () -> {
-                if (reception.compareAndSet(Reception.WAITING, Reception.RETURNED)) {
+                if (decide(Reception.RETURNED)) {
                     node.lease().close();
                 } else {
                     node.timeUp();
@@ -132,18 +181,12 @@ final class Claim {
 
     // ---- deletions by others ---------------------------------------------------------------------------------------
 
-    /**
-     * Somebody deleted a znode of this claim or the item. Another consumer may have the item now, and what is left of this
-     * claim must not keep others from the next item of the key.
-     */
+    /** One of the {@link #requiredZnodes} was deleted. */
     void damaged() {
-        if (!settling && !gone.isDone()) {
-            node.nodeDeleted();
-            makeFree();
-        }
+        lifecycle.damaged();
     }
 
-    /** The client has reconnected: checks for missed deletions. */
+    /** Checks for deletions whose events were missed. */
     void checkZnodes() {
         for (String znode : znodes.paths()) {
             context.async().exists(znode, null).thenAccept(stat -> {
@@ -164,13 +207,8 @@ final class Claim {
 
     /** Releases the item at once, and lets this consumer prefer other items for a time; any thread. */
     void postpone(Duration time) {
-        postponed.complete(time);
+        context.step(() -> listener.postponed(content.item(), time));
         giveBack(Duration.ZERO);
-    }
-
-    /** {@return a future of the time given to {@link #postpone}; completes before the item is released} */
-    CompletableFuture<Duration> postponed() {
-        return postponed;
     }
 
     /** Releases the item because no user's code received it, so it does not count as a delivery; any thread. */
@@ -181,40 +219,25 @@ final class Claim {
 
     /** Releases the item unless users' code received it, for example because it was lost before; any thread. */
     void returnIfUnseen() {
-        if (reception.compareAndSet(Reception.WAITING, Reception.RETURNED)) {
+        if (decide(Reception.RETURNED)) {
             giveBack(Duration.ZERO);
         }
     }
 
-    /** The lease has ended. */
-    private void released() {
-        released = true;
-        if (settling) {
-            return;
+    /** Releases the item if its handler has not started; any thread. */
+    void returnIfQueued() {
+        if (reception.compareAndSet(Reception.QUEUED, Reception.RETURNED)) {
+            giveBack(Duration.ZERO);
         }
-        if (delay.isZero() || node.lease().state() == LeaseState.LOST) { // a delay after the loss has no effect
-            makeFree();
-        } else {
-            context.later(delay, this::makeFree);
-        }
-    }
-
-    private void makeFree() {
-        if (returning || gone.isDone()) {
-            return;
-        }
-        returning = true;
-        Op uncount = reception.get() == Reception.RECEIVED
-                ? null
-                : context.layout().uncount(content).orElse(null);
-        ClaimRemoval removal = new ClaimRemoval(context, znodes, uncount);
-        boolean isIntact = delay.isZero() && node.lease().state() == LeaseState.RELEASED;
-        (isIntact ? removal.start() : removal.startWithCheck()).thenRun(() -> gone.complete(null));
     }
 
     /** {@return whether the item is about to become free: the deletion of its claim is under way} */
     boolean isReturning() {
-        return returning && !gone.isDone();
+        return lifecycle.state() == ClaimLifecycle.State.RETURNING;
+    }
+
+    boolean isAcknowledging() {
+        return acknowledging;
     }
 
     // ---- settling --------------------------------------------------------------------------------------------------
@@ -224,7 +247,9 @@ final class Claim {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         context.step(() -> {
             if (begin(answer)) {
+                acknowledging = true;
                 remove(effects, answer);
+                listener.claimChanged(this);
             }
         });
         return answer;
@@ -258,40 +283,50 @@ final class Claim {
         return false;
     }
 
-    /** Moves the item to another queue. */
-    CompletableFuture<Void> move(ItemProducer target, Envelope envelope, PutOptions options) {
-        CompletableFuture<Void> answer = new CompletableFuture<>();
+    /**
+     * Moves the item to another queue.
+     *
+     * @param waits whether to wait while that queue is full
+     * @return a future of whether the item was moved; false if the queue is full. Cancelling it withdraws the move
+     */
+    CompletableFuture<Boolean> move(ItemProducer target, Envelope envelope, PutOptions options, boolean waits) {
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
         context.step(() -> {
             if (begin(answer)) {
                 // The names of Curator's znodes are only unique within their directory.
                 String id = context.layout().isFlat()
                         ? context.runtime().newGuid()
                         : content.item().id();
-                send(target, id, envelope, options, answer);
+                send(
+                        target,
+                        () -> new PendingPut(
+                                target.layout(), id, envelope, List.of(), options, removal(), waits, context.now()),
+                        answer);
             }
         });
         return answer;
     }
 
-    private void send(
-            ItemProducer target, String id, Envelope envelope, PutOptions options, CompletableFuture<Void> answer) {
-        List<Op> removal = removal();
-        PendingPut pending =
-                new PendingPut(target.layout(), id, envelope, List.of(), options, removal, true, context.now());
+    private void send(ItemProducer target, Supplier<PendingPut> put, CompletableFuture<Boolean> answer) {
+        PendingPut pending = put.get();
         pending.done.whenComplete((receipt, failure) -> context.step(() -> {
-            if (lacks(removal, failure == null ? null : Failures.causeOf(failure))) {
-                send(target, id, envelope, options, answer);
+            if (failure == null || answer.isCancelled() && failure instanceof CancellationException) {
+                settled(receipt == null ? Result.REFUSED : Result.REMOVED);
+                answer.complete(receipt != null);
+            } else if (lacks(pending.along, Failures.causeOf(failure))) {
+                send(target, put, answer);
             } else {
-                moved(receipt, failure, answer);
+                notMoved(failure, answer);
             }
         }));
         target.submit(pending);
+        answer.whenComplete((isMoved, failure) -> pending.abandon());
         SharedFuture.beforeCallers(node.lease().lost(), why -> pending.abandon()); // the other queue may be full
     }
 
     /** {@return the operations that delete the item; the first one fails if the claim has ended} */
     private List<Op> removal() {
-        List<String> paths = new ArrayList<>(List.of(path(), itemPath(), markerPath()));
+        List<String> paths = new ArrayList<>(requiredZnodes());
         String dedupKey = content.envelope().dedupKey();
         if (dedupKey != null) {
             paths.add(context.layout().dedup(dedupKey));
@@ -302,43 +337,38 @@ final class Claim {
                 .toList();
     }
 
-    private boolean begin(CompletableFuture<Void> answer) {
-        LeaseState state = node.lease().state();
-        boolean standing = !settling && (state == LeaseState.HELD || state == LeaseState.UNCERTAIN);
-        if (standing) {
-            settling = true;
-        } else {
-            if (!settling) {
-                node.lease().close(); // the loss may not be final, but the consumer has finished with the item
-            }
-            answer.completeExceptionally(tooLate());
+    private boolean begin(CompletableFuture<?> answer) {
+        if (!node.lease().isOver() && lifecycle.beginSettling()) {
+            return true;
         }
-        return standing;
+        if (lifecycle.state() == ClaimLifecycle.State.HELD) {
+            node.lease().close(); // the loss may not be final, but the consumer has finished with the item
+        }
+        answer.completeExceptionally(tooLate());
+        return false;
     }
 
     private void acked(Settlement.Outcome outcome, int own, int effects, CompletableFuture<Void> answer) {
         switch (outcome.verdict()) {
-            case COMMITTED -> over(answer);
-            case ITEM_GONE -> itemGone(answer);
-            case TOO_LATE -> lost(tooLate(), answer);
-            case UNKNOWN -> lost(unknown(), answer);
-            case REFUSED -> stands(refusal(outcome.cause(), own, effects), answer);
+            case COMMITTED, ITEM_GONE -> {
+                settled(Result.REMOVED);
+                answer.complete(null);
+            }
+            case TOO_LATE -> fail(Result.LOST, tooLate(), answer);
+            case UNKNOWN -> fail(Result.LOST, unknown(), answer);
+            case REFUSED -> fail(Result.REFUSED, refusal(outcome.cause(), own, effects), answer);
         }
     }
 
-    private void moved(@Nullable Receipt receipt, @Nullable Throwable failure, CompletableFuture<Void> answer) {
-        if (receipt != null) {
-            over(answer);
-            return;
-        }
+    private void notMoved(Throwable failure, CompletableFuture<?> answer) {
         PinfoldException cause = Failures.causeOf(failure);
         if (failure instanceof CancellationException
                 || cause instanceof TransactionFailedException refusal && isOver(refusal)) {
-            lost(tooLate(), answer);
+            fail(Result.LOST, tooLate(), answer);
         } else if (cause instanceof OutcomeUnknownException) {
-            lost(cause, answer);
+            fail(Result.LOST, cause, answer);
         } else {
-            stands(cause, answer);
+            fail(Result.REFUSED, cause, answer);
         }
     }
 
@@ -348,35 +378,16 @@ final class Claim {
                 && (refusal.code() == ErrorCode.NO_NODE || refusal.code() == ErrorCode.NOT_EMPTY);
     }
 
-    private void over(CompletableFuture<Void> answer) {
-        settling = false;
-        gone.complete(null);
-        node.lease().close();
-        answer.complete(null);
-    }
-
-    private void itemGone(CompletableFuture<Void> answer) {
-        settling = false;
-        giveBack(Duration.ZERO);
-        answer.complete(null);
-    }
-
-    private void lost(PinfoldException why, CompletableFuture<Void> answer) {
-        settling = false;
-        node.nodeDeleted();
-        if (released) {
-            released();
+    private void settled(Result result) {
+        acknowledging = false;
+        lifecycle.settled(result);
+        if (result != Result.REMOVED) {
+            listener.claimChanged(this);
         }
-        answer.completeExceptionally(why);
     }
 
-    private void stands(PinfoldException why, CompletableFuture<Void> answer) {
-        settling = false;
-        if (released) {
-            released();
-        } else {
-            checkZnodes(); // deletions during the transaction were not handled
-        }
+    private void fail(Result result, PinfoldException why, CompletableFuture<?> answer) {
+        settled(result);
         answer.completeExceptionally(why);
     }
 
@@ -401,5 +412,48 @@ final class Claim {
                 path(),
                 "The claim " + path() + " was lost before the server answered: the item "
                         + content.item().id() + " was removed, or it is delivered again");
+    }
+
+    /** Carries out the decisions of the lifecycle. */
+    private final class Steps implements ClaimLifecycle.Actions {
+        @Override
+        public void loseLease() {
+            node.nodeDeleted();
+        }
+
+        @Override
+        public void checkZnodes() {
+            Claim.this.checkZnodes();
+        }
+
+        @Override
+        public void awaitDelay() {
+            if (delay.isZero() || node.lease().state() == LeaseState.LOST) { // a delay after the loss has no effect
+                lifecycle.delayOver();
+            } else {
+                onCounted.run();
+                context.later(delay, lifecycle::delayOver);
+            }
+        }
+
+        @Override
+        public void deleteZnodes() {
+            Op uncount = isReceived() ? null : context.layout().uncount(content).orElse(null);
+            ClaimRemoval removal = new ClaimRemoval(context, znodes, uncount);
+            boolean isIntact = delay.isZero() && node.lease().state() == LeaseState.RELEASED;
+            (isIntact ? removal.start() : removal.startWithCheck()).thenRun(lifecycle::returned);
+            listener.claimChanged(Claim.this);
+        }
+
+        @Override
+        public void end(boolean isItemRemoved) {
+            limit.cancel();
+            gone.complete(null);
+            if (isItemRemoved) {
+                node.lease().close();
+            }
+            listener.claimEnded(Claim.this, isItemRemoved);
+            onCounted.run();
+        }
     }
 }

@@ -32,8 +32,8 @@ final class ClaimAttempt {
         /** This consumer has the item. The problem says why its data cannot be decoded; it is null if they can. */
         void claimed(ClaimZnodes znodes, ClaimedItem content, @Nullable String problem);
 
-        /** Another consumer has the item, or the item is deleted. */
-        void claimedByOther(Item item);
+        /** Another consumer has the item, or the item is deleted. The rival is the other session, or 0 if it is not known. */
+        void claimedByOther(Item item, long rival);
 
         /** This consumer does not have the item, and it is unknown whether another one does. */
         void undecided(Item item);
@@ -98,7 +98,7 @@ final class ClaimAttempt {
                 readClaim();
             } else if (cause instanceof TransactionFailedException refusal
                     && isClaimedByOther(refusal, refusal.failedOp() - deletions.size())) {
-                outcome.claimedByOther(item);
+                reads.whenComplete((found, trouble) -> outcome.claimedByOther(item, ownerOfMarker(found)));
             } else if (cause.code() == ErrorCode.QUOTA_EXCEEDED && isQuotaFreed) {
                 outcome.failed(item, cause);
             } else if (cause.code() == ErrorCode.QUOTA_EXCEEDED && deletions.isEmpty()) {
@@ -128,9 +128,15 @@ final class ClaimAttempt {
     /** Also reads the pause: a transaction cannot check that a znode is absent, and this consumer may not have heard of it yet. */
     private CompletableFuture<List<ReadResult>> read() {
         String pause = new DeliverySwitch(context).path();
-        return async.multiRead(Stream.of(claimPath, itemPath, pause)
+        return async.multiRead(Stream.of(claimPath, itemPath, pause, marker)
                 .<ReadOp>map(ReadOp.GetData::new)
                 .toList());
+    }
+
+    private static long ownerOfMarker(@Nullable List<ReadResult> found) {
+        return found != null && found.get(3) instanceof ReadResult.Data node
+                ? node.stat().ephemeralOwner()
+                : 0;
     }
 
     /** Finds out whether the claim exists. */
@@ -186,7 +192,7 @@ final class ClaimAttempt {
 
     private void giveUp(Stat own) {
         ClaimZnodes znodes = new ClaimZnodes(context.client().session(), claimPath, marker, own.czxid());
-        remove(znodes, null, () -> outcome.claimedByOther(item));
+        remove(znodes, null, () -> outcome.claimedByOther(item, 0));
     }
 
     private void remove(ClaimZnodes znodes, @Nullable Op uncount, Runnable then) {
@@ -198,7 +204,7 @@ final class ClaimAttempt {
         if (Failures.mayPass(cause)) {
             context.later(backoff.next(), this::readClaim);
         } else if (cause.code() == ErrorCode.NO_NODE) {
-            outcome.claimedByOther(item);
+            outcome.claimedByOther(item, 0);
         } else {
             Withdrawal withdrawal = outcome instanceof Withdrawal begun ? begun : new Withdrawal();
             outcome.failed(item, cause);
@@ -231,7 +237,7 @@ final class ClaimAttempt {
         }
 
         @Override
-        public void claimedByOther(Item nothing) {
+        public void claimedByOther(Item nothing, long rival) {
             context.step(this::end);
         }
 

@@ -22,6 +22,9 @@ final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
     /** How long the handling may take; null for no limit. */
     private final @Nullable Duration handling;
 
+    private final boolean isLast;
+    private volatile CompletableFuture<Void> settlement = CompletableFuture.completedFuture(null);
+
     ClaimDelivery(DeadLetterQueue<T> deadLetters, QueueContext context, Claim claim, QueueOptions<T> options) {
         super(claim.lease());
         this.deadLetters = deadLetters;
@@ -30,6 +33,7 @@ final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
         this.item = UserCode.call(
                 () -> options.codec().decode(claim.content().envelope().payload()));
         this.handling = options.handlingTimeout();
+        this.isLast = !options.allowsDelivery(claim.content().deliveries() + 1);
     }
 
     /** {@return why the codec cannot decode the item; empty if it can} */
@@ -57,6 +61,34 @@ final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
             context.step(() -> claim.limit(handling));
         }
         return isReceived;
+    }
+
+    /** {@return a future that completes when the last asynchronous acknowledgement, rejection or move has ended} */
+    CompletableFuture<Void> settlement() {
+        return settlement;
+    }
+
+    Claim claim() {
+        return claim;
+    }
+
+    boolean isReceived() {
+        return claim.isReceived();
+    }
+
+    /**
+     * Ends a delivery whose handler has thrown an exception. After its last delivery, the item becomes a dead letter at
+     * once, because only this process knows the exception.
+     *
+     * @param delay the time until the next delivery, if there is one
+     * @return a future that completes when the client is no longer needed
+     */
+    CompletableFuture<Void> failed(Throwable exception, Duration delay) {
+        if (isLast && !isOver()) {
+            return forCaller(deadLetters.moveExhausted(claim, exception));
+        }
+        nack(delay);
+        return CompletableFuture.completedFuture(null);
     }
 
     /** {@return this delivery, for a caller that receives it now} It does not count if it is lost already. */
@@ -140,12 +172,17 @@ final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
 
     @Override
     public void moveTo(WorkQueue<T> other) {
-        Waiting.forChange(() -> other.take(claim), path());
+        Waiting.forChange(() -> other.take(claim, true), path());
+    }
+
+    @Override
+    public void moveTo(WorkQueue<T> other, Duration timeout) {
+        Waiting.forChange(() -> other.take(claim, true), path(), timeout);
     }
 
     @Override
     public CompletableFuture<Void> moveAsync(WorkQueue<T> other) {
-        return forCaller(other.take(claim));
+        return forCaller(other.take(claim, true));
     }
 
     @Override
@@ -154,7 +191,8 @@ final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
         context.step(() -> claim.limit(handling));
     }
 
-    private CompletableFuture<Void> forCaller(CompletableFuture<Void> end) {
+    private CompletableFuture<Void> forCaller(CompletableFuture<?> end) {
+        settlement = CompletableFuture.allOf(end);
         CompletableFuture<Void> result = new CompletableFuture<>();
         end.whenComplete((nothing, failure) -> context.tell(() -> Futures.complete(result, null, failure)));
         return result;

@@ -2,7 +2,6 @@ package io.pinfold.queue;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -14,7 +13,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
 
 /**
  * A consumer's copy of the queue's state: which items exist and which of them are free, in the order of delivery.
@@ -24,17 +22,10 @@ import java.util.stream.Stream;
  *
  * <p>An item is free if it is due, unclaimed, not being claimed by this process, and the first one of its key, if it
  * has one. A paused queue has no free items.
- *
- * <p>Items without a key and a delay do not affect other items. A bucket that has only such items of one priority is therefore parsed
- * only when it is needed, so a consumer spends almost nothing on the items that others take.
  */
 final class ClaimableItems {
-    /** The listing of an unparsed bucket. Its placeholder stands for all its items in {@link #free}. */
-    private record Unparsed(Item placeholder, List<String> names) {}
-
     private final BiFunction<Integer, String, Optional<Item>> parser;
     private final TreeMap<Integer, Map<String, Item>> buckets = new TreeMap<>();
-    private final Map<Integer, Unparsed> unparsed = new HashMap<>();
     private final Map<String, Item> byId = new HashMap<>();
     private final Map<String, TreeSet<Item>> byKey = new HashMap<>();
     private final Set<String> markers = new HashSet<>();
@@ -51,22 +42,15 @@ final class ClaimableItems {
     // ---- what the server says --------------------------------------------------------------------------------------
 
     void bucketAdded(int bucket) {
-        buckets.computeIfAbsent(bucket, number -> new HashMap<>());
+        itemsOf(bucket);
     }
 
-    /** {@return the items of a bucket by name; the bucket is known and parsed from now on} */
+    /** {@return the items of a bucket by name; the bucket is known from now on} */
     private Map<String, Item> itemsOf(int bucket) {
-        takeUnparsed(bucket).forEach(name -> itemAdded(bucket, name));
         return buckets.computeIfAbsent(bucket, number -> new HashMap<>());
     }
 
-    private List<String> takeUnparsed(int bucket) {
-        Unparsed listing = unparsed.remove(bucket);
-        return listing != null && free.remove(listing.placeholder()) ? listing.names() : List.of();
-    }
-
     void bucketRemoved(int bucket) {
-        takeUnparsed(bucket);
         Map<String, Item> items = buckets.remove(bucket);
         if (items != null) {
             items.values().forEach(this::forget);
@@ -102,27 +86,29 @@ final class ClaimableItems {
 
     /** All items of a bucket were listed. */
     void itemsListed(int bucket, List<String> names) {
-        takeUnparsed(bucket);
-        Optional<Item> placeholder = placeholder(bucket, names);
-        List<String> toParse = placeholder.isPresent() ? List.of() : names;
-        Set<String> gone = new HashSet<>(itemsOf(bucket).keySet());
-        toParse.forEach(gone::remove);
-        gone.forEach(name -> itemRemoved(bucket, name));
-        toParse.forEach(name -> itemAdded(bucket, name));
-        placeholder.filter(free::add).ifPresent(item -> unparsed.put(bucket, new Unparsed(item, names)));
+        Map<String, Item> known = itemsOf(bucket);
+        Map<String, Item> listed = new HashMap<>(2 * names.size());
+        List<String> added = new ArrayList<>();
+        for (String name : names) {
+            Item item = known.remove(name);
+            if (item == null) {
+                added.add(name);
+            } else {
+                listed.put(item.name(), item);
+            }
+        }
+        buckets.put(bucket, listed);
+        known.values().forEach(this::forget);
+        added.forEach(name -> itemAdded(bucket, name));
     }
 
-    /** {@return the placeholder for a listing that need not be parsed} It must stand for at least one free item. */
-    private Optional<Item> placeholder(int bucket, List<String> names) {
-        return names.size() > markers.size() + busy.size()
-                ? parser.apply(bucket, names.get(0)).flatMap(sample -> sample.placeholderFor(names))
-                : Optional.empty();
-    }
-
-    void markerAdded(String marker) {
+    /** {@return whether the marker has taken an item that was free} */
+    boolean markerAdded(String marker) {
+        int freeBefore = free.size();
         if (markers.add(marker)) {
             reconsiderMarked(marker);
         }
+        return free.size() < freeBefore;
     }
 
     void markerRemoved(String marker) {
@@ -150,18 +136,8 @@ final class ClaimableItems {
 
     // ---- what this process does ------------------------------------------------------------------------------------
 
-    /** {@return a free item, after skipping this many if there are more} It is busy from now on. */
-    Optional<Item> begin(int passOver) {
-        return first(passOver + 1).stream().reduce((earlier, later) -> later).filter(this::begin);
-    }
-
-    /** {@return whether the item was free} If so, it is busy from now on. */
-    boolean begin(Item item) {
-        return (free.remove(item) || unparsed.containsKey(item.bucket()) && isFree(item)) && busy.add(item);
-    }
-
     /** {@return whether the item was not busy before} It is busy until {@link #end}. */
-    boolean skip(Item item) {
+    boolean begin(Item item) {
         free.remove(item);
         return busy.add(item);
     }
@@ -175,43 +151,53 @@ final class ClaimableItems {
 
     // ---- what it shows ---------------------------------------------------------------------------------------------
 
-    boolean hasFree() {
-        return !first(1).isEmpty();
+    int freeCount() {
+        return isPaused() ? 0 : free.size();
+    }
+
+    int markerCount() {
+        return markers.size();
+    }
+
+    /** {@return the number of workers that the queue can keep busy: its claims and its free items} */
+    int load() {
+        return markerCount() + freeCount();
+    }
+
+    boolean isFree(Item item) {
+        return !isPaused() && free.contains(item);
+    }
+
+    /** {@return the free item that is first in the order of delivery} */
+    Optional<Item> first() {
+        return freeCount() == 0 ? Optional.empty() : Optional.of(free.first());
+    }
+
+    /** {@return the free item that is last in the order of delivery; there must be one} */
+    Item lastFree() {
+        return free.last();
     }
 
     /** {@return the first free items, in the order of delivery} */
-    private List<Item> first(int limit) {
-        List<Item> first = head(limit);
-        for (Item item : first) {
-            if (unparsed.containsKey(item.bucket())) {
-                itemsOf(item.bucket());
-                return first(limit);
-            }
-        }
-        return first;
-    }
-
-    /** {@return the first free items, without parsing any: a placeholder is repeated for each item of its bucket} */
     List<Item> head(int limit) {
-        List<Item> head = new ArrayList<>();
-        Iterator<Item> all = markers.contains(DeliverySwitch.PAUSED) ? Collections.emptyIterator() : free.iterator();
-        while (all.hasNext() && head.size() < limit) {
-            Item item = all.next();
-            Unparsed listing = unparsed.get(item.bucket());
-            int count = listing == null ? 1 : listing.names().size();
-            head.addAll(Collections.nCopies(Math.min(count, limit - head.size()), item));
+        int size = Math.min(limit, freeCount());
+        List<Item> head = new ArrayList<>(size);
+        for (Iterator<Item> all = free.iterator(); head.size() < size; ) {
+            head.add(all.next());
         }
         return head;
     }
 
-    /** {@return the free items from a position on, given those of the {@link #head} that are in one bucket} */
-    Stream<Item> from(int position, int bucket, List<Item> ofBucket) {
-        Unparsed listing = unparsed.get(bucket);
-        return listing == null || ofBucket.isEmpty()
-                ? ofBucket.stream().skip(position)
-                : listing.names().stream()
-                        .skip(position)
-                        .flatMap(name -> parser.apply(bucket, name).filter(this::isFree).stream());
+    /** {@return the earliest item that has the key of this one; empty if it has no key} */
+    Optional<Item> firstOfKey(Item item) {
+        return Optional.ofNullable(byKey.get(item.keyToken())).map(TreeSet::first);
+    }
+
+    /** {@return the item after this one in its key, if it is due and this process is not claiming it yet} */
+    Optional<Item> successor(Item item) {
+        return Optional.ofNullable(byKey.get(item.keyToken()))
+                .map(ofKey -> ofKey.higher(item))
+                .filter(next -> next.due() <= now && !busy.contains(next));
     }
 
     /** {@return whether the item is known to be deleted or claimed} */
@@ -233,8 +219,7 @@ final class ClaimableItems {
     /** {@return the closed buckets that are empty} */
     List<Integer> usedUp() {
         return buckets.headMap(lastBucket()).keySet().stream()
-                .filter(number ->
-                        !unparsed.containsKey(number) && itemsOf(number).isEmpty())
+                .filter(number -> itemsOf(number).isEmpty())
                 .toList();
     }
 
@@ -281,14 +266,18 @@ final class ClaimableItems {
     }
 
     private void reconsider(Item item) {
-        if (isFree(item)) {
+        if (isClaimable(item)) {
             free.add(item);
         } else {
             free.remove(item);
         }
     }
 
-    private boolean isFree(Item item) {
+    private boolean isPaused() {
+        return markers.contains(DeliverySwitch.PAUSED);
+    }
+
+    private boolean isClaimable(Item item) {
         return item.due() <= now && !busy.contains(item) && !markers.contains(item.marker()) && isFirstOfKey(item);
     }
 

@@ -1,6 +1,5 @@
 package io.pinfold.queue;
 
-import io.pinfold.ClientClosedException;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.UserCode;
@@ -27,7 +26,8 @@ public final class Consumption implements AutoCloseable {
     private static final MistakeLog LOG = new MistakeLog(Consumption.class);
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
-    private final WorkQueue<?> source;
+    private final ClaimDispatcher<?> source;
+    private final String path;
     private final int workers;
     /** Starts one worker of a group. */
     private final Consumer<WorkerGroup> starter;
@@ -43,8 +43,9 @@ public final class Consumption implements AutoCloseable {
     private volatile @Nullable PinfoldException failure;
 
     private <T> Consumption(
-            WorkQueue<T> queue, int workers, QueueOptions<T> options, Executor handlers, Handler<T> handler) {
+            ClaimDispatcher<T> queue, int workers, QueueOptions<T> options, Executor handlers, Handler<T> handler) {
         this.source = queue;
+        this.path = options.layout().root();
         this.workers = workers;
         this.starter = group -> new Worker<>(group, queue, handler).next();
         this.runtime = options.client().runtime();
@@ -55,7 +56,7 @@ public final class Consumption implements AutoCloseable {
     }
 
     static <T> Consumption start(
-            WorkQueue<T> queue, int workers, QueueOptions<T> options, Executor handlers, Handler<T> handler) {
+            ClaimDispatcher<T> queue, int workers, QueueOptions<T> options, Executor handlers, Handler<T> handler) {
         if (workers < 1) {
             throw new IllegalArgumentException("A consumption needs at least 1 worker, not " + workers);
         }
@@ -76,7 +77,7 @@ public final class Consumption implements AutoCloseable {
      * empty} After a refusal the workers try again until it passes.
      */
     public Optional<PinfoldException> failure() {
-        return Optional.ofNullable(failure).or(source.dispatcher()::refusal);
+        return Optional.ofNullable(failure).or(source::refusal);
     }
 
     /**
@@ -152,12 +153,12 @@ public final class Consumption implements AutoCloseable {
     /** Handles items one after the other. Confined to one step at a time. */
     private final class Worker<T> {
         private final WorkerGroup group;
-        private final WorkQueue<T> queue;
+        private final ClaimDispatcher<T> queue;
         private final Handler<T> handler;
         private int refusals;
         private CompletableFuture<?> lastAck = CompletableFuture.completedFuture(null);
 
-        Worker(WorkerGroup group, WorkQueue<T> queue, Handler<T> handler) {
+        Worker(WorkerGroup group, ClaimDispatcher<T> queue, Handler<T> handler) {
             this.group = group;
             this.queue = queue;
             this.handler = handler;
@@ -168,12 +169,7 @@ public final class Consumption implements AutoCloseable {
                 group.leave();
                 return;
             }
-            if (runner.isClientClosing()) {
-                end(new ClientClosedException(
-                        queue.path(), "Cannot take from " + queue.path() + ": its client was closed"));
-                return;
-            }
-            group.untilStopped(queue.claimAsync()).whenComplete((delivery, trouble) -> {
+            group.untilStopped(queue.claimInBackground()).whenComplete((delivery, trouble) -> {
                 if (delivery != null) {
                     begin(delivery);
                 } else {
@@ -199,18 +195,20 @@ public final class Consumption implements AutoCloseable {
                     });
         }
 
-        /**
-         * While the queue is polled, the next claim is sent along with the acknowledgement. Otherwise it waits for the reply, because the
-         * next item in the exact order may have the same key.
-         */
+        /** The next claim is sent along with the acknowledgement, unless the one before is still unanswered. */
         private boolean run(ClaimDelivery<T> delivery) {
             refusals = 0;
             LeasedWork work = runner.begin(delivery);
-            boolean isPipelined = lastAck.isDone() && queue.dispatcher().isPolling();
+            boolean isPipelined = lastAck.isDone();
             group.enter();
-            lastAck = UserCode.call(() -> !runner.isClientClosing() && work.tryRun(() -> handle(delivery)))
+            lastAck = UserCode.call(
+                            () -> !group.isStopped() && !queue.isClosing() && work.tryRun(() -> handle(delivery)))
                     .thenCompose(started -> finish(delivery, work))
-                    .whenComplete((nothing, trouble) -> handled(delivery, work, trouble));
+                    .exceptionallyCompose(trouble -> failed(delivery, Failures.innermost(trouble)))
+                    .whenComplete((nothing, trouble) -> {
+                        work.close();
+                        group.leave();
+                    });
             if (isPipelined) {
                 next();
             } else {
@@ -223,32 +221,31 @@ public final class Consumption implements AutoCloseable {
             if (delivery.receive()) {
                 LeaseRunner.activeWork(runtime)
                         .hooks()
-                        .handleItem(Consumption.this, queue.path(), delivery.id(), () -> handler.handle(delivery));
+                        .handleItem(Consumption.this, path, delivery.id(), () -> handler.handle(delivery));
             }
         }
 
         /** Does not block, because the reply may need this thread. */
         private static CompletableFuture<Void> finish(ClaimDelivery<?> delivery, LeasedWork work) {
             delivery.returnIfUnseen(); // it may have been lost while it waited for a thread
-            if (!work.isLost() && !delivery.isOver()) {
+            if (!delivery.settlement().isDone()) {
+                return delivery.settlement(); // the handler has ended the delivery itself
+            }
+            if (delivery.isReceived() && !work.isLost() && !delivery.isOver()) {
                 return delivery.ackAsync();
             }
             delivery.close(); // the loss may not be final, and the item would stay claimed
             return CompletableFuture.completedFuture(null);
         }
 
-        private void handled(Delivery<T> delivery, LeasedWork work, @Nullable Throwable trouble) {
-            if (trouble != null) {
-                delivery.nack(delayAfter(delivery.count()));
-                LOG.warn(
-                        "queue-handler-failed path={} item={} delivery={} reason=the item returns to the queue, or becomes a dead letter",
-                        queue.path(),
-                        delivery.id(),
-                        delivery.count(),
-                        Failures.innermost(trouble));
-            }
-            work.close();
-            group.leave();
+        private CompletableFuture<Void> failed(ClaimDelivery<T> delivery, Throwable exception) {
+            LOG.warn(
+                    "queue-handler-failed path={} item={} delivery={} reason=the item returns to the queue, or becomes a dead letter",
+                    path,
+                    delivery.id(),
+                    delivery.count(),
+                    exception);
+            return delivery.failed(exception, delayAfter(delivery.count()));
         }
 
         /**
@@ -258,7 +255,7 @@ public final class Consumption implements AutoCloseable {
             delivery.returnUnseen();
             refusals++;
             Duration pause = delayAfter(refusals);
-            LOG.warn("queue-handler-refused path={} pause={}", queue.path(), pause, refusal);
+            LOG.warn("queue-handler-refused path={} pause={}", path, pause, refusal);
             CompletableFuture<Void> rest = new CompletableFuture<>();
             ClientRuntime.Cancellable timer = runtime.schedule(pause, () -> rest.complete(null));
             group.untilStopped(rest).whenComplete((nothing, closing) -> {
@@ -270,7 +267,7 @@ public final class Consumption implements AutoCloseable {
         private void end(Throwable trouble) {
             if (!group.isStopped()) {
                 failure = Failures.causeOf(trouble);
-                LOG.warn("queue-consumption-ended path={}", queue.path(), trouble);
+                LOG.warn("queue-consumption-ended path={}", path, trouble);
             }
             group.leave();
         }

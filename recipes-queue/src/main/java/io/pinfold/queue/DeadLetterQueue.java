@@ -15,6 +15,7 @@ final class DeadLetterQueue<T> {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
 
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+    private static final int MAX_CAUSES = 5;
 
     private final QueueOptions<T> options;
     private final WorkQueue<T> owner;
@@ -53,11 +54,28 @@ final class DeadLetterQueue<T> {
         }
     }
 
+    /**
+     * Moves an item here that has had all its deliveries.
+     *
+     * @param failure what the handler of the last delivery threw; null if that is not known
+     */
+    CompletableFuture<?> moveExhausted(Claim claim, @Nullable Throwable failure) {
+        StringBuilder reason = new StringBuilder(
+                options.maxDeliveries() + " deliveries ended without an acknowledgement, a rejection or a move");
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+            reason.append(depth == 0 ? ". The last handler threw " : ", caused by ")
+                    .append(cause);
+            cause = cause.getCause();
+        }
+        return moveToDeadLetters(claim, reason.toString());
+    }
+
     /** Moves a claimed item here, even if the queue is closed; releases it if that fails. */
-    CompletableFuture<Void> moveToDeadLetters(Claim claim, String reason) {
+    CompletableFuture<?> moveToDeadLetters(Claim claim, String reason) {
         Envelope envelope = claim.content().envelope().died(reason);
         WorkQueue<T> letters = options.isDeadLetters() ? owner : queue();
-        CompletableFuture<Void> moved = letters.moveToDeadLetters(claim, envelope);
+        CompletableFuture<?> moved = letters.moveToDeadLetters(claim, envelope);
         moved.whenComplete((nothing, failure) -> {
             if (failure == null) {
                 backoff.reset();

@@ -2,6 +2,7 @@ package io.pinfold.queue;
 
 import io.pinfold.Op;
 import io.pinfold.framework.Lease;
+import io.pinfold.framework.Waiting;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -87,6 +88,17 @@ public interface Delivery<T> extends Lease {
     void ackWith(Op... effects);
 
     /**
+     * Like {@link #ackWith}, with a timeout.
+     *
+     * @param timeout the maximum time to wait
+     * @param effects the other changes, if there are any
+     * @throws io.pinfold.OutcomeUnknownException after the timeout; the acknowledgement may still take effect
+     */
+    default void ack(Duration timeout, Op... effects) {
+        Waiting.forChange(() -> ackAsync(effects), path(), timeout);
+    }
+
+    /**
      * Like {@link #ackWith}, without blocking.
      *
      * @param effects the other changes
@@ -121,6 +133,17 @@ public interface Delivery<T> extends Lease {
     void reject(String reason);
 
     /**
+     * Like {@link #reject(String)}, with a timeout.
+     *
+     * @param reason why the item cannot be handled
+     * @param timeout the maximum time to wait
+     * @throws io.pinfold.OutcomeUnknownException after the timeout; the rejection may still take effect
+     */
+    default void reject(String reason, Duration timeout) {
+        Waiting.forChange(() -> rejectAsync(reason), path(), timeout);
+    }
+
+    /**
      * Like {@link #reject}, without blocking.
      *
      * @param reason the later result of {@link #reason()}
@@ -139,6 +162,18 @@ public interface Delivery<T> extends Lease {
      * @throws io.pinfold.OutcomeUnknownException like for {@link #ack}
      */
     void moveTo(WorkQueue<T> other);
+
+    /**
+     * Like {@link #moveTo(WorkQueue)}, with a timeout.
+     *
+     * @param other the queue, on the same ensemble
+     * @param timeout the maximum time to wait for the server and for free capacity
+     * @throws io.pinfold.OutcomeUnknownException after the timeout. A move that was sent may still take effect; any other
+     *     is withdrawn, so close the delivery
+     */
+    default void moveTo(WorkQueue<T> other, Duration timeout) {
+        Waiting.forChange(() -> moveAsync(other), path(), timeout);
+    }
 
     /**
      * Like {@link #moveTo}, without blocking.

@@ -2,9 +2,11 @@ package io.pinfold.queue;
 
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Failures;
-import io.pinfold.framework.LeasedCode;
 import io.pinfold.framework.SerialExecutor;
-import java.util.HashSet;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.lease.LeasedWork;
+import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,22 +26,28 @@ final class DeliveryStream<T> implements Flow.Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryStream.class);
     private static final int WIDEST = 64;
 
-    private final WorkQueue<T> queue;
+    private final ClaimDispatcher<T> queue;
+    private final String path;
+    private final LeaseRunner runner;
     private final Executor serial;
     private final Flow.Subscriber<? super Delivery<T>> subscriber;
     // Confined to the serial executor.
-    private final Set<CompletableFuture<ClaimDelivery<T>>> takes = new HashSet<>();
+    private final Set<CompletableFuture<ClaimDelivery<T>>> takes = new LinkedHashSet<>();
     private long wanted;
     private boolean over;
 
-    private DeliveryStream(WorkQueue<T> queue, Executor executor, Flow.Subscriber<? super Delivery<T>> subscriber) {
+    private DeliveryStream(
+            ClaimDispatcher<T> queue, QueueOptions<T> options, Flow.Subscriber<? super Delivery<T>> subscriber) {
         this.queue = queue;
-        this.serial = new SerialExecutor(executor);
+        this.path = options.layout().root();
+        this.runner = new LeaseRunner(options.client().runtime()).inOtherThreads();
+        this.serial = new SerialExecutor(options.client().runtime().workerExecutor());
         this.subscriber = subscriber;
     }
 
-    static <T> void begin(WorkQueue<T> queue, Executor executor, Flow.Subscriber<? super Delivery<T>> subscriber) {
-        DeliveryStream<T> stream = new DeliveryStream<>(queue, executor, subscriber);
+    static <T> void begin(
+            ClaimDispatcher<T> queue, QueueOptions<T> options, Flow.Subscriber<? super Delivery<T>> subscriber) {
+        DeliveryStream<T> stream = new DeliveryStream<>(queue, options, subscriber);
         stream.serial.execute(() -> stream.tell(() -> subscriber.onSubscribe(stream)));
     }
 
@@ -60,16 +68,16 @@ final class DeliveryStream<T> implements Flow.Subscription {
         serial.execute(this::end);
     }
 
-    /** {@return whether the subscriber accepted the signal} An exception of the subscriber cancels the subscription. */
-    private boolean tell(Runnable signal) {
+    /** {@return the exception of the subscriber, which cancels the subscription} */
+    private Optional<Throwable> tell(Runnable signal) {
         Optional<Throwable> thrown = UserCode.call(Executors.callable(signal))
                 .handle((nothing, failure) -> Optional.ofNullable(failure))
                 .join();
         thrown.ifPresent(failure -> {
-            LOG.error("queue-subscriber-failed path={}", queue.path(), failure);
+            LOG.error("queue-subscriber-failed path={}", path, failure);
             end();
         });
-        return thrown.isEmpty();
+        return thrown;
     }
 
     private void fail(Throwable cause) {
@@ -87,7 +95,7 @@ final class DeliveryStream<T> implements Flow.Subscription {
 
     private void pull() {
         while (!over && takes.size() < Math.min(wanted, WIDEST)) {
-            CompletableFuture<ClaimDelivery<T>> take = queue.claimAsync();
+            CompletableFuture<ClaimDelivery<T>> take = queue.claimInBackground();
             takes.add(take);
             take.whenComplete((delivery, failure) -> serial.execute(() -> onClaimed(take, delivery, failure)));
         }
@@ -108,18 +116,17 @@ final class DeliveryStream<T> implements Flow.Subscription {
     }
 
     private void deliver(ClaimDelivery<T> delivery) {
-        boolean isAccepted = tell(() -> LeasedCode.call(delivery, () -> {
-            if (delivery.receive()) {
+        LeasedWork work = runner.begin(delivery);
+        Optional<Throwable> thrown = tell(() -> work.tryRun(() -> {
+            if (!queue.isClosing() && delivery.receive()) {
                 wanted--;
                 subscriber.onNext(delivery);
             }
-            return delivery;
         }));
         delivery.returnIfUnseen(); // it may have been lost while the subscriber was busy
-        if (isAccepted) {
-            pull();
-        } else {
-            delivery.nack();
-        }
+        thrown.map(exception -> delivery.failed(exception, Duration.ZERO))
+                .orElseGet(delivery::settlement)
+                .whenComplete((nothing, failure) -> work.close());
+        pull();
     }
 }

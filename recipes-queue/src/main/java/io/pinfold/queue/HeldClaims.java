@@ -1,23 +1,43 @@
 package io.pinfold.queue;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/**
- * The claims of this consumer that have not ended, by the paths of their znodes. Tells each claim when one of its znodes
- * was deleted. Confined to the queue's executor.
- */
+/** The claims of this consumer that have not ended. Confined to the queue's executor. */
 final class HeldClaims {
-    private final Map<String, Claim> byPath = new HashMap<>();
+    private final Set<Claim> all = new LinkedHashSet<>();
+    /** A damaged claim can share its item and its marker with a newer one. */
+    private final Map<String, List<Claim>> byZnode = new HashMap<>();
+    /** The claims that are being acknowledged or returned. There may be thousands of others, which wait for a delay. */
+    private final Set<Claim> ending = new LinkedHashSet<>();
 
     void add(Claim claim) {
-        byPath.put(claim.path(), claim);
+        all.add(claim);
+        for (String path : claim.requiredZnodes()) {
+            byZnode.computeIfAbsent(path, absent -> new ArrayList<>(1)).add(claim);
+        }
+    }
+
+    void update(Claim claim) {
+        if (claim.isAcknowledging() || claim.isReturning()) {
+            ending.add(claim);
+        } else {
+            ending.remove(claim);
+        }
     }
 
     void remove(Claim claim) {
-        byPath.remove(claim.path());
+        all.remove(claim);
+        ending.remove(claim);
+        for (String path : claim.requiredZnodes()) {
+            byZnode.computeIfPresent(path, (same, claims) -> claims.remove(claim) && claims.isEmpty() ? null : claims);
+        }
     }
 
     /**
@@ -25,33 +45,22 @@ final class HeldClaims {
      * done}
      */
     boolean isReturning() {
-        return byPath.values().stream().anyMatch(Claim::isReturning);
+        return ending.stream().anyMatch(Claim::isReturning);
     }
 
-    /** The znode of a claim was deleted. */
-    void claimGone(String path) {
-        Claim claim = byPath.get(path);
-        if (claim != null) {
-            claim.damaged();
-        }
+    /** {@return the items whose acknowledgements are in flight} */
+    Stream<Item> acknowledging() {
+        return ending.stream()
+                .filter(Claim::isAcknowledging)
+                .map(claim -> claim.content().item());
     }
 
-    /** The marker of an item or a key was deleted. */
-    void markerGone(String path) {
-        damage(claim -> claim.markerPath().equals(path));
+    /** Tells the claims that need a znode that it was deleted. */
+    void deleted(String path) {
+        List.copyOf(byZnode.getOrDefault(path, List.of())).forEach(Claim::damaged);
     }
 
-    /** An item was deleted. */
-    void itemGone(String path) {
-        damage(claim -> claim.itemPath().equals(path));
-    }
-
-    private void damage(Predicate<Claim> which) {
-        List.copyOf(byPath.values()).stream().filter(which).forEach(Claim::damaged);
-    }
-
-    /** The client has reconnected, and deletions may have been missed. */
-    void checkAll() {
-        List.copyOf(byPath.values()).forEach(Claim::checkZnodes);
+    void forEach(Consumer<Claim> action) {
+        List.copyOf(all).forEach(action);
     }
 }

@@ -1,7 +1,6 @@
 package io.pinfold.queue;
 
 import java.util.Comparator;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -50,14 +49,6 @@ record Item(int bucket, int priority, long due, String keyToken, String id, int 
         long due = Long.parseLong(parts.group(2), HEX);
         int sequence = Integer.parseInt(parts.group(5));
         return Optional.of(new Item(bucket, priority, due, parts.group(3), parts.group(4), sequence, name));
-    }
-
-    /** {@return an item that is delivered just before those with these names, if all have this priority, no key and no delay} */
-    Optional<Item> placeholderFor(List<String> names) {
-        String plain = String.format(Locale.ROOT, "%03d.0.%s.", priority, NO_KEY);
-        return names.stream().allMatch(other -> other.startsWith(plain))
-                ? Optional.of(new Item(bucket, priority, 0, NO_KEY, "", -1, ""))
-                : Optional.empty();
     }
 
     private int compareArrival(Item other) {

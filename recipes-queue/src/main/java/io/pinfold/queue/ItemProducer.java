@@ -74,6 +74,7 @@ final class ItemProducer {
     private boolean swept;
     private boolean busy;
     private boolean closed;
+    private volatile boolean full;
 
     ItemProducer(QueueContext context, QueueOptions<?> options) {
         this.context = context;
@@ -87,6 +88,11 @@ final class ItemProducer {
 
     Layout layout() {
         return context.layout();
+    }
+
+    /** {@return whether the queue was full at the last check; any thread} */
+    boolean wasFull() {
+        return full;
     }
 
     /** Queues a put; any thread. */
@@ -153,6 +159,8 @@ final class ItemProducer {
         waiting.removeIf(PendingPut::isOver);
         if (waiting.isEmpty()) {
             idle();
+        } else if (context.isOffline()) { // a put that has not been sent can still be withdrawn
+            async.exists(layout().root(), null).whenComplete((stat, failure) -> known(failure, () -> {}));
         } else if (bucket == null) {
             buckets.newest(closedBucket).whenComplete((number, failure) -> known(failure, () -> bucket = number));
         } else if (needsTime() && !context.clock().isFresh(context.now())) {
@@ -199,10 +207,12 @@ final class ItemProducer {
         waiting.removeIf(PendingPut::isOver);
         if (waiting.isEmpty() || bound.isFor(wanted(bound, waiting.element()), context.now())) {
             crowded.reset();
+            full = !bound.isFor(1, context.now());
             proceed();
             return;
         }
         waiting.removeIf(pending -> !pending.waits && pending.done.complete(null));
+        full = true;
         if (closed) {
             endUnsent(); // those that were under way when it was closed
         }

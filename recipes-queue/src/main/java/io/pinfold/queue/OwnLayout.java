@@ -139,6 +139,15 @@ record OwnLayout(String root) implements Layout {
         // all options are supported
     }
 
+    /** {@return the numbers of the buckets among these names, in order} */
+    static List<Integer> bucketNumbers(List<String> names) {
+        return names.stream()
+                .flatMapToInt(name -> bucketNumber(name).stream())
+                .sorted()
+                .boxed()
+                .toList();
+    }
+
     /** {@return the number of a bucket; empty for other names} */
     static OptionalInt bucketNumber(String name) {
         if (!BUCKET.matcher(name).matches() || Long.parseLong(name) > Integer.MAX_VALUE) {

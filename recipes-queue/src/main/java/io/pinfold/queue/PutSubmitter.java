@@ -4,19 +4,25 @@ import static java.util.Objects.requireNonNull;
 
 import io.pinfold.BadArgumentsException;
 import io.pinfold.Op;
+import io.pinfold.OperationTimeoutException;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Failures;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 
 /** Passes the items of callers to the {@link ItemProducer}, and its answers back. Thread-safe: it has no state. */
 final class PutSubmitter<T> {
+    static final Duration NO_TIMEOUT = ChronoUnit.FOREVER.getDuration();
+
     /** The size limit of a server's request, less the queue's own part. */
     private static final int MAX_BYTES = 1_000_000;
     /**
@@ -38,10 +44,28 @@ final class PutSubmitter<T> {
     }
 
     /** Puts one item together with other changes. */
-    Optional<Receipt> put(T item, PutOptions options, boolean waits, Op... along) throws InterruptedException {
+    Receipt put(T item, PutOptions options, Duration timeout, Op... along) throws InterruptedException {
+        return offer(item, options, timeout, along).orElseThrow(() -> notPut(timeout, "the queue is full"));
+    }
+
+    /** {@return the receipt, or empty if the queue is still full after the timeout} */
+    Optional<Receipt> offer(T item, PutOptions options, Duration timeout, Op... along) throws InterruptedException {
+        return await(submitOne(item, options, waits(timeout), along), timeout);
+    }
+
+    /** {@return the receipt, or empty if the queue is full} Waits through outages. */
+    Optional<Receipt> offer(T item, PutOptions options) throws InterruptedException {
+        return await(submitOne(item, options, false), NO_TIMEOUT);
+    }
+
+    private PendingPut submitOne(T item, PutOptions options, boolean waits, Op... along) throws InterruptedException {
         Blocking.failIfInterrupted();
         context.layout().check(options);
-        return await(submit(Collections.singletonList(item), options, waits, List.of(along)));
+        return submit(Collections.singletonList(item), options, waits, List.of(along));
+    }
+
+    private static boolean waits(Duration timeout) {
+        return Blocking.toNanos(requireNonNull(timeout, "timeout")) > 0;
     }
 
     CompletableFuture<Receipt> putAsync(T item, PutOptions options) {
@@ -49,12 +73,13 @@ final class PutSubmitter<T> {
     }
 
     /** Puts items in one transaction. */
-    List<Receipt> putAll(List<T> items, PutOptions options) throws InterruptedException {
+    List<Receipt> putAll(List<T> items, PutOptions options, Duration timeout) throws InterruptedException {
         Blocking.failIfInterrupted();
         checkNumber(items, options);
-        PendingPut pending = submit(items, options, true, List.of());
-        await(pending);
-        return pending.receipts();
+        PendingPut pending = submit(items, options, waits(timeout), List.of());
+        return await(pending, timeout)
+                .map(first -> pending.receipts())
+                .orElseThrow(() -> notPut(timeout, "the queue is full"));
     }
 
     CompletableFuture<List<Receipt>> putAllAsync(List<T> items, PutOptions options) {
@@ -125,9 +150,15 @@ final class PutSubmitter<T> {
         return pending;
     }
 
-    private Optional<Receipt> await(PendingPut pending) throws InterruptedException {
+    private Optional<Receipt> await(PendingPut pending, Duration timeout) throws InterruptedException {
+        Duration limit = waits(timeout) ? timeout : context.runtime().operationTimeout();
         try {
-            return Optional.ofNullable(Blocking.get(pending.done));
+            return Optional.ofNullable(
+                    limit.equals(NO_TIMEOUT)
+                            ? Blocking.get(pending.done)
+                            : Blocking.get(pending.done, Blocking.toNanos(limit)));
+        } catch (TimeoutException e) {
+            return giveUp(pending, limit);
         } catch (ExecutionException e) {
             throw Failures.causeOf(e.getCause());
         } catch (InterruptedException e) {
@@ -140,6 +171,25 @@ final class PutSubmitter<T> {
                     "The thread was interrupted after item " + pending.id + " was sent to " + root()
                             + ": it may or may not be in the queue");
         }
+    }
+
+    private Optional<Receipt> giveUp(PendingPut pending, Duration waited) {
+        pending.abandon();
+        if (!pending.withdraw()) {
+            throw new OutcomeUnknownException(
+                    root(),
+                    "Item " + pending.id + " was sent to " + root() + ", but no server answered within "
+                            + waited.toMillis() + " ms: it may or may not be in the queue");
+        }
+        if (context.isOffline() || !producer.wasFull()) {
+            throw notPut(waited, "no server has answered");
+        }
+        return Optional.empty();
+    }
+
+    private OperationTimeoutException notPut(Duration waited, String reason) {
+        return new OperationTimeoutException(
+                root(), "Nothing was put into " + root() + " within " + waited.toMillis() + " ms: " + reason);
     }
 
     /** Exceptions of the user's codec, and refusals because of the size, end in the future. */

@@ -5,6 +5,8 @@ import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
 import io.pinfold.PinfoldException;
+import io.pinfold.Stat;
+import io.pinfold.WatchMode;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Children;
@@ -12,6 +14,9 @@ import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
+import io.pinfold.client.SessionState;
+import io.pinfold.client.Subscription;
+import io.pinfold.client.Watcher;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.SerialExecutor;
@@ -28,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * The common objects of a queue's parts: the client, the serial executor, the layout, and the leader's time. The clock
  * and the reserve are confined to the executor; the rest is immutable.
  */
-final class QueueContext {
+final class QueueContext implements SourceEnvironment {
     static final byte[] NOTHING = {};
     private static final Logger LOG = LoggerFactory.getLogger(QueueContext.class);
 
@@ -68,8 +73,15 @@ final class QueueContext {
         return client.bound(session, executor);
     }
 
-    Layout layout() {
+    @Override
+    public Layout layout() {
         return layout;
+    }
+
+    /** {@return whether the client is trying to connect} */
+    boolean isOffline() {
+        SessionState state = client.session().state();
+        return state != SessionState.CONNECTED && state != SessionState.READ_ONLY && state != SessionState.CLOSED;
     }
 
     OwnMarkers markers() {
@@ -89,12 +101,14 @@ final class QueueContext {
         return clock;
     }
 
-    long now() {
+    @Override
+    public long now() {
         return runtime().nanoTime();
     }
 
     /** {@return a random number below a limit, which a simulation can reproduce} */
-    int random(int limit) {
+    @Override
+    public int random(int limit) {
         return limit == 1 ? 0 : Math.floorMod(runtime().newGuid().hashCode(), limit);
     }
 
@@ -104,7 +118,8 @@ final class QueueContext {
     }
 
     /** Runs a task on the executor after a delay. */
-    ClientRuntime.Cancellable later(Duration delay, Runnable task) {
+    @Override
+    public ClientRuntime.Cancellable later(Duration delay, Runnable task) {
         return runtime().schedule(delay, () -> executor.executeInline(task));
     }
 
@@ -195,8 +210,24 @@ final class QueueContext {
                 .thenAccept(stat -> clock.learn(sent, now(), stat.mtime()));
     }
 
-    /** {@return the names of a znode's children; none if the znode is missing} */
-    CompletableFuture<List<String>> children(String path) {
+    @Override
+    public Session session() {
+        return client.session();
+    }
+
+    @Override
+    public CompletableFuture<Subscription> watch(String path, Watcher watcher) {
+        return async.watch(path, WatchMode.PERSISTENT_RECURSIVE, watcher);
+    }
+
+    @Override
+    public CompletableFuture<Integer> childVersion(String path) {
+        return async.exists(path, null)
+                .thenApply(stat -> stat.map(Stat::cversion).orElse(0));
+    }
+
+    @Override
+    public CompletableFuture<List<String>> children(String path) {
         return Failures.ifRefused(
                 async().children(path, null).thenApply(Children::names), ErrorCode.NO_NODE, List.of());
     }

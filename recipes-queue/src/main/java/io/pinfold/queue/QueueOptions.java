@@ -23,6 +23,11 @@ record QueueOptions<T>(
         String consumer,
         boolean isDeadLetters) {
 
+    /** {@return whether an item may have a delivery with this number} */
+    boolean allowsDelivery(int number) {
+        return maxDeliveries <= 0 || number <= maxDeliveries;
+    }
+
     /** {@return the options of the dead letters: without bounds and a limit of deliveries} */
     QueueOptions<T> ofDeadLetters() {
         return new QueueOptions<>(

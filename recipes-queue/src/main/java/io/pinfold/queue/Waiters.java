@@ -2,9 +2,11 @@ package io.pinfold.queue;
 
 import io.pinfold.PinfoldException;
 import io.pinfold.framework.PendingAcquire;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** The waits for an item. First come, first served. Confined to the queue's executor. */
 final class Waiters<T> {
@@ -18,63 +20,69 @@ final class Waiters<T> {
         BACKGROUND
     }
 
-    /** In the order of arrival. */
-    private final Map<PendingAcquire<ClaimDelivery<T>>, Kind> all = new LinkedHashMap<>();
+    /**
+     * One wait.
+     *
+     * @param isPartOfWork whether the caller is running under a lease, so that a shutdown lets it finish
+     */
+    record Waiter<T>(PendingAcquire<ClaimDelivery<T>> turn, Kind kind, boolean isPartOfWork) {}
 
-    void add(PendingAcquire<ClaimDelivery<T>> turn, Kind kind) {
-        all.put(turn, kind);
+    /** In the order of arrival. */
+    private final Set<Waiter<T>> all = new LinkedHashSet<>();
+    /** Those that have not been told yet that there is no item. */
+    private final Set<Waiter<T>> untold = new LinkedHashSet<>();
+
+    void add(Waiter<T> waiter) {
+        all.add(waiter);
+        untold.add(waiter);
+    }
+
+    /** Forgets the waits that have timed out or were cancelled. */
+    void removeWithdrawn() {
+        all.removeIf(waiter -> waiter.turn().isDone());
+        untold.retainAll(all);
     }
 
     int count() {
-        all.keySet().removeIf(PendingAcquire::isDone);
         return all.size();
     }
 
-    List<PendingAcquire<ClaimDelivery<T>>> unanswered() {
-        return turns(Kind.BOUNDED_CALLER);
-    }
-
-    private List<PendingAcquire<ClaimDelivery<T>>> turns(Kind... kinds) {
-        return all.entrySet().stream()
-                .filter(turn -> List.of(kinds).contains(turn.getValue()))
-                .map(Map.Entry::getKey)
-                .toList();
+    /** {@return the callers with a timeout that still need the answer of a server} */
+    List<Waiter<T>> unanswered() {
+        return select(untold, waiter -> waiter.kind() == Kind.BOUNDED_CALLER);
     }
 
     /** A listing, which may be out of date, shows no item. Callers without a timeout need no more. */
     void nothingListed() {
-        turns(Kind.CALLER, Kind.BACKGROUND).forEach(PendingAcquire::queued);
+        answered(select(untold, waiter -> waiter.kind() != Kind.BOUNDED_CALLER));
     }
 
     /** A server has answered that there is no item for these callers. */
-    void answered(List<PendingAcquire<ClaimDelivery<T>>> turns) {
-        turns.forEach(turn -> all.replace(turn, Kind.CALLER));
-        turns.forEach(PendingAcquire::queued);
+    void answered(List<Waiter<T>> waiters) {
+        waiters.forEach(untold::remove);
+        waiters.forEach(waiter -> waiter.turn().queued());
     }
 
-    /** Gives an item to the first one, or releases it if none waits any more. */
-    void give(ClaimDelivery<T> delivery) {
-        if (count() == 0) {
-            delivery.returnUnseen();
-        } else {
-            PendingAcquire<ClaimDelivery<T>> first = all.keySet().iterator().next();
-            all.remove(first);
-            first.grant(delivery);
-        }
+    /** {@return the first one that still waits, which is removed} */
+    Optional<Waiter<T>> poll() {
+        Optional<Waiter<T>> first =
+                all.stream().filter(waiter -> !waiter.turn().isDone()).findFirst();
+        first.ifPresent(this::remove);
+        return first;
     }
 
-    /** Ends the waits of callers with a refusal. */
-    void failCallers(PinfoldException cause) {
-        fail(turns(Kind.CALLER, Kind.BOUNDED_CALLER), cause);
+    void fail(Predicate<Waiter<T>> which, PinfoldException cause) {
+        List<Waiter<T>> failed = select(all, which);
+        failed.forEach(this::remove);
+        failed.forEach(waiter -> waiter.turn().fail(cause));
     }
 
-    /** Ends all waits, because the queue or its client is closed. */
-    void failAll(PinfoldException cause) {
-        fail(List.copyOf(all.keySet()), cause);
+    private void remove(Waiter<T> waiter) {
+        all.remove(waiter);
+        untold.remove(waiter);
     }
 
-    private void fail(List<PendingAcquire<ClaimDelivery<T>>> turns, PinfoldException cause) {
-        turns.forEach(all::remove);
-        turns.forEach(turn -> turn.fail(cause));
+    private List<Waiter<T>> select(Set<Waiter<T>> waiters, Predicate<Waiter<T>> which) {
+        return waiters.isEmpty() ? List.of() : waiters.stream().filter(which).toList();
     }
 }

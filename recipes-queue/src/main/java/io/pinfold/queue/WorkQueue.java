@@ -10,6 +10,8 @@ import io.pinfold.framework.BlockingRead;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.RecipeLifetime;
 import io.pinfold.queue.Waiters.Kind;
 import java.time.Duration;
 import java.util.List;
@@ -57,13 +59,15 @@ public final class WorkQueue<T> implements AutoCloseable {
     private final ClaimDispatcher<T> dispatcher;
     private final PutSubmitter<T> submitter;
     private final DeadLetterQueue<T> deadLetters;
+    private final RecipeLifetime lifetime;
 
     WorkQueue(QueueOptions<T> queueOptions) {
         this.queueOptions = queueOptions;
         this.context = new QueueContext(queueOptions.client(), queueOptions.layout(), queueOptions.acl());
         this.producer = new ItemProducer(context, queueOptions);
         this.deadLetters = new DeadLetterQueue<>(queueOptions, this);
-        this.dispatcher = new ClaimDispatcher<>(context, queueOptions, deadLetters);
+        this.lifetime = LeaseRunner.newLifetime(context.runtime());
+        this.dispatcher = new ClaimDispatcher<>(context, queueOptions, deadLetters, lifetime);
         this.submitter = new PutSubmitter<>(context, producer, queueOptions);
     }
 
@@ -125,7 +129,36 @@ public final class WorkQueue<T> implements AutoCloseable {
      * @throws io.pinfold.ClientClosedException if the client or the queue is closed
      */
     public Receipt put(T item, PutOptions options) throws InterruptedException {
-        return submitter.put(item, options, true).orElseThrow();
+        return put(item, options, PutSubmitter.NO_TIMEOUT);
+    }
+
+    /**
+     * Puts an item, and gives up after a timeout.
+     *
+     * @param item the item
+     * @param options the priority, the delay and the keys
+     * @param timeout the maximum time to wait for the server and for free capacity. With zero, the call does not wait for
+     *     capacity, and the client's operation timeout applies
+     * @return the receipt
+     * @throws io.pinfold.OperationTimeoutException if the item was not put in time, and never will be
+     * @throws io.pinfold.OutcomeUnknownException if the item was sent, but no answer arrived in time; it may be put
+     * @throws InterruptedException like for {@link #put(Object, PutOptions)}, which lists the other exceptions
+     */
+    public Receipt put(T item, PutOptions options, Duration timeout) throws InterruptedException {
+        return submitter.put(item, options, timeout);
+    }
+
+    /**
+     * Like {@link #put(Object, PutOptions, Duration)}, but a full queue is not an error.
+     *
+     * @param item the item
+     * @param options the priority, the delay and the keys
+     * @param timeout the maximum time to wait for the server and for free capacity
+     * @return the receipt, or empty if the queue is still full after the timeout
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public Optional<Receipt> offer(T item, PutOptions options, Duration timeout) throws InterruptedException {
+        return submitter.offer(item, options, timeout);
     }
 
     /**
@@ -137,7 +170,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      * @throws InterruptedException like for {@link #put(Object, PutOptions)}, which lists the other exceptions
      */
     public Optional<Receipt> offer(T item, PutOptions options) throws InterruptedException {
-        return submitter.put(item, options, false);
+        return submitter.offer(item, options);
     }
 
     /**
@@ -185,7 +218,20 @@ public final class WorkQueue<T> implements AutoCloseable {
      * @throws IllegalArgumentException if there is no item, or the options have a dedup key
      */
     public List<Receipt> putAll(List<T> items, PutOptions options) throws InterruptedException {
-        return submitter.putAll(items, options);
+        return putAll(items, options, PutSubmitter.NO_TIMEOUT);
+    }
+
+    /**
+     * Puts several items in one transaction, and gives up like {@link #put(Object, PutOptions, Duration)}.
+     *
+     * @param items the items; not more than the queue may hold
+     * @param options the priority, the delay and the key of all items
+     * @param timeout the maximum time to wait for the server and for free capacity
+     * @return like {@link #putAll(List, PutOptions)}
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public List<Receipt> putAll(List<T> items, PutOptions options, Duration timeout) throws InterruptedException {
+        return submitter.putAll(items, options, timeout);
     }
 
     /**
@@ -234,7 +280,21 @@ public final class WorkQueue<T> implements AutoCloseable {
      * @throws InterruptedException like for {@link #put(Object, PutOptions)}, which lists the other exceptions
      */
     public Receipt putWith(T item, PutOptions options, Op... others) throws InterruptedException {
-        return submitter.put(item, options, true, others).orElseThrow();
+        return putWith(item, options, PutSubmitter.NO_TIMEOUT, others);
+    }
+
+    /**
+     * Puts an item and changes other znodes, and gives up like {@link #put(Object, PutOptions, Duration)}.
+     *
+     * @param item the item
+     * @param options the priority, the delay and the keys
+     * @param timeout the maximum time to wait for the server and for free capacity
+     * @param others the other changes
+     * @return like {@link #putWith(Object, PutOptions, Op...)}
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public Receipt putWith(T item, PutOptions options, Duration timeout, Op... others) throws InterruptedException {
+        return submitter.put(item, options, timeout, others);
     }
 
     // ---- take ------------------------------------------------------------------------------------------------------
@@ -300,7 +360,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      * Only requested items are claimed, and at most 64 at a time.
      *
      * <p>The stream never completes. It ends with an error if the client or the queue is closed. After a refusal, for
-     * example because a permission is missing, it tries again until that passes. Signals arrive one at a time, on the client's callback executor. The subscriber must end each
+     * example because a permission is missing, it tries again until that passes. Signals arrive one at a time, on a thread like those of {@link #consume(int, Handler)}. Closing the client waits for a running {@code onNext}. The subscriber must end each
      * delivery, like after {@link #take()}. Cancelling releases items that it has not received. An exception of the
      * subscriber cancels the subscription.
      *
@@ -308,7 +368,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      * after a cancellation, unless it closes them: with Reactor, end the chain with {@code doOnDiscard(Delivery.class, Delivery::close)}.
      */
     public Flow.Publisher<Delivery<T>> deliveries() {
-        return subscriber -> DeliveryStream.begin(this, context.runtime().callbackExecutor(), subscriber);
+        return subscriber -> DeliveryStream.begin(dispatcher, queueOptions, subscriber);
     }
 
     /**
@@ -321,18 +381,6 @@ public final class WorkQueue<T> implements AutoCloseable {
         return dispatcher
                 .begin(Kind.CALLER)
                 .toFuture(taken -> taken.orElseThrow().received());
-    }
-
-    /**
-     * {@return a future of the next item for work in the background, which does not end when a server refuses it} Users'
-     * code has not received the item yet.
-     */
-    CompletableFuture<ClaimDelivery<T>> claimAsync() {
-        return dispatcher.begin(Kind.BACKGROUND).toFuture(Optional::orElseThrow);
-    }
-
-    ClaimDispatcher<T> dispatcher() {
-        return dispatcher;
     }
 
     /**
@@ -351,14 +399,15 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /**
-     * Handles items until the consumption is closed. Handlers run on the client's callback executor.
+     * Handles items until the consumption is closed. Each running handler has its own thread, unless the client
+     * was given an {@linkplain io.pinfold.client.ClientBuilder#callbacks executor for callbacks}, which then runs them.
      *
      * @param workers the number of items that are handled at the same time, at least 1; 1 keeps their order
-     * @param handler handles an item; it may block if the callback executor has enough threads for all workers
+     * @param handler handles an item; it may block
      * @return the consumption, which must be closed
      */
     public Consumption consume(int workers, Handler<T> handler) {
-        return consume(workers, context.runtime().callbackExecutor(), handler);
+        return consume(workers, context.runtime().workerExecutor(), handler);
     }
 
     /**
@@ -374,7 +423,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     public Consumption consume(int workers, Executor threads, Handler<T> handler) {
         requireNonNull(threads, "threads");
         requireNonNull(handler, "handler");
-        return Consumption.start(this, workers, queueOptions, threads, handler);
+        return Consumption.start(dispatcher, workers, queueOptions, threads, handler);
     }
 
     /**
@@ -415,8 +464,23 @@ public final class WorkQueue<T> implements AutoCloseable {
         return deadLetters.queue();
     }
 
-    /** Takes over a claimed item of another queue. */
-    CompletableFuture<Void> take(Claim claim) {
+    /**
+     * Moves all dead letters back into this queue, where their deliveries are counted from one again. Each item moves in one
+     * transaction, so the call can be repeated after any failure. It skips dead letters that are claimed, and stops when
+     * this queue is full. It does not wait through outages.
+     *
+     * @return the number of items that were moved
+     * @throws io.pinfold.PinfoldException if a request fails; some items may have been moved
+     * @throws InterruptedException if the thread is interrupted; some items may have been moved
+     */
+    public int retryDeadLetters() throws InterruptedException {
+        Blocking.failIfInterrupted();
+        WorkQueue<T> letters = deadLetters();
+        return new DeadLetterRetry<>(letters.dispatcher, claim -> take(claim, false)).run(letters.size());
+    }
+
+    /** Takes over a claimed item of another queue, see {@link Claim#move}. */
+    CompletableFuture<Boolean> take(Claim claim, boolean waits) {
         Envelope envelope = claim.content().envelope();
         PutOptions options = PutOptions.DEFAULT.withPriority(claim.priority()).withKey(envelope.key());
         context.layout().check(options);
@@ -427,12 +491,12 @@ public final class WorkQueue<T> implements AutoCloseable {
             return CompletableFuture.failedFuture(new BadArgumentsException(
                     path(), "Cannot move " + bytes + " bytes into " + path() + ": its maxBytes is " + maxBytes));
         }
-        return claim.move(producer, moved, options);
+        return claim.move(producer, moved, options, waits);
     }
 
     /** Takes over a claimed item as a dead letter, even if this queue is closed. */
-    CompletableFuture<Void> moveToDeadLetters(Claim claim, Envelope envelope) {
-        return claim.move(producer, envelope, PutOptions.DEFAULT.withPriority(claim.priority()));
+    CompletableFuture<?> moveToDeadLetters(Claim claim, Envelope envelope) {
+        return claim.move(producer, envelope, PutOptions.DEFAULT.withPriority(claim.priority()), true);
     }
 
     // ---- from outside ----------------------------------------------------------------------------------------------
@@ -488,18 +552,27 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /**
-     * Ends waiting puts and takes, and the watches. Does not block. Claimed items stay claimed and can still be
+     * Stops taking items, and returns those whose handlers have not started. Handlers and other work under a lease that is
+     * running now can still put items, and take them with a timeout. When that work has finished, waiting puts and the
+     * watches end.
+     *
+     * <p>Does not block. Claimed items stay claimed and can still be
      * acknowledged, rejected or released. Puts that were already sent are completed. If the client is closed or its
      * session expires during a put, a small znode may remain below {@code producers}; another producer deletes it after
      * a day.
      */
     @Override
     public void close() {
+        lifetime.close(this::release);
+        context.step(dispatcher::stopTaking);
         deadLetters.close();
+    }
+
+    private void release() {
         producer.leave(); // at once, because the client may be closed next
         context.step(() -> {
             producer.close();
-            dispatcher.close();
+            dispatcher.release();
         });
     }
 

@@ -90,7 +90,7 @@ class BusyQueueTest implements ClientObserver {
         producer.put("first", PutOptions.DEFAULT.withKey("key"));
         fill(client, 200); // opens the next bucket
         producer.put("second", PutOptions.DEFAULT.withKey("key").withPriority(0));
-        ensemble.advance(BacklogPoller.INTERVAL.plusMillis(150));
+        ensemble.advance(PollingPolicy.INTERVAL.plusMillis(150));
 
         assertTrue(handled.contains("urgent"));
         assertFalse(handled.contains("second"));
@@ -104,7 +104,7 @@ class BusyQueueTest implements ClientObserver {
         var held = queues.get(0).take();
 
         client.delete(held.path());
-        ensemble.advance(BacklogPoller.INTERVAL.plusMillis(150));
+        ensemble.advance(PollingPolicy.INTERVAL.plusMillis(150));
 
         assertEquals(LeaseState.LOST, held.state());
         assertPolling(ensemble);
@@ -142,16 +142,19 @@ class BusyQueueTest implements ClientObserver {
     }
 
     @SimulatedTest(members = 1)
-    void pollingWorkersSendTheNextClaimWithTheAcknowledgement(SimulatedEnsemble ensemble, PinfoldClient client)
+    void workerSendsTheNextClaimWithTheAcknowledgement(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {
-        fill(client, 1_500);
-        consumeUntilPolling(ensemble);
-        int before = handled.size();
+        fill(client, 100);
+        List<Boolean> wasAnswered = new ArrayList<>();
 
-        ensemble.advance(Duration.ofMillis(200));
+        open(client).consume(1, delivery -> {
+            var unused = ensemble.faults()
+                    .onRequest(client, OpType.MULTI, 2)
+                    .thenRun(() -> wasAnswered.add(delivery.isOver()));
+        });
+        ensemble.until(() -> !wasAnswered.isEmpty());
 
-        int count = handled.size() - before;
-        assertTrue(count >= 205, () -> count + " items; about 170 means that each claim waits for an acknowledgement");
+        assertFalse(wasAnswered.get(0));
     }
 
     @SimulatedTest(members = 1)

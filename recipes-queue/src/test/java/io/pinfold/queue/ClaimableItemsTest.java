@@ -1,25 +1,16 @@
 package io.pinfold.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Random;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClaimableItemsTest {
-    private int parsed;
-    private final ClaimableItems claimable = new ClaimableItems((bucket, name) -> {
-        parsed++;
-        return Item.parse(bucket, name);
-    });
+    private final ClaimableItems claimable = new ClaimableItems(Item::parse);
 
     private static String guid(int n) {
         return String.format("00000000-0000-4000-8000-%012d", n);
@@ -38,15 +29,17 @@ class ClaimableItemsTest {
     }
 
     private List<Integer> taken() {
-        return taken(claimable);
-    }
-
-    private static List<Integer> taken(ClaimableItems items) {
         List<Integer> order = new ArrayList<>();
-        for (Optional<Item> item = items.begin(0); item.isPresent(); item = items.begin(0)) {
-            order.add(item.get().sequence());
+        while (claimable.freeCount() > 0) {
+            order.add(beginFirst().sequence());
         }
         return order;
+    }
+
+    private Item beginFirst() {
+        Item first = claimable.first().orElseThrow();
+        assertTrue(claimable.begin(first));
+        return first;
     }
 
     @Test
@@ -64,10 +57,10 @@ class ClaimableItemsTest {
         claimable.itemAdded(0, plain(1));
         claimable.itemAdded(0, plain(2));
         claimable.markerAdded(guid(1));
-        Item second = claimable.begin(0).orElseThrow();
+        Item second = beginFirst();
 
         assertEquals(2, second.sequence());
-        assertFalse(claimable.hasFree());
+        assertEquals(0, claimable.freeCount());
         claimable.end(second);
         claimable.markerRemoved(guid(1));
         assertEquals(List.of(1, 2), taken());
@@ -78,7 +71,7 @@ class ClaimableItemsTest {
         claimable.markerAdded(guid(1));
         claimable.itemAdded(0, plain(1));
 
-        assertFalse(claimable.hasFree());
+        assertEquals(0, claimable.freeCount());
     }
 
     @Test
@@ -105,10 +98,10 @@ class ClaimableItemsTest {
         claimable.itemAdded(0, name(500, 0, "=a", 1));
         claimable.markerAdded("=a");
 
-        assertFalse(claimable.hasFree());
+        assertEquals(0, claimable.freeCount());
         claimable.itemRemoved(0, name(500, 0, "=a", 1));
         claimable.itemAdded(0, name(500, 0, "=a", 2));
-        assertFalse(claimable.hasFree());
+        assertEquals(0, claimable.freeCount());
         claimable.markerRemoved("=a");
         assertEquals(List.of(2), taken());
     }
@@ -160,47 +153,28 @@ class ClaimableItemsTest {
         claimable.itemAdded(0, "500.0._.x.0000000001");
         claimable.itemRemoved(7, "notes");
 
-        assertFalse(claimable.hasFree());
+        assertEquals(0, claimable.freeCount());
         claimable.bucketAdded(1);
         assertEquals(List.of(0), claimable.usedUp());
     }
 
     @Test
-    void skipIsLimitedByTheNumberOfFreeItems() {
+    void headIsLimitedByTheNumberOfFreeItems() {
         claimable.itemAdded(0, plain(1));
         claimable.itemAdded(0, plain(2));
 
-        assertEquals(2, claimable.begin(5).orElseThrow().sequence());
-        assertTrue(claimable.hasFree());
+        assertEquals(2, claimable.head(5).size());
     }
 
     @Test
     void attemptThatEndsAfterTheDeletionLeavesNoFreeItem() {
         claimable.itemAdded(0, plain(1));
-        Item tried = claimable.begin(0).orElseThrow();
+        Item tried = beginFirst();
         claimable.itemRemoved(0, plain(1));
 
         claimable.end(tried);
 
-        assertFalse(claimable.hasFree());
-    }
-
-    @Test
-    void onlyTheItemsOfARunAreParsed() {
-        IntStream.range(0, 10)
-                .forEach(bucket -> claimable.itemsListed(bucket, plain(100 * bucket, 100 * bucket + 100)));
-        claimable.markerAdded(guid(151));
-        List<Item> head = claimable.head(250);
-        parsed = 0;
-
-        List<Item> run = claimable.from(50, 1, head.subList(100, 200)).limit(3).toList();
-
-        assertEquals(250, head.size());
-        assertEquals(List.of(150, 152, 153), run.stream().map(Item::sequence).toList());
-        assertEquals(4, parsed);
-        assertEquals(List.of(), claimable.usedUp());
-        assertTrue(claimable.begin(run.get(0)));
-        assertFalse(claimable.begin(run.get(0)), "the item is busy");
+        assertEquals(0, claimable.freeCount());
     }
 
     @Test
@@ -209,49 +183,5 @@ class ClaimableItemsTest {
         claimable.itemsListed(0, plain(0, 2));
 
         assertEquals(List.of(), claimable.head(10));
-    }
-
-    @Test
-    @Tag("slow")
-    void unparsedBucketsAreDeliveredInTheSameOrderAsParsedOnes() {
-        for (int seed = 0; seed < 500; seed++) {
-            Random random = new Random(seed);
-            ClaimableItems lazy = new ClaimableItems(Item::parse);
-            ClaimableItems eager = new ClaimableItems(Item::parse);
-            List<Integer> buckets = new ArrayList<>(List.of(0, 1, 2, 3));
-            Collections.shuffle(buckets, random);
-            for (int bucket : buckets) {
-                List<String> names = randomBucket(random, bucket);
-                lazy.itemsListed(bucket, randomBucket(random, bucket));
-                lazy.itemsListed(bucket, names);
-                names.forEach(name -> eager.itemAdded(bucket, name));
-                String changed = names.get(random.nextInt(names.size()));
-                int event = random.nextInt(6);
-                for (ClaimableItems items : List.of(lazy, eager)) {
-                    switch (event) {
-                        case 0 -> items.itemRemoved(bucket, changed);
-                        case 1 -> items.itemAdded(bucket, name(1, 0, Item.NO_KEY, 10 * bucket + 9));
-                        case 2 -> items.markerAdded(guid(10 * bucket));
-                        case 3 -> items.bucketRemoved(bucket);
-                        default -> items.bucketAdded(bucket);
-                    }
-                }
-            }
-
-            assertEquals(eager.usedUp(), lazy.usedUp(), "seed " + seed);
-            assertEquals(taken(eager), taken(lazy), "seed " + seed);
-        }
-    }
-
-    /** {@return names in any order, of which a few have a key, a delay or another priority} */
-    private static List<String> randomBucket(Random random, int bucket) {
-        int priority = 499 + random.nextInt(2);
-        List<String> names = new ArrayList<>();
-        for (int n = 10 * bucket + random.nextInt(6); n >= 10 * bucket; n--) {
-            int kind = random.nextInt(20);
-            names.add(name(kind == 0 ? 1 : priority, kind == 1 ? 1000 : 0, kind == 2 ? "=a" : Item.NO_KEY, n));
-        }
-        Collections.shuffle(names, random);
-        return names;
     }
 }

@@ -31,6 +31,8 @@ class ProgressTest {
         return Stream.of(
                 row("lock", LeaseLoads::lock, ofSeconds(1)),
                 row("read-write lock", LeaseLoads::readWriteLock, ofSeconds(1)),
+                row("queue with idle consumers", QueueLoads::idleConsumers, ofSeconds(1)),
+                row("queue with a busy key", QueueLoads::backlogWithBusyKey, ofSeconds(5)),
                 row("lock set", LeaseLoads::lockSet, ofSeconds(1)),
                 row("semaphore", LeaseLoads::unequalSemaphore, ofSeconds(1)),
                 row("election", LeaseLoads::election, ofSeconds(1)),

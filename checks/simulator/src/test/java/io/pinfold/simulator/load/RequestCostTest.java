@@ -36,6 +36,7 @@ class RequestCostTest {
         return Stream.of(
                 row("lock", LeaseLoads::lock, 5, 7),
                 row("read-write lock", LeaseLoads::readWriteLock, 5, 7),
+                row("idle queue", QueueLoads::idleConsumers, 5, 13),
                 row("lock set", LeaseLoads::lockSet, 5, 12),
                 row("full semaphore", LeaseLoads::fullSemaphore, 20, 22),
                 row("election", LeaseLoads::election, 5, 7),

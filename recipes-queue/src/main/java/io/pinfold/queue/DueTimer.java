@@ -1,0 +1,78 @@
+package io.pinfold.queue;
+
+import io.pinfold.PinfoldException;
+import io.pinfold.client.ClientRuntime;
+import io.pinfold.framework.Failures;
+import io.pinfold.internal.Backoff;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/** Makes delayed items free when they are due by the leader's clock. Confined to the queue's executor. */
+final class DueTimer {
+    private static final Duration MAX_SLEEP = Duration.ofSeconds(30);
+
+    private final QueueContext context;
+    private final ClaimableItems claimable;
+    private final Runnable onDue;
+    private final Predicate<PinfoldException> givesUp;
+    private final Backoff backoff = QueueContext.newBackoff();
+    private ClientRuntime.Cancellable timer = () -> {};
+    private boolean isAskingTime;
+
+    /**
+     * Creates a timer that is not set.
+     *
+     * @param givesUp is told that the servers refuse to tell the time, and returns false if they should be asked again
+     */
+    DueTimer(QueueContext context, ClaimableItems claimable, Runnable onDue, Predicate<PinfoldException> givesUp) {
+        this.context = context;
+        this.claimable = claimable;
+        this.onDue = onDue;
+        this.givesUp = givesUp;
+    }
+
+    /** Frees the items that have become due, and cancels the timer. */
+    void advance() {
+        timer.cancel();
+        if (knowsTime()) {
+            claimable.timeIs(context.clock().atLeast(context.now()));
+        }
+    }
+
+    /** {@return whether it is known which items are due} */
+    boolean isCurrent() {
+        return claimable.nextDue().isEmpty() || knowsTime();
+    }
+
+    /** Sets the timer for the next delayed item, if there is one. */
+    void set() {
+        OptionalLong due = claimable.nextDue();
+        if (due.isEmpty()) {
+            return;
+        }
+        if (knowsTime()) {
+            Duration left = Duration.ofMillis(due.getAsLong() - context.clock().atLeast(context.now()));
+            timer = context.later(left.compareTo(MAX_SLEEP) < 0 ? left : MAX_SLEEP, onDue);
+        } else if (!isAskingTime) {
+            askTime();
+        }
+    }
+
+    private boolean knowsTime() {
+        return context.clock().isFresh(context.now());
+    }
+
+    private void askTime() {
+        isAskingTime = true;
+        var unused = context.askTime().whenComplete((nothing, failure) -> {
+            isAskingTime = false;
+            if (failure == null) {
+                backoff.reset();
+                onDue.run();
+            } else if (Failures.mayPass(Failures.causeOf(failure)) || !givesUp.test(Failures.causeOf(failure))) {
+                timer = context.later(backoff.next(), onDue);
+            }
+        });
+    }
+}

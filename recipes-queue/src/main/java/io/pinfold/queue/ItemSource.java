@@ -1,0 +1,246 @@
+package io.pinfold.queue;
+
+import io.pinfold.PinfoldException;
+import io.pinfold.framework.Failures;
+import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Futures;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps {@link ClaimableItems} up to date, and says which item to claim next. It is a deterministic state machine: all
+ * input comes from its methods and from its {@link SourceEnvironment}.
+ *
+ * <pre>
+ * STOPPED ── start ──▶ SYNCING ── listed ──▶ WATCHING ── backlog and traffic ──▶ POLLING
+ *                         ▲                     │ reconnected                       │ one of them ends
+ *                         └─────────────────────┴───────────────────────────────────┘
+ * </pre>
+ *
+ * <p>In every state, a transient failure leads to {@code SYNCING}, and a refusal to {@code STOPPED}. Confined to the
+ * queue's executor.
+ */
+final class ItemSource {
+    enum State {
+        STOPPED,
+        /** The queue is being listed. An item may seem to be the first of its key because an earlier one is not known yet. */
+        SYNCING,
+        /** Events keep the copy equal to a recent state of the queue. */
+        WATCHING,
+        /** A {@link BacklogPoller} refreshes parts of the copy. */
+        POLLING
+    }
+
+    interface Listener {
+        /** {@link ItemSource#next} may have a different answer now. */
+        void changed();
+
+        /** An item, a marker or the znode of a claim was deleted. */
+        void deleted(String path);
+
+        /** Znodes may have been deleted without a call of {@link #deleted}. */
+        void deletionsMissed();
+
+        /** The servers do not let the client read the queue, so the source has stopped. */
+        void refused(PinfoldException cause);
+    }
+
+    private final SourceEnvironment environment;
+    private final ClaimableItems claimable;
+    private final Listener listener;
+    private final RaceAvoidance races;
+    private final LaggingKeys laggingKeys;
+    private final PollingPolicy policy;
+    private final Backoff backoff = QueueContext.newBackoff();
+
+    private State state = State.STOPPED;
+    private ItemChooser chooser = ItemChooser.NONE;
+    private QueueReader reader;
+    private @Nullable QueueWatcher watcher;
+
+    ItemSource(SourceEnvironment environment, ClaimableItems claimable, Listener listener) {
+        this.environment = environment;
+        this.claimable = claimable;
+        this.listener = listener;
+        this.races = new RaceAvoidance(environment, claimable, listener::changed);
+        this.laggingKeys = new LaggingKeys(claimable);
+        this.policy = new PollingPolicy(claimable, environment.now());
+        this.reader = new QueueReader(environment, claimable, this::failed);
+    }
+
+    State state() {
+        return state;
+    }
+
+    /** Has no effect unless the source is stopped. */
+    void start() {
+        if (state == State.STOPPED) {
+            sync();
+        }
+    }
+
+    void stop() {
+        enter(State.STOPPED);
+    }
+
+    // ---- items -----------------------------------------------------------------------------------------------------
+
+    /**
+     * {@return the item to claim next} The caller reports the result with {@link #won}, {@link #lost} or {@link #abandoned}.
+     *
+     * @param mayStandBy see {@link ItemChooser#next}
+     */
+    Optional<Item> next(boolean mayStandBy) {
+        if (state == State.STOPPED || state == State.SYNCING) {
+            return Optional.empty();
+        }
+        Optional<Item> next = laggingKeys.next().or(() -> chooser.next(mayStandBy));
+        next.ifPresent(item -> {
+            laggingKeys.chosen(item);
+            claimable.begin(item);
+        });
+        return next;
+    }
+
+    /** {@return whether the source knows that no item is free} */
+    boolean isExhausted() {
+        return state == State.WATCHING && claimable.freeCount() == 0;
+    }
+
+    /** {@return whether the item after this one in its key is the next to claim, once this one is acknowledged} */
+    boolean isSuccessorNext(Item item) {
+        return laggingKeys.isSuccessorNext(item);
+    }
+
+    void won(Item item) {
+        if (state == State.POLLING) {
+            claimable.markerAdded(item.marker());
+        }
+        chooser.won(item);
+        claimable.end(item);
+    }
+
+    /** {@return whether the copy explains why a claim of the item was rejected, or is going to be refreshed} */
+    boolean expectsConflict(Item item) {
+        return state == State.POLLING || claimable.isTaken(item);
+    }
+
+    void lost(Item item, long rival) {
+        chooser.lost(item, rival);
+        claimable.end(item);
+    }
+
+    void abandoned(Item item) {
+        chooser.abandoned(item);
+        claimable.end(item);
+    }
+
+    /** A claim of this consumer has ended. While the source is watching, the events have arrived before. */
+    void claimEnded(Item item, boolean isRemoved) {
+        if (state == State.POLLING) {
+            if (isRemoved) {
+                claimable.itemRemoved(item.bucket(), item.name());
+            }
+            claimable.markerRemoved(item.marker());
+        }
+        laggingKeys.claimEnded(item);
+    }
+
+    // ---- transitions -----------------------------------------------------------------------------------------------
+
+    /** Invalidates the outstanding replies and the timer of the previous state. */
+    private void enter(State next) {
+        reader.cancel();
+        reader = new QueueReader(environment, claimable, this::failed);
+        races.reset();
+        state = next;
+        chooser = next == State.WATCHING ? races : ItemChooser.NONE;
+        if (next == State.STOPPED || next == State.POLLING) {
+            closeWatcher();
+        }
+    }
+
+    /** Lists only when the watches are set: after a lost connection, a listing sent along could be answered first. */
+    private void sync() {
+        enter(State.SYNCING);
+        if (watcher == null) {
+            watcher = new QueueWatcher(environment, claimable, new Events());
+        }
+        var unused = reader.await(watcher.established())
+                .thenCompose(done -> CompletableFuture.allOf(
+                        reader.listBuckets().thenCompose(buckets -> Futures.map(buckets, reader::listItems)),
+                        reader.listMarkers().thenRun(listener::deletionsMissed)))
+                .thenRun(() -> {
+                    enter(State.WATCHING);
+                    backoff.reset();
+                    listener.changed();
+                });
+    }
+
+    private void poll() {
+        enter(State.POLLING);
+        BacklogPoller poller = new BacklogPoller(environment, claimable, reader, policy, new Events());
+        chooser = poller;
+        poller.poll();
+    }
+
+    private void failed(PinfoldException cause) {
+        if (!Failures.mayPass(cause)) {
+            stop();
+            listener.refused(cause);
+            return;
+        }
+        if (watcher != null && watcher.established().isCompletedExceptionally()) {
+            closeWatcher();
+        }
+        enter(State.SYNCING);
+        reader.later(backoff.next(), this::sync);
+    }
+
+    private void closeWatcher() {
+        if (watcher != null) {
+            watcher.close();
+            watcher = null;
+        }
+    }
+
+    /** What the watcher and the poller report. */
+    private final class Events implements QueueWatcher.Listener, BacklogPoller.Listener {
+        @Override
+        public void changed() {
+            listener.changed();
+        }
+
+        @Override
+        public void deleted(String path) {
+            listener.deleted(path);
+        }
+
+        @Override
+        public void deletionsMissed() {
+            listener.deletionsMissed();
+        }
+
+        @Override
+        public void foreignClaim() {
+            races.foreignClaim();
+            boolean hasBuckets = !environment.layout().isFlat(); // otherwise each listing is the whole queue
+            if (state == State.WATCHING && hasBuckets && policy.startsWithForeignClaim(environment.now())) {
+                poll();
+                listener.changed();
+            }
+        }
+
+        @Override
+        public void resync() {
+            sync();
+        }
+
+        @Override
+        public void watchLost() {
+            closeWatcher();
+            sync();
+        }
+    }
+}

@@ -1,0 +1,300 @@
+package io.pinfold.queue;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pinfold.ConnectionLostException;
+import io.pinfold.NoAuthException;
+import io.pinfold.PinfoldException;
+import io.pinfold.queue.ItemSource.State;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs {@link ItemSource} against a model of the server, with random puts, rival claims, reply orders and faults. */
+class ItemSourceModelTest {
+    private static final int BUCKET_SIZE = 200;
+    private static final PinfoldException CONNECTION_LOST = new ConnectionLostException(null, "injected");
+
+    /** One queue, with the consumer under test. */
+    private static final class World implements ItemSource.Listener {
+        final Random random;
+        final ModelServer server;
+        final Layout layout;
+        final ClaimableItems claimable = new ClaimableItems(Item::parse);
+        final ItemSource source;
+        /** The items on the server, in the order of their arrival. */
+        final List<Item> items = new ArrayList<>();
+
+        final Deque<Item> held = new ArrayDeque<>();
+        boolean hasUrgentItems = true;
+        int puts;
+        int refusals;
+
+        World(long seed) {
+            random = new Random(seed);
+            server = new ModelServer(random);
+            layout = server.layout();
+            source = new ItemSource(server, claimable, this);
+            put(1_000);
+            source.start();
+        }
+
+        /** The last item of each bucket has the same key as the first item of the next one, which is urgent. */
+        void put(int count) {
+            for (int end = puts + count; puts < end; puts++) {
+                int bucket = puts / BUCKET_SIZE;
+                boolean isFirst = puts % BUCKET_SIZE == 0;
+                if (isFirst) {
+                    server.create(layout.bucket(bucket));
+                }
+                String key = (puts + 1) % BUCKET_SIZE < 2
+                        ? "=edge" + (puts + 1) / BUCKET_SIZE
+                        : random.nextInt(10) == 0 ? "=key" + random.nextInt(3) : Item.NO_KEY;
+                String name = Item.request(isFirst && hasUrgentItems ? 0 : 500, 0, key, new UUID(0, puts).toString())
+                        + (1_000_000_000 + puts);
+                Item item = Item.parse(bucket, name).orElseThrow();
+                items.add(item);
+                server.create(layout.item(item));
+            }
+        }
+
+        void rivalsTake(int count) {
+            for (Item item : items.stream().limit(count).toList()) {
+                if (!server.exists(layout.marker(item))) {
+                    server.create(layout.marker(item));
+                    end(item, true);
+                }
+            }
+        }
+
+        void claim() {
+            source.next(false).ifPresent(item -> {
+                assertTrue(isFree(item) || source.state() == State.POLLING, "a watched copy is out of date");
+                claim(item);
+            });
+        }
+
+        private boolean isFree(Item item) {
+            return server.exists(layout.item(item)) && !server.exists(layout.marker(item));
+        }
+
+        void claim(Item item) {
+            if (!isFree(item)) {
+                source.lost(item, 1);
+                return;
+            }
+            Optional<Item> first = items.stream()
+                    .filter(other -> other.marker().equals(item.marker()))
+                    .findFirst();
+            assertEquals(first.orElseThrow(), item, "an item overtakes an earlier one of its key");
+            server.create(layout.marker(item));
+            source.won(item);
+            held.add(item);
+        }
+
+        void finishClaims(boolean removes) {
+            while (!held.isEmpty()) {
+                Item item = held.remove();
+                end(item, removes);
+                source.claimEnded(item, removes);
+            }
+        }
+
+        private void end(Item item, boolean removes) {
+            if (removes) {
+                items.remove(item);
+                server.delete(layout.item(item));
+                if (item.bucket() < (puts - 1) / BUCKET_SIZE
+                        && items.stream().noneMatch(other -> other.bucket() == item.bucket())) {
+                    server.delete(layout.bucket(item.bucket()));
+                }
+            }
+            server.delete(layout.marker(item));
+        }
+
+        void traffic() {
+            put(150);
+            rivalsTake(150);
+        }
+
+        void step() {
+            switch (random.nextInt(100)) {
+                case 0 -> server.expireSession();
+                case 1 -> server.failOne(CONNECTION_LOST);
+                case 2 -> server.failOne(new NoAuthException(null, "injected"));
+                case 3 -> server.whileDisconnected(this::traffic);
+                case 4, 5, 6, 7, 8, 9 -> traffic();
+                case 10, 11, 12, 13, 14, 15 -> server.advance(Duration.ofMillis(600));
+                case 16, 17, 18, 19, 20, 21 -> source.start();
+                default -> server.answerOne();
+            }
+            claim();
+            if (random.nextInt(4) == 0) {
+                finishClaims(random.nextBoolean());
+            }
+        }
+
+        /** {@return how many requests were answered} */
+        int answerAll() {
+            int requests = 0;
+            while (server.answerOne()) {
+                assertTrue(++requests < 1_000, "the requests never end");
+            }
+            return requests;
+        }
+
+        void rest() {
+            for (int i = 0; i < 5; i++) {
+                server.advance(Duration.ofSeconds(2));
+                answerAll();
+            }
+        }
+
+        @Override
+        public void changed() {}
+
+        @Override
+        public void deleted(String path) {}
+
+        @Override
+        public void deletionsMissed() {}
+
+        @Override
+        public void refused(PinfoldException cause) {
+            refusals++;
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void keysKeepTheirOrderAndTheSourceRecoversFromEveryFault() {
+        Set<State> reached = EnumSet.noneOf(State.class);
+        for (int seed = 0; seed < 30; seed++) {
+            World world = new World(seed);
+            assertDoesNotThrow(() -> explore(world, reached), "seed " + seed);
+        }
+        assertEquals(EnumSet.allOf(State.class), reached);
+    }
+
+    private static void explore(World world, Set<State> reached) {
+        for (int i = 0; i < 300; i++) {
+            world.step();
+            reached.add(world.source.state());
+        }
+        world.finishClaims(false);
+        world.source.start();
+        world.rest();
+        assertEquals(State.WATCHING, world.source.state());
+        assertEquals(2, world.server.watchCount());
+
+        for (int left = world.items.size(); left > 0; left--) {
+            assertFalse(world.source.isExhausted());
+            world.claim();
+            world.finishClaims(true);
+        }
+        assertEquals(List.of(), world.items);
+        assertTrue(world.source.isExhausted());
+
+        world.source.stop();
+        world.rest();
+        assertEquals(0, world.server.watchCount());
+    }
+
+    /** A near consumer takes this many items from the head during each round trip of the distant one. */
+    @ParameterizedTest
+    @CsvSource({"5, WATCHING", "60, WATCHING", "150, POLLING"})
+    @Tag("slow")
+    void distantConsumerGetsItemsBesideANearOne(int itemsPerRoundTrip, State state) {
+        World world = new World(1);
+        world.hasUrgentItems = false;
+        world.rivalsTake(1_000);
+        world.put(3_000);
+        world.answerAll();
+        int workers = 4;
+        int roundTrips = 50;
+        int claimed = 0;
+
+        for (int i = 0; i < roundTrips; i++) {
+            List<Item> attempts = Stream.generate(() -> world.source.next(true))
+                    .limit(workers)
+                    .flatMap(Optional::stream)
+                    .toList();
+            world.server.advance(Duration.ofMillis(300));
+            world.put(itemsPerRoundTrip);
+            world.rivalsTake(itemsPerRoundTrip);
+            attempts.forEach(world::claim);
+            world.server.answerSent();
+            claimed += world.held.size();
+            world.finishClaims(true);
+        }
+
+        assertEquals(state, world.source.state());
+        assertTrue(claimed >= workers * roundTrips / 3, claimed + " items");
+    }
+
+    @Test
+    void pollingEndsAfterAFailure() {
+        World world = polling();
+
+        assertTrue(world.server.failOne(CONNECTION_LOST));
+
+        assertEquals(State.SYNCING, world.source.state());
+    }
+
+    @Test
+    void pollingEndsInANewSession() {
+        World world = polling();
+
+        world.server.expireSession();
+        world.server.answerOne();
+
+        assertEquals(State.SYNCING, world.source.state());
+    }
+
+    @Test
+    void refusalStopsTheSourceUntilItIsStartedAgain() {
+        World world = polling();
+
+        world.server.failOne(new NoAuthException(null, "injected"));
+        world.server.failOne(new NoAuthException(null, "injected"));
+        world.rest();
+
+        assertEquals(State.STOPPED, world.source.state());
+        assertEquals(1, world.refusals);
+    }
+
+    @Test
+    void timerOfAStoppedSourceSendsNothing() {
+        World world = polling();
+        world.answerAll();
+
+        world.source.stop();
+        world.server.advance(Duration.ofMinutes(1));
+
+        assertEquals(0, world.answerAll());
+    }
+
+    private static World polling() {
+        World world = new World(1);
+        world.answerAll();
+        world.traffic();
+        assertEquals(State.POLLING, world.source.state());
+        assertEquals(0, world.server.watchCount());
+        return world;
+    }
+}

@@ -1,0 +1,146 @@
+package io.pinfold.queue;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pinfold.ClientClosedException;
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.Codec;
+import io.pinfold.testing.junit.SimulatedTest;
+import io.pinfold.testing.kit.SimulatedEnsemble;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+
+/** A consumer that shuts down finishes the items that it has begun, and returns the others without a delivery. */
+class QueueShutdownTest {
+    private static final int ORDERS = 200;
+
+    private final List<String> begun = new ArrayList<>();
+
+    /** Charges orders and passes them on to a second queue. */
+    private final class Service {
+        private final PinfoldClient client;
+        private final WorkQueue<String> orders;
+        private final WorkQueue<String> shipments;
+        private final Consumption workers;
+
+        Service(SimulatedEnsemble ensemble, String name, Random random) {
+            client = ensemble.client(name);
+            orders = orders(client);
+            shipments = shipments(client);
+            workers = orders.consume(4, task -> ensemble.start(client, "handler", task::run), order -> {
+                begun.add(order.item());
+                ensemble.advance(Duration.ofMillis(random.nextInt(20)));
+                shipments.put(order.item());
+            });
+        }
+
+        void shutDown(int way) {
+            if (way == 0) {
+                workers.close();
+                shipments.close();
+                orders.close();
+            } else if (way == 1) {
+                orders.close();
+                shipments.close();
+            }
+            client.close();
+        }
+    }
+
+    /** An interrupt, a refused put or a claim that counts as a delivery would each cause a dead letter. */
+    @SimulatedTest(members = 1, seeds = 5)
+    @Tag("slow")
+    void rollingRestartsRunEveryItemExactlyOnce(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        Random random = new Random(ensemble.seed());
+        WorkQueue<String> orders = orders(client);
+        List<String> all =
+                IntStream.range(0, ORDERS).mapToObj(Integer::toString).sorted().toList();
+        orders.putAll(all);
+
+        Service previous = new Service(ensemble, "first", random);
+        int restarts = 0;
+        for (; orders.size() > 0 && restarts < 1_000; restarts++) {
+            Service next = new Service(ensemble, "service-" + restarts, random);
+            ensemble.advance(Duration.ofMillis(random.nextInt(40)));
+            previous.shutDown(restarts % 3);
+            previous = next;
+        }
+
+        assertTrue(restarts >= 6, "too few restarts");
+        assertEquals(all, begun.stream().sorted().toList());
+        assertEquals(0, orders.deadLetters().size());
+        assertEquals(ORDERS, shipments(client).size());
+    }
+
+    @SimulatedTest(members = 1)
+    void closingClientReturnsAnItemThatWaitsForAThread(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        orders(client).put("42");
+        PinfoldClient service = ensemble.client("service");
+        List<Runnable> tasks = new ArrayList<>();
+        orders(service).consume(1, tasks::add, order -> begun.add(order.item()));
+        ensemble.until(() -> !tasks.isEmpty());
+
+        assertClosesPromptly(ensemble, service);
+
+        assertEquals(1, orders(client).tryTake().orElseThrow().count());
+        assertEquals(List.of(), begun);
+    }
+
+    @SimulatedTest(members = 1)
+    void closingClientDoesNotWaitForACallerThatHasAnItemOrWantsOne(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        orders(client).put("42");
+        PinfoldClient service = ensemble.client("service");
+        WorkQueue<String> orders = orders(service);
+        orders.take();
+        var next = orders.takeAsync();
+
+        assertClosesPromptly(ensemble, service);
+
+        assertThrows(ClientClosedException.class, () -> ensemble.await(next));
+    }
+
+    @SimulatedTest(members = 1)
+    void runningHandlerCanTakeFromAClosedQueueOnlyWithATimeout(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> orders = orders(client);
+        WorkQueue<String> shipments = shipments(client);
+        orders.put("42");
+        orders.consume(1, task -> ensemble.start(client, "handler", task::run), order -> {
+            begun.add("waiting");
+            assertThrows(ClientClosedException.class, shipments::take);
+            shipments.put("parcel");
+            begun.add(shipments.tryTake().orElseThrow().item());
+        });
+        ensemble.until(() -> !begun.isEmpty());
+
+        shipments.close();
+
+        ensemble.until(() -> orders.size() == 0);
+        assertEquals(List.of("waiting", "parcel"), begun);
+    }
+
+    private static void assertClosesPromptly(SimulatedEnsemble ensemble, PinfoldClient client) {
+        Duration start = ensemble.elapsed();
+        client.close();
+        assertEquals(0, ensemble.elapsed().minus(start).toSeconds());
+    }
+
+    private static WorkQueue<String> orders(PinfoldClient client) {
+        return WorkQueue.builder(client, "/orders", Codec.TEXT)
+                .maxDeliveries(1)
+                .interruptOnLoss()
+                .build();
+    }
+
+    private static WorkQueue<String> shipments(PinfoldClient client) {
+        return WorkQueue.at(client, "/shipments", Codec.TEXT);
+    }
+}
