@@ -85,7 +85,8 @@ class BoundedRequestsTest {
             200 /console/api/znode?path=/wide; 200 /console/api/znode?path=DEEP; 200 /console/api/find?text=nothing
             400 /console/api/export?path=/wide; 200 /console/api/events?q=overview&q=locks
             400 /console/api/set path=/wide&value=&version=99; 400 /console/api/delete path=/wide&state=other
-            400 /console/api/retry path=/queue&item=none; 400 /console/api/end-session id=1
+            400 /console/api/retry path=/queue&item=none; 400 /console/api/retry-all path=/wide
+            400 /console/api/end-session id=1
             200 /console/api/login user=super&password=secret; 200 /console/api/logout any
             """;
 

@@ -95,6 +95,7 @@ final class ChangeRequests {
             case "set" -> set(viewer, change);
             case "delete" -> delete(viewer, change);
             case "retry" -> retry(viewer, change);
+            case "retry-all" -> retryAll(viewer, ZnodePath.check(change.needed("path")));
             case "end-session" -> endSession(viewer, change.hex("id"));
             default -> throw new IllegalArgumentException("the console cannot do " + change.view());
         };
@@ -206,6 +207,29 @@ final class ChangeRequests {
                 }
                 letter.moveTo(queue);
             }
+        }
+    }
+
+    private CompletableFuture<Void> retryAll(Viewer viewer, String path) {
+        return ItemsView.aclOfDeadLetters(queries, viewer, path)
+                .thenCompose(acl -> clients.run(viewer.person(), acl, client -> {
+                    putAllBack(client, path);
+                    return null;
+                }));
+    }
+
+    /** Only the application knows the capacity of its queue. A move takes no more space on the server. */
+    private static void putAllBack(PinfoldClient client, String path) {
+        try (WorkQueue<byte[]> queue = WorkQueue.builder(client, path, Codec.BYTES)
+                .maxItems(Integer.MAX_VALUE)
+                .build()) {
+            if (queue.retryDeadLetters() == 0) {
+                throw new IllegalArgumentException(
+                        "nothing was put back, because the dead letters are claimed or paused");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new OutcomeUnknownException(path, "the console stopped before all dead letters were put back");
         }
     }
 

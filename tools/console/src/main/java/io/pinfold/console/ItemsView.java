@@ -155,6 +155,27 @@ final class ItemsView implements View {
                         .orElseThrow(() -> new IllegalArgumentException("there is no dead letter")));
     }
 
+    /** {@return the ACL that all dead letters of a queue have; fails if there are none, or their ACLs differ} */
+    static CompletableFuture<List<Acl>> aclOfDeadLetters(MemberQueries queries, Viewer viewer, String queue) {
+        String items = ZnodePath.child(queue, RecipeLayout.DEAD + "/" + RecipeLayout.ITEMS);
+        return firstDeadLetter(queries, viewer, queue)
+                .thenCompose(first -> queries.ask(view -> new TreeCursor(view.znode(items)))
+                        .thenCompose(cursor -> queries.run(view -> checkNextAcl(cursor, first.acl())))
+                        .thenApply(checked -> first.acl()));
+    }
+
+    /** {@return whether there was another znode} */
+    private static boolean checkNextAcl(TreeCursor cursor, List<Acl> expected) {
+        Znode node = cursor.next();
+        if (node != null && cursor.depth() == 1) {
+            cursor.enter(Integer.MAX_VALUE);
+        } else if (node != null && !node.acl().equals(expected)) {
+            throw new IllegalArgumentException(
+                    "nothing was put back, because the dead letters have different ACLs; retry them one at a time");
+        }
+        return node != null;
+    }
+
     private static void write(String name, Collection<Row> rows, JsonGenerator json) throws IOException {
         json.writeArrayFieldStart(name);
         for (Row row : rows) {

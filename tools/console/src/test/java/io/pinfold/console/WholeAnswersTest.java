@@ -273,6 +273,27 @@ class WholeAnswersTest {
         }
     }
 
+    @Test
+    void allDeadLettersGoBackAtOnceUnlessThatWouldChangeAnAcl() throws Exception {
+        try (WorkQueue<String> queue = WorkQueue.at(ada, "/queues/all", Codec.TEXT)) {
+            queue.putAll(List.of("a", "b", "c"));
+            for (int i = 0; i < 3; i++) {
+                queue.take().reject("the database is down");
+            }
+            String letter = onlyItem(ada, "/queues/all/dead");
+
+            ada.setAcl(letter, Acl.CREATOR_ALL, -1);
+            String refusal = eve.post("retry-all", "path=/queues/all").body();
+            assertTrue(refusal.contains("different ACLs"), refusal);
+            assertEquals(0, queue.size());
+
+            ada.setAcl(letter, Acl.OPEN, -1);
+            assertEquals(200, eve.post("retry-all", "path=/queues/all").status());
+            assertEquals(3, queue.size());
+            assertEquals(0, queue.deadLetters().size());
+        }
+    }
+
     private static String firstDeadLetter() throws Exception {
         String items = eve.get("items?path=/queues/shown").body();
         assertFalse(items.contains("\"dead\":[]"), items);

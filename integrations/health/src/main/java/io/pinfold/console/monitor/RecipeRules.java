@@ -40,7 +40,7 @@ record RecipeRules(MonitorProvider.Limits limits) {
                             "dead letters",
                             PathDiagnoser.counted(queue.dead(), "item is", "items are") + " in the dead-letter queue",
                             "look for queue-handler-failed in the logs of the consumers and fix the cause; then retry the items"
-                                    + " on the console's Queues page, or take them from deadLetters()")));
+                                    + " with \"Retry all\" in the console, or with retryDeadLetters()")));
         }
         return found;
     }

@@ -78,9 +78,11 @@ function detail(path) {
   const problem = el('span', { class: 'alarm' });
   const more = el('p', { class: 'quiet' });
   let first;
-  const retry = el('button', { onclick: () => post('retry', { path, item: first }).then(() => { problem.textContent = ''; }, failure => { problem.textContent = failure.message; }) }, 'Retry the first one');
+  const change = (action, values) => post(action, values).then(() => { problem.textContent = ''; }, failure => { problem.textContent = failure.message; });
+  const retry = el('button', { onclick: () => change('retry', { path, item: first }) }, 'Retry the first one');
+  const retryAll = el('button', { onclick: () => change('retry-all', { path }) }, 'Retry all');
   const given = el('div', {}, el('h2', {}, 'Dead letters'),
-    el('p', {}, ...!me().writable ? [(me().user ? '' : 'Log in to see the reasons. ') + 'To put them back from here, set pinfold.console=write.'] : me().user ? [retry, ' ', problem] : ['Log in to see the reasons and to put them back.']), more, dead);
+    el('p', {}, ...!me().writable ? [(me().user ? '' : 'Log in to see the reasons. ') + 'To put them back from here, set pinfold.console=write.'] : me().user ? [retry, ' ', retryAll, ' ', problem] : ['Log in to see the reasons and to put them back.']), more, dead);
   panel(path, link(name, { ...chosen, path: undefined }), problems, consumers, watchers, given, el('h2', {}, 'Items'), note, items);
   const showRow = row => {
     problems.replaceChildren(...(row?.problems ?? []).map(({ text }) => el('p', { class: 'alarm' }, text)));
@@ -100,7 +102,7 @@ function detail(path) {
     first = data.dead[0]?.id;
     more.textContent = data.dead.length < data.deadTotal ? 'Showing ' + data.dead.length + ' of ' + count(data.deadTotal, 'dead letter', 'dead letters') : '';
     given.hidden = !data.deadTotal;
-    retry.disabled = !data.dead.length;
+    retry.disabled = retryAll.disabled = !data.dead.length;
   };
   return { row: showRow, items: showItems };
 }
