@@ -6,5 +6,7 @@
   </appender>
   <!-- Its queue reports each item that is left when its client is closed. -->
   <logger name="org.apache.curator" level="OFF"/>
+  <!-- The realistic queue fails some deliveries on purpose. -->
+  <logger name="io.pinfold.queue.Consumption" level="OFF"/>
   <root level="WARN"><appender-ref ref="out"/></root>
 </configuration>

@@ -53,6 +53,7 @@ final class RecipesCommand implements Callable<Integer> {
             ElectionTrials.measure(comparison);
             QueueTrials.measure(comparison);
             BacklogTrials.measure(comparison);
+            KeyedQueueTrial.measure(comparison);
             ConfigTrials.measure(comparison);
             GroupTrials.measure(comparison);
         }
