@@ -1,15 +1,14 @@
 package io.pinfold.config;
 
 import io.pinfold.client.Subscription;
-import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -24,15 +23,16 @@ import java.util.stream.Stream;
  *   <li>the last value of each key that was closed with a problem, which still knows the last valid data.
  * </ul>
  *
- * <p>Thread-safe: guarded by its monitor.
+ * <p>Thread-safe: its collections are.
  */
 final class FollowedValues {
     private final Function<Consumer<ConfigSnapshot>, Subscription> snapshots;
-    private final ReferenceQueue<ConfigValue<?>> collected = new ReferenceQueue<>();
-    private final Set<Entry> open = new LinkedHashSet<>();
-    private final Set<ConfigValue<?>> withListeners = new HashSet<>();
-    private final Map<String, ConfigValue<?>> firstOfKey = new HashMap<>();
-    private final Map<String, ConfigValue<?>> closedWithProblem = new HashMap<>();
+    private final Set<Entry> open = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final Set<ConfigValue<?>> withListeners = ConcurrentHashMap.newKeySet();
+    private final Map<String, ConfigValue<?>> firstOfKey = new ConcurrentHashMap<>();
+    private final Map<String, ConfigValue<?>> closedWithProblem = new ConcurrentHashMap<>();
+    /** Cleared by the next garbage collection. A reference queue would be filled only some time after it. */
+    private volatile WeakReference<Object> sentinel = new WeakReference<>(new Object());
 
     /** Passes snapshots to one value without keeping it alive. */
     final class Entry extends WeakReference<ConfigValue<?>> {
@@ -40,7 +40,7 @@ final class FollowedValues {
         private final Subscription changes;
 
         private Entry(ConfigValue<?> value, Runnable cleanup) {
-            super(value, collected);
+            super(value);
             this.cleanup = cleanup;
             this.changes = snapshots.apply(this::deliver);
         }
@@ -65,48 +65,52 @@ final class FollowedValues {
      * @param cleanup runs if the value is garbage-collected without being closed; must not refer to the value
      */
     Entry add(ConfigValue<?> value, Runnable cleanup) {
-        for (var gone = collected.poll(); gone != null; gone = collected.poll()) {
-            discard((Entry) gone);
-        }
+        collected().forEach(this::discard);
         Entry entry = new Entry(value, cleanup);
-        synchronized (this) {
-            open.add(entry);
-            firstOfKey.putIfAbsent(value.key(), value);
-        }
+        open.add(entry);
+        firstOfKey.putIfAbsent(value.key(), value);
         return entry;
     }
 
     /** Keeps a value with a listener until it is closed. */
-    synchronized void retain(Entry entry, ConfigValue<?> value) {
-        if (open.contains(entry)) {
-            withListeners.add(value);
+    void retain(Entry entry, ConfigValue<?> value) {
+        withListeners.add(value);
+        if (!open.contains(entry)) {
+            withListeners.remove(value);
         }
     }
 
     void close(Entry entry, ConfigValue<?> value) {
         entry.changes.close();
-        synchronized (this) {
-            open.remove(entry);
-            withListeners.remove(value);
-            firstOfKey.remove(value.key(), value);
-            if (value.problem().isPresent()) {
-                closedWithProblem.put(value.key(), value);
-            }
+        firstOfKey.remove(value.key(), value);
+        if (value.problem().isPresent()) {
+            closedWithProblem.put(value.key(), value);
         }
+        open.remove(entry);
+        withListeners.remove(value);
     }
 
     /** {@return the values that decide which data are valid} */
-    synchronized List<ConfigValue<?>> all() {
-        return Stream.concat(closedWithProblem.values().stream(), open.stream().map(Entry::get))
+    List<ConfigValue<?>> all() {
+        return Stream.concat(
+                        closedWithProblem.values().stream(),
+                        List.copyOf(open).stream().map(Entry::get))
                 .filter(Objects::nonNull)
                 .toList();
     }
 
+    /** {@return the entries without a value; searches only once after each garbage collection} */
+    private List<Entry> collected() {
+        if (!sentinel.refersTo(null)) {
+            return List.of();
+        }
+        sentinel = new WeakReference<>(new Object());
+        return List.copyOf(open).stream().filter(entry -> entry.refersTo(null)).toList();
+    }
+
     private void discard(Entry entry) {
-        synchronized (this) {
-            if (!open.remove(entry)) {
-                return;
-            }
+        if (!open.remove(entry)) {
+            return;
         }
         entry.changes.close();
         entry.cleanup.run();
