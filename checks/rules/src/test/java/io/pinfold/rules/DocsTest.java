@@ -69,7 +69,8 @@ class DocsTest {
     void findFiles() throws IOException {
         try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
             documents = Stream.concat(
-                            Stream.of(ROOT.resolve("README.md"), ROOT.resolve("samples/README.md")),
+                            Stream.of("README.md", "CHANGELOG.md", "samples/README.md")
+                                    .map(ROOT::resolve),
                             files.filter(file -> file.toString().endsWith(".md")))
                     .toList();
         }

@@ -43,7 +43,7 @@ class WatchdogStatesTest {
         List<Arguments> rows = new ArrayList<>();
         for (String line : Files.readAllLines(Path.of("../../docs/watchdog.md"))) {
             String[] cells = line.split(" *\\| *", -1);
-            if (cells.length == 5 && !cells[1].matches("State|-+")) {
+            if (cells.length == 4 && !cells[1].matches("State|-+")) {
                 rows.add(Arguments.of(cells[1], true));
                 rows.add(Arguments.of(cells[1], false));
             }
