@@ -52,7 +52,8 @@ public interface Lease extends AutoCloseable {
     Duration remaining();
 
     /**
-     * Returns normally while the lease is held.
+     * Throws if the lease {@linkplain #isOver() is over}. It returns normally while the state is {@link
+     * LeaseState#UNCERTAIN}, although {@link #isHeld()} is false then.
      *
      * @throws LeaseLostException if the state is LOST or RELEASED
      */

@@ -52,13 +52,13 @@ import org.jspecify.annotations.Nullable;
  * it to return.
  *
  * <p><b>Lost connections.</b> A candidate waits through outages. If its session expires, it enters again at the end of
- * the queue. A leader continues to lead without a connection as long as its session lives, unless {@link
- * ElectionBuilder#revokeOn} says otherwise.
+ * the queue. A leader without a connection loses its leadership before its session can expire: after 15 to 20 seconds
+ * with the default timeouts, or sooner with {@link ElectionBuilder#revokeOn}.
  *
  * <p><b>Layout.</b> The same as for Apache Curator's {@code LeaderLatch} or, as an option, its {@code LeaderSelector},
  * so candidates with either library take part in the same election. Znodes with other names are ignored.
  *
- * <p>Thread-safe: compare-and-set allows one run at a time.
+ * <p>Thread-safe. Only one run can be active at a time.
  */
 public final class LeaderElection implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Leases.</b> The lock object has no state and belongs to no thread: each successful call returns a new {@link
  * Lease}, and any thread may close it. The lock is <em>not reentrant</em>: a holder that acquires it again waits for
- * itself. {@link #asJavaLock()} returns a reentrant lock. A lease that is never closed holds the lock until the client is
+ * itself, and a nested {@code withLock} throws. {@link #asJavaLock()} returns a reentrant lock.
+ * A lease that is never closed holds the lock until the client is
  * closed; when it is garbage collected, the log names the line that acquired it.
  *
  * <p><b>Guarantee.</b> At most one client holds the lock at any time. Each lease has a larger fencing token than all
@@ -39,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * Lease#state()} explains the conditions. However an attempt ends, it leaves no znode behind.
  *
  * <p><b>Lost connections.</b> {@link #acquire()} waits through outages. If the session expires during the wait, the
- * waiter queues again at the end. A holder keeps the lock without a connection as long as its session lives.
+ * waiter queues again at the end. A holder without a connection loses its lease before its session can expire: after
+ * 15 to 20 seconds with the default timeouts.
  *
  * <p><b>Layout.</b> The same as for Apache Curator's {@code InterProcessMutex}, so both exclude each other on the same
  * path. A free lock costs one round trip, and more if its path must be created first. A waiter has one znode and two
