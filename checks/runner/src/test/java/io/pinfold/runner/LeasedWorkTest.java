@@ -4,16 +4,21 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pinfold.ClientClosedException;
 import io.pinfold.LeaseLostException;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.Codec;
 import io.pinfold.framework.Lease;
+import io.pinfold.internal.lease.ApplicationCodec;
 import io.pinfold.internal.lease.CallerContext;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
+import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.slf4j.MDC;
@@ -69,6 +74,9 @@ class LeasedWorkTest {
         call.close();
 
         assertThat(work.ended()).isDone();
+        LeasedWork idle = runner.begin(lease);
+        idle.close();
+        assertThat(idle.ended()).isDone();
         assertThat(LeaseRunner.activeWork(client.runtime()).hasWorkUnder(lease.path()))
                 .isFalse();
     }
@@ -83,9 +91,12 @@ class LeasedWorkTest {
         LeaseRunner runner = new LeaseRunner(client.runtime()).inOtherThreads();
         Callable<List<Object>> code = CallerContext.capture(
                 client.runtime(), () -> List.of(MDC.get("order"), thread.getContextClassLoader()));
+        Codec<ClassLoader> codec =
+                new ApplicationCodec<>(Codec.of(loader -> new byte[0], bytes -> thread.getContextClassLoader()));
         thread.setContextClassLoader(own);
         MDC.clear();
 
+        assertThat(codec.decode(new byte[0])).isSameAs(application);
         try (LeasedWork work = runner.begin(lease(client, "/lock"))) {
             assertThat(work.call(code::call)).containsExactly("42", application);
         }
@@ -111,5 +122,82 @@ class LeasedWorkTest {
                     .isFalse();
         }
         assertThat(runner.await(completedFuture(null), SECOND)).isTrue();
+    }
+
+    @SimulatedTest
+    void workIsToldOfTheLossOfASuccessor(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        Lease successor = lease(client, "/successor");
+        try (LeasedWork work =
+                new LeaseRunner(client.runtime()).interruptOnLoss(true).begin(lease(client, "/lock"))) {
+            work.continueUnder(successor);
+            assertThat(work.callAsync(() -> completedFuture("result"))).isCompletedWithValue("result");
+
+            LeaseRunner.activeWork(client.runtime()).lossReported(successor.path());
+            assertThatThrownBy(() -> work.call(() -> "result")).isInstanceOf(LeaseLostException.class);
+            assertThat(work.callAsync(() -> completedFuture("result"))).isCompletedExceptionally();
+
+            client.delete(successor.path());
+            ensemble.await(successor.lost());
+            assertThat(work.wasInterrupted()).isTrue();
+        }
+    }
+
+    @SimulatedTest
+    void codeCannotWaitForOtherWorkOfASerialRunner(PinfoldClient client) throws Exception {
+        ActiveWork active = LeaseRunner.activeWork(client.runtime());
+        LeaseRunner serial = new LeaseRunner(client.runtime()).serial();
+        for (LeaseRunner runner : List.of(serial, new LeaseRunner(client.runtime()))) {
+            try (Lease first = lease(client, "/first");
+                    Lease second = lease(client, "/second");
+                    LeasedWork running = runner.begin(first);
+                    LeasedWork other = runner.begin(second)) {
+                assertThat(running.call(active::ofCallingThread).test(other)).isEqualTo(runner.equals(serial));
+            }
+        }
+    }
+
+    @SimulatedTest
+    void closingClientAdmitsOnlyNestedWorkAndStopsOpenRecipes(PinfoldClient client) throws Exception {
+        ActiveWork active = LeaseRunner.activeWork(client.runtime());
+        LeaseRunner runner = new LeaseRunner(client.runtime()).untilClosed();
+        List<String> events = new ArrayList<>();
+        try (LeasedWork work = runner.begin(lease(client, "/lock"))) {
+            runner.stopWithClient(() -> work.runCleanup(() -> events.add("stopped")), work.ended());
+            runner.stopWithClient(() -> events.add("ended before"), completedFuture(null));
+            assertThat(runner.isClientClosing()).isFalse();
+
+            active.refuseNewWork();
+            assertThat(runner.isClientClosing()).isTrue();
+            assertThatThrownBy(() -> runner.ensureClientOpen("/next")).isInstanceOf(ClientClosedException.class);
+            assertThat(work.call(runner::refusesCaller)).isFalse();
+            assertThat(work.isFinishing()).isFalse();
+
+            active.stopOpenEndedWork();
+            assertThat(work.isFinishing()).isTrue();
+            assertThat(events).containsExactly("stopped");
+        }
+    }
+
+    @SimulatedTest
+    void onlyTheInterruptOfTheApplicationOutlivesTheCall(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        for (boolean applicationInterrupts : List.of(true, false)) {
+            try (Lease lease = lease(client, "/lock");
+                    LeasedWork work = new LeaseRunner(client.runtime()).begin(lease)) {
+                work.tryRun(() -> {
+                    work.tryRun(() -> {}); // a nested call must not end the watch for interrupts
+                    Thread worker = Thread.currentThread();
+                    ensemble.start("interrupter", () -> {
+                        work.interrupt();
+                        if (applicationInterrupts) {
+                            worker.interrupt();
+                        }
+                    });
+                    assertThatThrownBy(() -> ensemble.advance(SECOND)).isInstanceOf(InterruptedException.class);
+                });
+
+                assertThat(Thread.interrupted()).isEqualTo(applicationInterrupts);
+            }
+        }
     }
 }
