@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -145,6 +146,28 @@ class ClaimableItemsTest {
         assertEquals(List.of(2), taken());
         claimable.itemRemoved(1, plain(2));
         assertEquals(List.of(1), claimable.usedUp());
+    }
+
+    @Test
+    void pausedQueueHasNoFreeItemAndKeepsItsBuckets() {
+        claimable.itemAdded(0, plain(1));
+        claimable.bucketAdded(1);
+
+        claimable.markerAdded(DeliverySwitch.PAUSED);
+
+        assertEquals(List.of(), taken());
+        assertEquals(List.of(), claimable.usedUp());
+    }
+
+    @Test
+    void delayedItemIsNoSuccessorUntilItIsDue() {
+        claimable.itemsListed(0, List.of(name(500, 0, "=a", 1), name(500, 1000, "=a", 2)));
+        Item first = beginFirst();
+        assertEquals(Optional.empty(), claimable.successor(first));
+
+        claimable.timeIs(1000);
+
+        assertEquals(2, claimable.successor(first).orElseThrow().sequence());
     }
 
     @Test

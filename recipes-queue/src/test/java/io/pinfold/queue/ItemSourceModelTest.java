@@ -14,11 +14,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,10 +44,15 @@ class ItemSourceModelTest {
         boolean hasUrgentItems = true;
         int puts;
         int refusals;
+        int checksOfClaims;
+        /** Whether the source has offered nothing, and has not reported a change since. */
+        boolean isAsleep;
+
+        final Set<String> reportedDeletions = new HashSet<>();
 
         World(long seed) {
             random = new Random(seed);
-            server = new ModelServer(random);
+            server = new ModelServer(random::nextInt);
             layout = server.layout();
             source = new ItemSource(server, claimable, this);
             put(1_000);
@@ -65,9 +70,7 @@ class ItemSourceModelTest {
                 String key = (puts + 1) % BUCKET_SIZE < 2
                         ? "=edge" + (puts + 1) / BUCKET_SIZE
                         : random.nextInt(10) == 0 ? "=key" + random.nextInt(3) : Item.NO_KEY;
-                String name = Item.request(isFirst && hasUrgentItems ? 0 : 500, 0, key, new UUID(0, puts).toString())
-                        + (1_000_000_000 + puts);
-                Item item = Item.parse(bucket, name).orElseThrow();
+                Item item = ModelServer.item(bucket, isFirst && hasUrgentItems ? 0 : 500, key, puts);
                 items.add(item);
                 server.create(layout.item(item));
             }
@@ -83,7 +86,10 @@ class ItemSourceModelTest {
         }
 
         void claim() {
-            source.next(false).ifPresent(item -> {
+            Optional<Item> next = source.next(false);
+            assertFalse(isAsleep && next.isPresent(), "a waiting consumer is not woken up");
+            isAsleep = next.isEmpty();
+            next.ifPresent(item -> {
                 assertTrue(isFree(item) || source.state() == State.POLLING, "a watched copy is out of date");
                 claim(item);
             });
@@ -95,6 +101,7 @@ class ItemSourceModelTest {
 
         void claim(Item item) {
             if (!isFree(item)) {
+                assertTrue(source.expectsConflict(item));
                 source.lost(item, 1);
                 return;
             }
@@ -104,6 +111,7 @@ class ItemSourceModelTest {
             assertEquals(first.orElseThrow(), item, "an item overtakes an earlier one of its key");
             server.create(layout.marker(item));
             source.won(item);
+            assertFalse(claimable.isFree(item));
             held.add(item);
         }
 
@@ -112,6 +120,9 @@ class ItemSourceModelTest {
                 Item item = held.remove();
                 end(item, removes);
                 source.claimEnded(item, removes);
+                isAsleep = false;
+                assertTrue(
+                        source.state() != State.WATCHING || reportedDeletions.contains(layout.item(item)) == removes);
             }
         }
 
@@ -166,13 +177,19 @@ class ItemSourceModelTest {
         }
 
         @Override
-        public void changed() {}
+        public void changed() {
+            isAsleep = false;
+        }
 
         @Override
-        public void deleted(String path) {}
+        public void deleted(String path) {
+            reportedDeletions.add(path);
+        }
 
         @Override
-        public void deletionsMissed() {}
+        public void deletionsMissed() {
+            checksOfClaims++;
+        }
 
         @Override
         public void refused(PinfoldException cause) {
@@ -287,6 +304,97 @@ class ItemSourceModelTest {
         world.server.advance(Duration.ofMinutes(1));
 
         assertEquals(0, world.answerAll());
+    }
+
+    @Test
+    void watchIsSetAgainAfterAFailure() {
+        World world = new World(1);
+
+        world.server.failOne(CONNECTION_LOST);
+        world.rest();
+
+        assertEquals(State.WATCHING, world.source.state());
+        assertEquals(2, world.server.watchCount());
+    }
+
+    @Test
+    void abandonedItemIsOfferedAgain() {
+        World world = new World(1);
+        world.answerAll();
+        Item item = world.source.next(false).orElseThrow();
+        assertFalse(world.source.expectsConflict(item));
+
+        world.source.abandoned(item);
+
+        assertEquals(Optional.of(item), world.source.next(false));
+    }
+
+    @Test
+    void pollFindsAnUrgentItemAndHasTheClaimsChecked() {
+        World world = polling();
+        world.answerAll();
+        world.rivalsTake(40);
+        Item urgent = ModelServer.item(world.puts / BUCKET_SIZE, 0, Item.NO_KEY, world.puts);
+        world.server.create(world.layout.item(urgent));
+        int checks = world.checksOfClaims;
+
+        world.server.advance(PollingPolicy.INTERVAL);
+        world.answerAll();
+
+        assertEquals(checks + 1, world.checksOfClaims);
+        assertEquals(Optional.of(urgent), world.source.next(false));
+    }
+
+    @Test
+    void pollingEndsWithTheBacklog() {
+        World world = polling();
+        world.rivalsTake(900);
+
+        world.answerAll();
+
+        assertEquals(State.WATCHING, world.source.state());
+    }
+
+    @Test
+    void ownClaimsDoNotKeepAConsumerPolling() {
+        World world = polling();
+        for (int i = 0; i < 100; i++) {
+            world.answerAll();
+            world.claim();
+            world.finishClaims(true);
+        }
+
+        world.server.advance(PollingPolicy.INTERVAL);
+        world.answerAll();
+
+        assertEquals(State.WATCHING, world.source.state());
+    }
+
+    @Test
+    void pollingConsumerContinuesWithALaggingKeyWithoutAListing() {
+        World world = polling();
+        world.answerAll();
+        Item first = world.items.stream().filter(Item::hasKey).findFirst().orElseThrow();
+        Item second = world.claimable.successor(first).orElseThrow();
+        world.claim(first);
+        for (int i = 0; i < 500 && !world.source.isSuccessorNext(first); i++) {
+            world.source.next(false).ifPresent(world.source::abandoned);
+            world.answerAll();
+        }
+
+        world.finishClaims(true);
+
+        assertEquals(Optional.of(second), world.source.next(false));
+    }
+
+    @Test
+    void lostRaceEndsTheRun() {
+        World world = polling();
+        world.answerAll();
+
+        world.source.lost(world.source.next(false).orElseThrow(), 1);
+
+        assertEquals(Optional.empty(), world.source.next(false));
     }
 
     private static World polling() {

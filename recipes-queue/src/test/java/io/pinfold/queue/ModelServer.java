@@ -11,12 +11,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 
 /** The znodes of one queue and one consumer's connection to them. The test decides when each request is answered. */
@@ -28,7 +30,7 @@ final class ModelServer implements SourceEnvironment {
     private record Timer(long dueNanos, Runnable task) {}
 
     private final Layout layout = new OwnLayout("/queue");
-    private final Random random;
+    private final IntUnaryOperator random;
     private final Map<String, Set<String>> children = new HashMap<>();
     private final Map<String, Integer> childVersions = new HashMap<>();
     private final List<Pending> requests = new ArrayList<>();
@@ -38,8 +40,14 @@ final class ModelServer implements SourceEnvironment {
     private int session;
     private boolean connected = true;
 
-    ModelServer(Random random) {
+    ModelServer(IntUnaryOperator random) {
         this.random = random;
+    }
+
+    static Item item(int bucket, int priority, String key, int sequence) {
+        String request = Item.request(priority, 0, key, new UUID(0, sequence).toString());
+        return Item.parse(bucket, request + String.format(Locale.ROOT, "%010d", sequence))
+                .orElseThrow();
     }
 
     void create(String path) {
@@ -89,7 +97,7 @@ final class ModelServer implements SourceEnvironment {
         if (requests.isEmpty()) {
             return false;
         }
-        action.accept(requests.remove(random.nextInt(requests.size())));
+        action.accept(requests.remove(random.applyAsInt(requests.size())));
         return true;
     }
 
@@ -139,7 +147,7 @@ final class ModelServer implements SourceEnvironment {
 
     @Override
     public int random(int limit) {
-        return random.nextInt(limit);
+        return random.applyAsInt(limit);
     }
 
     /** Cancelling has no effect, as with a real timer that has just fired. */

@@ -33,11 +33,12 @@ class QueueShutdownTest {
             client = ensemble.client(name);
             orders = orders(client);
             shipments = shipments(client);
-            workers = orders.consume(4, task -> ensemble.start(client, "handler", task::run), order -> {
-                begun.add(order.item());
-                ensemble.advance(Duration.ofMillis(random.nextInt(20)));
-                shipments.put(order.item());
-            });
+            workers = orders.consume(
+                    1 + random.nextInt(3), task -> ensemble.start(client, "handler", task::run), order -> {
+                        begun.add(order.item());
+                        ensemble.advance(Duration.ofMillis(random.nextInt(5)));
+                        shipments.put(order.item());
+                    });
         }
 
         void shutDown(int way) {
