@@ -59,7 +59,7 @@ final class SimFile {
 
     void grow(int to) {
         if (to + SECTOR > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(to, Math.min(2 * to, to + (1 << 16))) + SECTOR);
+            bytes = Arrays.copyOf(bytes, to + Math.max(to / 2, Math.min(to, 1 << 16)) + SECTOR);
         }
         size = Math.max(size, to);
     }
