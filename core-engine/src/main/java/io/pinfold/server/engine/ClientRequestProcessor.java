@@ -108,6 +108,7 @@ final class ClientRequestProcessor {
         now = nowNanos;
         servedNanos = nowServedNanos;
         wallMillis = nowWallMillis;
+        outstanding.advance(now);
         commits.advance(now);
         handshakes.expire(servedNanos);
         watches.advance(servedNanos);

@@ -15,12 +15,19 @@ import org.jspecify.annotations.Nullable;
  * Counts the requests that wait for their replies, and their memory. Stops reading from clients that have too many. When
  * there are too many in total, users of whom few wait go on a little, so that one user cannot stop the others. Confined to the node
  * loop.
+ *
+ * <p>The pings of a paused connection are not read either, so a long stall of the disks would cost its client its leases. During a
+ * stall, the total is therefore limited only by memory.
  */
 final class OutstandingRequests {
+    private static final long NANOS_PER_MILLI = 1_000_000;
     /** So much may the waiting reads of a connection return. They are answered at once if a change follows them. */
     private static final long MOST_REPLY_BYTES = 512 * 1024;
     /** The same for a client that is slow to read, whose replies stay in memory. */
     private static final long MOST_UNREAD_BYTES = 128 * 1024;
+
+    /** The heap that a small request may take, with its transaction and the leader's record of its changes. */
+    private static final int SMALL_REQUEST_BYTES = 2048;
 
     private final EngineOptions options;
     /** Requests that wait for their own transactions, in the order of the log. */
@@ -38,9 +45,26 @@ final class OutstandingRequests {
     private long turn;
     private int ordered;
     private long bytes;
+    private long now;
+    /** When the total was last below its usual limit, or a request that waited for the log was last answered. */
+    private long progressNanos;
 
     OutstandingRequests(EngineOptions options) {
         this.options = options;
+    }
+
+    void advance(long nowNanos) {
+        now = nowNanos;
+        if (ordered < options.maxOutstanding()) {
+            progressNanos = now;
+        }
+    }
+
+    private long maxOrdered() {
+        boolean isStalled = now - progressNanos >= options.minSessionMillis() * NANOS_PER_MILLI / 2;
+        return isStalled
+                ? Math.max(options.maxOutstanding(), options.maxOutstandingBytes() / SMALL_REQUEST_BYTES)
+                : options.maxOutstanding();
     }
 
     /** Adds a decided request that waits for the log. */
@@ -97,7 +121,7 @@ final class OutstandingRequests {
     }
 
     private boolean isOverloaded(UserLoad user) {
-        return isTooMuch(ordered, user.whole.ordered, user.ordered, options.maxOutstanding())
+        return isTooMuch(ordered, user.whole.ordered, user.ordered, maxOrdered())
                 || isTooMuch(bytes, user.whole.bytes, user.bytes, options.maxOutstandingBytes());
     }
 
@@ -141,6 +165,9 @@ final class OutstandingRequests {
         }
         pending.connection.replyBytes -= pending.replyBytes;
         count(pending, -1);
+        if (pending.kind.needsLeader() && pending.kind != PendingRequest.Kind.PING) {
+            progressNanos = now;
+        }
     }
 
     private void count(PendingRequest pending, int sign) {
@@ -191,7 +218,7 @@ final class OutstandingRequests {
             return false;
         }
         turn++;
-        long free = options.maxOutstanding() - ordered;
+        long free = maxOrdered() - ordered;
         long most = 16 * (options.maxOutstandingBytes() - bytes) / options.maxOutstandingBytes();
         boolean more = false;
         for (Iterator<Connection> all = paused.iterator(); all.hasNext(); ) {

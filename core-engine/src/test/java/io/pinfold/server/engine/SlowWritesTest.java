@@ -1,9 +1,12 @@
 package io.pinfold.server.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.wire.Request;
+import io.pinfold.wire.Xid;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,6 +14,38 @@ import org.junit.jupiter.api.Test;
 class SlowWritesTest {
     private static ForwardedRequest write(long seq, long connection, Request request) {
         return new ForwardedRequest(PendingRequest.Kind.WRITE, 2, seq, connection, 7, 1, 0, request, List.of());
+    }
+
+    @Test
+    void pingsAreReadAtTheLimitOfRequestsWhileTheDiskStalls() {
+        EngineHarness harness = withLimitOfRequests(8);
+        EngineHarness.Client writer = harness.session();
+        EngineHarness.Client holder = harness.session();
+        assertEquals(8, writeUntilPaused(writer));
+        assertFalse(harness.engine.takes(holder.connection));
+
+        harness.at(EngineHarness.MIN_SESSION);
+        harness.turn();
+
+        for (EngineHarness.Client client : List.of(writer, holder)) {
+            assertTrue(harness.engine.takes(client.connection));
+            client.send(Xid.PING, new Request.Ping());
+            harness.turn();
+            assertEquals(List.of(Xid.PING + " 0"), client.received());
+        }
+    }
+
+    @Test
+    void memoryLimitsTheRequestsDuringAStallAndTheUsualLimitReturnsAfterIt() {
+        EngineHarness harness = withLimitOfRequests(8);
+        EngineHarness.Client writer = harness.session();
+        int before = writeUntilPaused(writer);
+        harness.at(EngineHarness.MIN_SESSION);
+        harness.turn();
+
+        assertEquals(64, before + writeUntilPaused(writer));
+        harness.settle();
+        assertEquals(8, writeUntilPaused(writer));
     }
 
     @Test
@@ -62,5 +97,32 @@ class SlowWritesTest {
         leader.flush();
 
         assertEquals(List.of(true), forwarded.stream().map(bytes -> bytes < 100).toList());
+    }
+
+    private static EngineHarness withLimitOfRequests(int limit) {
+        EngineOptions options = new EngineOptions(
+                1,
+                new byte[32],
+                EngineHarness.TICK,
+                EngineHarness.MIN_SESSION,
+                EngineHarness.MAX_SESSION,
+                limit,
+                1000,
+                128 << 10,
+                1 << 24,
+                100,
+                0,
+                Policy.DEFAULT,
+                Integer.MAX_VALUE,
+                EngineOptions.EPHEMERALS_AT_ONCE);
+        return new EngineHarness(new DataTree(), 1, options);
+    }
+
+    private static int writeUntilPaused(EngineHarness.Client client) {
+        int sent = 0;
+        for (; client.reading; sent++) {
+            client.send(new Request.SetData("/", new byte[1], -1));
+        }
+        return sent;
     }
 }
