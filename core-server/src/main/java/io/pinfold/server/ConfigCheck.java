@@ -34,7 +34,7 @@ final class ConfigCheck {
         ServerConfigMapper.peerAddresses(config).forEach(config.security()::checkPeers);
         checkConsole(config);
         checkLogins(config.security(), config.policy().values().login());
-        conflicts(config).forEach(conflict -> LOG.warn("settings-conflict reason={}", conflict));
+        conflicts(config).forEach(conflict -> LOG.warn("settings-conflict reason={}", conflict.getMessage()));
         warnOfMisspelled(config);
         warnOfDisabledProtections(config);
         if (!LiveMoveHost.tookOver(config)) {
@@ -48,17 +48,20 @@ final class ConfigCheck {
     }
 
     /** {@return the settings that contradict each other} A file with one is refused; a configuration in code gets a warning. */
-    static List<String> conflicts(ServerConfig config) {
-        List<String> conflicts = new ArrayList<>();
+    static List<ConfigException> conflicts(ServerConfig config) {
+        List<ConfigException> conflicts = new ArrayList<>();
         if (config.heartbeat().multipliedBy(2).compareTo(config.electionTimeout()) > 0) {
-            conflicts.add("pinfold.heartbeat=" + config.heartbeat().toMillis()
-                    + " is more than half of pinfold.electionTimeout="
-                    + config.electionTimeout().toMillis());
+            conflicts.add(ConfigException.of(
+                    Setting.HEARTBEAT.key,
+                    "=" + config.heartbeat().toMillis()
+                            + " is more than half of pinfold.electionTimeout="
+                            + config.electionTimeout().toMillis()));
         }
         if (config.minSessionTimeout().compareTo(config.maxSessionTimeout()) > 0) {
-            conflicts.add(
-                    "minSessionTimeout=" + config.minSessionTimeout().toMillis() + " is more than maxSessionTimeout="
-                            + config.maxSessionTimeout().toMillis());
+            conflicts.add(ConfigException.of(
+                    Setting.MIN_SESSION.key,
+                    "=" + config.minSessionTimeout().toMillis() + " is more than maxSessionTimeout="
+                            + config.maxSessionTimeout().toMillis()));
         }
         return conflicts;
     }
@@ -155,15 +158,16 @@ final class ConfigCheck {
         }
         InetSocketAddress admin = config.adminAddress();
         if (admin == null || admin.getAddress() == null) {
-            throw new ConfigException("pinfold.console needs the admin port; set admin.serverPort");
+            throw ConfigException.of(Setting.CONSOLE.key, " needs the admin port; set admin.serverPort");
         }
         TlsConfig tls = config.adminTls();
         boolean isGuarded = tls != null
                 && (tls.clients() == TlsConfig.PeerCertificate.NEEDED
                         || !config.security().logins().saslUsers().isEmpty());
         if (!admin.getAddress().isLoopbackAddress() && !isGuarded) {
-            throw new ConfigException(
-                    "pinfold.console would be served to other machines, because admin.serverAddress is "
+            throw ConfigException.of(
+                    Setting.CONSOLE.key,
+                    " would be served to other machines, because admin.serverAddress is "
                             + admin.getHostString()
                             + "; set it to 127.0.0.1 and use an SSH tunnel, or set admin.forceHttps=true"
                             + " and pinfold.saslUsersFile or admin.needClientAuth=true");
@@ -192,52 +196,59 @@ final class ConfigCheck {
         boolean isCopy = dir != null && DirectoryMarker.FOLLOWS_ZOOKEEPER.exists(dir);
         if (config.followedEnsemble() == null) {
             if (isCopy) {
-                throw new ConfigException(
-                        "dataDir=" + dir + " holds a copy of a running ZooKeeper ensemble; set pinfold.follow,"
+                throw ConfigException.of(
+                        Setting.DATA_DIR.key,
+                        "=" + dir + " holds a copy of a running ZooKeeper ensemble; set pinfold.follow,"
                                 + " or use another directory");
             }
             if (config.clientsWhileFollowing()) {
-                throw new ConfigException("pinfold.followClients=true needs pinfold.follow");
+                throw ConfigException.of(Setting.FOLLOW_CLIENTS.key, "=true needs pinfold.follow");
             }
             return;
         }
         if (config.policy().readOnlyMode()) {
-            throw new ConfigException(
-                    "pinfold.follow and readonlymode.enabled are mutually exclusive; remove one of them");
+            throw ConfigException.of(
+                    Setting.FOLLOW.key, " and readonlymode.enabled are mutually exclusive; remove one of them");
         }
         // ZooKeeper's servers stop at a change that they cannot read, and then cannot load their own log. Nobody can
         // ask for their limit.
         if (config.clientsWhileFollowing() && config.maxFrameBytes() > ServerConfig.DEFAULT_MAX_FRAME_BYTES) {
-            throw new ConfigException(
-                    "jute.maxbuffer=" + config.maxFrameBytes() + " and pinfold.followClients=true are mutually"
+            throw ConfigException.of(
+                    Setting.MAX_FRAME.key,
+                    "=" + config.maxFrameBytes() + " and pinfold.followClients=true are mutually"
                             + " exclusive, because larger changes can stop the ZooKeeper servers; remove one of them");
         }
         try {
             LiveMoveHost.open(config);
             if (dir != null && !isCopy && Files.isDirectory(dir) && Storage.isOn(new FileDisk(dir))) {
-                throw new ConfigException("dataDir=" + dir + " holds data of a standalone server, and pinfold.follow"
-                        + " would replace it; use another directory");
+                throw ConfigException.of(
+                        Setting.DATA_DIR.key,
+                        "=" + dir + " holds data of a standalone server, and pinfold.follow"
+                                + " would replace it; use another directory");
             }
         } catch (IOException e) {
-            throw new ConfigException("pinfold.follow=" + config.followedEnsemble() + ": " + e.getMessage(), e);
+            throw ConfigException.of(Setting.FOLLOW.key, "=" + config.followedEnsemble() + ": " + e.getMessage(), e);
         }
     }
 
     /** A server that starts empty beside ZooKeeper's data would look like a loss of all of it. */
     static void checkDataDir(Path dataDir) {
         if (DirectoryMarker.IMPORT_UNFINISHED.exists(dataDir)) {
-            throw new ConfigException(
-                    "dataDir=" + dataDir + " holds only a part of the data of Apache ZooKeeper, because an"
+            throw ConfigException.of(
+                    Setting.DATA_DIR.key,
+                    "=" + dataDir + " holds only a part of the data of Apache ZooKeeper, because an"
                             + " import did not finish; delete it and import again");
         }
         Path inside = dataDir.resolve("version-2");
         try (Stream<Path> files = Files.isDirectory(inside) ? Files.list(inside) : Stream.empty()) {
             if (files.anyMatch(file -> file.getFileName().toString().matches("(log|snapshot)\\..*"))) {
-                throw new ConfigException("dataDir=" + dataDir + " holds data of Apache ZooKeeper; convert it with"
-                        + " pinfold import into another directory");
+                throw ConfigException.of(
+                        Setting.DATA_DIR.key,
+                        "=" + dataDir + " holds data of Apache ZooKeeper; convert it with"
+                                + " pinfold import into another directory");
             }
         } catch (IOException e) {
-            throw new ConfigException("dataDir=" + dataDir + " cannot be read: " + e.getMessage(), e);
+            throw ConfigException.of(Setting.DATA_DIR.key, "=" + dataDir + " cannot be read: " + e.getMessage(), e);
         }
     }
 }

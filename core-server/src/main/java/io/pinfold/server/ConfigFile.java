@@ -134,7 +134,7 @@ final class ConfigFile {
     private static Path existing(String name) {
         Path path = ConfigValues.file(DYNAMIC, name);
         if (!Files.exists(path)) {
-            throw new ConfigException(DYNAMIC + "=" + name + ": there is no such file");
+            throw ConfigException.of(DYNAMIC, "=" + name + ": there is no such file");
         }
         return path;
     }
@@ -152,14 +152,13 @@ final class ConfigFile {
                 .collect(Collectors.joining());
     }
 
-    /** Runs a step whose messages begin with the key that they are about, and adds where that key is. */
+    /** Runs a step, and adds to its error where the key of that error is. */
     <T> T located(Supplier<T> step) {
         try {
             return step.get();
         } catch (ConfigException e) {
-            Matcher key = KEY.matcher(String.valueOf(e.getMessage()));
-            String place = key.lookingAt() ? places.get(key.group()) : null;
-            throw new ConfigException((place == null ? file : place) + ": " + e.getMessage(), e);
+            String place = places.getOrDefault(e.key(), file.toString());
+            throw new ConfigException(e.key(), place + ": " + e.getMessage(), e);
         }
     }
 

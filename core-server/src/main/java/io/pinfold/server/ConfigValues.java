@@ -38,9 +38,9 @@ final class ConfigValues {
                 return (int) number;
             }
         } catch (NumberFormatException e) {
-            throw new ConfigException(key + "=" + value + " is not an integer" + allowed, e);
+            throw ConfigException.of(key, "=" + value + " is not an integer" + allowed, e);
         }
-        throw new ConfigException(key + "=" + value + " is out of range" + allowed);
+        throw ConfigException.of(key, "=" + value + " is out of range" + allowed);
     }
 
     /** {@return a choice; ZooKeeper has it as true and false for some keys and as yes and no for others, and templates capitalise it} */
@@ -48,7 +48,7 @@ final class ConfigValues {
         return switch (value.toLowerCase(Locale.ROOT)) {
             case "true", "yes" -> true;
             case "false", "no" -> false;
-            default -> throw new ConfigException(key + "=" + value + " is not valid; expected true or false");
+            default -> throw ConfigException.of(key, "=" + value + " is not valid; expected true or false");
         };
     }
 
@@ -58,7 +58,7 @@ final class ConfigValues {
 
     static ConsoleMode console(String key, String value) {
         if (!Set.of("off", "read", "write").contains(value)) {
-            throw new ConfigException(key + "=" + value + " is not valid; expected off, read or write");
+            throw ConfigException.of(key, "=" + value + " is not valid; expected off, read or write");
         }
         return ConsoleMode.valueOf(value.toUpperCase(Locale.ROOT));
     }
@@ -75,8 +75,10 @@ final class ConfigValues {
         List<String> paths = list(key, value);
         for (String path : paths) {
             if (!path.matches("/|(/[^/*]+)+")) {
-                throw new ConfigException(key + " has " + path + ", which is not a valid path;"
-                        + " expected a comma-separated list of subtrees, such as /jobs");
+                throw ConfigException.of(
+                        key,
+                        " has " + path + ", which is not a valid path;"
+                                + " expected a comma-separated list of subtrees, such as /jobs");
             }
         }
         return paths;
@@ -100,16 +102,16 @@ final class ConfigValues {
                 return InetAddress.getByName(value);
             }
         } catch (UnknownHostException e) {
-            throw new ConfigException(
-                    key + "=" + value + " cannot be resolved; expected a local host name or IP address", e);
+            throw ConfigException.of(
+                    key, "=" + value + " cannot be resolved; expected a local host name or IP address", e);
         }
-        throw new ConfigException(key + " is empty; expected a local host name or IP address");
+        throw ConfigException.of(key, " is empty; expected a local host name or IP address");
     }
 
     static Path directory(String key, String value) {
         Path path = file(key, value);
         if (value.isEmpty() || Files.exists(path) && !Files.isDirectory(path)) {
-            throw new ConfigException(key + "=" + value + " is not a directory; expected a directory or a new path");
+            throw ConfigException.of(key, "=" + value + " is not a directory; expected a directory or a new path");
         }
         return path;
     }
@@ -120,16 +122,19 @@ final class ConfigValues {
         try {
             path = Path.of(value);
         } catch (InvalidPathException e) {
-            throw new ConfigException(
-                    key + "=" + value + " is not a valid path on this machine (" + e.getReason()
+            throw ConfigException.of(
+                    key,
+                    "=" + value + " is not a valid path on this machine (" + e.getReason()
                             + "); if it contains non-ASCII characters, start the server with LANG=C.UTF-8",
                     e);
         }
         if (ODD.matcher(WINDOWS ? value.replaceFirst("^[A-Za-z]:", "").replace('\\', '/') : value)
                         .find()
                 && !Files.exists(path)) {
-            throw new ConfigException(key + "=" + value + " does not exist, and " + advice(value)
-                    + "; if the name is correct, create it first");
+            throw ConfigException.of(
+                    key,
+                    "=" + value + " does not exist, and " + advice(value)
+                            + "; if the name is correct, create it first");
         }
         return path;
     }
@@ -152,7 +157,7 @@ final class ConfigValues {
     /** {@return a number of bytes, which must be at least 1 MiB} */
     static long bytes(String key, String text) {
         if (!text.matches("\\d{1,18}") || Long.parseLong(text) < 1 << 20) {
-            throw new ConfigException(key + "=" + text + " is not valid; expected a number of bytes, at least 1048576");
+            throw ConfigException.of(key, "=" + text + " is not valid; expected a number of bytes, at least 1048576");
         }
         return Long.parseLong(text);
     }

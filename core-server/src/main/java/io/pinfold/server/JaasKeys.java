@@ -86,9 +86,11 @@ final class JaasKeys {
             return withLogins(security, section);
         }
         if (isNamed) {
-            throw new ConfigException("sasl.serverconfig=" + values.get(Setting.JAAS_SECTION)
-                    + ": the JAAS configuration has no such section; it is the file that " + JaasSection.FILE
-                    + " names");
+            throw ConfigException.of(
+                    Setting.JAAS_SECTION.key,
+                    "=" + values.get(Setting.JAAS_SECTION)
+                            + ": the JAAS configuration has no such section; it is the file that " + JaasSection.FILE
+                            + " names");
         }
         if (!security.hasPeerKerberos()) { // the file may be for members alone
             ConfigCheck.withoutEffect(
@@ -124,7 +126,7 @@ final class JaasKeys {
                     !values.get(Setting.REMOVE_HOST),
                     !values.get(Setting.REMOVE_REALM));
         } catch (IllegalArgumentException e) {
-            throw new ConfigException("security.auth_to_local=" + rules + " is invalid: " + e.getMessage(), e);
+            throw ConfigException.of(Setting.NAME_RULES.key, "=" + rules + " is invalid: " + e.getMessage(), e);
         }
     }
 

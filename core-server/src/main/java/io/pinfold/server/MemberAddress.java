@@ -40,13 +40,13 @@ public record MemberAddress(
     public MemberAddress {
         others = List.copyOf(others);
         if (id < 1 || id > 254) {
-            throw new ConfigException("server." + id + ": a server ID must be between 1 and 254");
+            throw ConfigException.of("server." + id, ": a server ID must be between 1 and 254");
         }
         if (host.isBlank()) {
-            throw new ConfigException("server." + id + " has no host");
+            throw ConfigException.of("server." + id, " has no host");
         }
         if (peerPort < 1 || peerPort > 65_535) {
-            throw new ConfigException("server." + id + ": the peer port must be between 1 and 65535, not " + peerPort);
+            throw ConfigException.of("server." + id, ": the peer port must be between 1 and 65535, not " + peerPort);
         }
     }
 
@@ -102,7 +102,7 @@ public record MemberAddress(
                     all.get(0),
                     all.stream().skip(1).map(other -> of(other, List.of())).toList());
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(String.valueOf(e.getMessage()), e);
+            throw new ConfigException("server." + id, String.valueOf(e.getMessage()), e);
         }
     }
 

@@ -51,7 +51,8 @@ final class SecurityKeys {
             return Set.of();
         }
         if (values.get(Setting.LOGIN_SCHEMES).isEmpty()) {
-            throw new ConfigException("enforce.auth.enabled=true needs enforce.auth.schemes, such as sasl or x509");
+            throw ConfigException.of(
+                    Setting.LOGIN_REQUIRED.key, "=true needs enforce.auth.schemes, such as sasl or x509");
         }
         return new TreeSet<>(values.get(Setting.LOGIN_SCHEMES));
     }
@@ -68,8 +69,9 @@ final class SecurityKeys {
         security = jaas.forClients(jaas.forMembers(security));
         String plaintext = values.get(Setting.PLAINTEXT).toLowerCase(Locale.ROOT);
         if (!Set.of("none", "clients", "peers", "all").contains(plaintext)) {
-            throw new ConfigException("pinfold.allowPlaintext=" + values.get(Setting.PLAINTEXT)
-                    + " is not valid; expected none, clients, peers or all");
+            throw ConfigException.of(
+                    Setting.PLAINTEXT.key,
+                    "=" + values.get(Setting.PLAINTEXT) + " is not valid; expected none, clients, peers or all");
         }
         return security.withSaslSuperUsers(superUsers())
                 .withCertificateSuperUser(values.get(Setting.CERTIFICATE_SUPER_USER))
@@ -149,7 +151,7 @@ final class SecurityKeys {
             case "need", "" -> TlsConfig.PeerCertificate.NEEDED;
             case "want" -> TlsConfig.PeerCertificate.WANTED;
             case "none" -> TlsConfig.PeerCertificate.NOT_ASKED;
-            default -> throw new ConfigException(key + "=" + value + " is not valid; expected need, want or none");
+            default -> throw ConfigException.of(key, "=" + value + " is not valid; expected need, want or none");
         };
     }
 
@@ -161,8 +163,10 @@ final class SecurityKeys {
         try {
             return tls.withProtocols(List.of(value.split("\\s*,\\s*")));
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(
-                    prefix + "enabledProtocols=" + value + " is not valid; expected TLSv1.3,TLSv1.2 or one of them", e);
+            throw ConfigException.of(
+                    prefix + "enabledProtocols",
+                    "=" + value + " is not valid; expected TLSv1.3,TLSv1.2 or one of them",
+                    e);
         }
     }
 
@@ -171,7 +175,7 @@ final class SecurityKeys {
         try {
             return value == null ? tls : tls.withCiphers(List.of(value.trim().split("\\s*,\\s*")));
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(key + "=" + value + " is not valid: " + e.getMessage(), e);
+            throw ConfigException.of(key, "=" + value + " is not valid: " + e.getMessage(), e);
         }
     }
 

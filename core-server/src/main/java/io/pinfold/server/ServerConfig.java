@@ -455,7 +455,7 @@ public final class ServerConfig {
                 .toList();
         for (int i = 1; i < sorted.size(); i++) {
             if (sorted.get(i).id() == sorted.get(i - 1).id()) {
-                throw new ConfigException("server." + sorted.get(i).id() + " is listed twice");
+                throw ConfigException.of("server." + sorted.get(i).id(), " is listed twice");
             }
         }
         if (!sorted.isEmpty() && sorted.stream().allMatch(MemberAddress::observer)) {

@@ -97,8 +97,11 @@ public final class ServicePolicy {
      */
     public ServicePolicy withSuperDigest(String digest) {
         if (!login.digestAlgorithm().isEmpty() && !isDigest(digest)) {
-            throw new ConfigException("the digest of the super user is not of the form user:hash, with a "
-                    + login.digestAlgorithm() + " in Base64");
+            throw new ConfigException(
+                    Setting.SUPER_DIGEST.key,
+                    "the digest of the super user is not of the form user:hash, with a " + login.digestAlgorithm()
+                            + " in Base64",
+                    null);
         }
         return withLogin(login.withSuperDigest(digest));
     }
@@ -145,8 +148,8 @@ public final class ServicePolicy {
     public ServicePolicy withRequiredSchemes(Set<String> schemes) {
         for (String scheme : schemes) {
             if (!Set.of("sasl", "x509", "digest", "ip").contains(scheme)) {
-                throw new ConfigException(
-                        "enforce.auth.schemes cannot have " + scheme + "; expected sasl, x509, digest or ip");
+                throw ConfigException.of(
+                        Setting.LOGIN_SCHEMES.key, " cannot have " + scheme + "; expected sasl, x509, digest or ip");
             }
         }
         return withLogin(login.withRequiredSchemes(schemes));
@@ -170,7 +173,10 @@ public final class ServicePolicy {
         try {
             return MessageDigest.getInstance(login.digestAlgorithm());
         } catch (NoSuchAlgorithmException e) {
-            throw new ConfigException("this JVM does not have the hash " + login.digestAlgorithm() + " for digests", e);
+            throw new ConfigException(
+                    Setting.DIGEST_ALGORITHM.key,
+                    "this JVM does not have the hash " + login.digestAlgorithm() + " for digests",
+                    e);
         }
     }
 

@@ -122,7 +122,8 @@ public final class TransportSecurity {
      */
     public TransportSecurity withSecureClients(TlsConfig tls, int port) {
         if (tls.certificates() == null) {
-            throw new ConfigException("secureClientPort=" + port + " needs a certificate: set ssl.keyStore.location");
+            throw ConfigException.of(
+                    Setting.SECURE_PORT.key, "=" + port + " needs a certificate: set ssl.keyStore.location");
         }
         return with(CLIENT_TLS, tls).with(Setting.SECURE_PORT, port);
     }
@@ -154,7 +155,8 @@ public final class TransportSecurity {
      */
     public TransportSecurity withTlsOnPlainPort(TlsConfig tls) {
         if (tls.certificates() == null) {
-            throw new ConfigException("client.portUnification=true needs a certificate: set ssl.keyStore.location");
+            throw ConfigException.of(
+                    Setting.TLS_ON_PLAIN_PORT.key, "=true needs a certificate: set ssl.keyStore.location");
         }
         return with(PLAIN_PORT_TLS, tls);
     }
@@ -167,7 +169,8 @@ public final class TransportSecurity {
      */
     public TransportSecurity withSecurePeers(TlsConfig tls) {
         if (tls.certificates() == null) {
-            throw new ConfigException("sslQuorum=true needs a certificate: set ssl.quorum.keyStore.location");
+            throw ConfigException.of(
+                    Setting.SECURE_PEERS.key, "=true needs a certificate: set ssl.quorum.keyStore.location");
         }
         // The certificate of a peer must name its host, not its address.
         return with(PEER_TLS, tls.withClients(TlsConfig.PeerCertificate.NEEDED).withClientAddressesCompared(false));

@@ -42,7 +42,7 @@ final class UnsupportedKeys {
         }
         boolean isKnown = ZooKeeperKeys.of(key) != null;
         if (isKnown ? isMisspelledProtection(key) : isMistake(key)) {
-            throw new ConfigException(key + " is unknown" + hint(key));
+            throw ConfigException.of(key, " is unknown" + hint(key));
         } else if (isKnown) {
             unused.put(key, value);
         } else if (key.startsWith(PROPERTY_PREFIX)) {
@@ -101,7 +101,7 @@ final class UnsupportedKeys {
         unused.forEach((key, value) -> {
             Meaning meaning = Objects.requireNonNull(ZooKeeperKeys.of(key));
             if (applies(meaning.refusal(), config) && !OFF.contains(value.toLowerCase(Locale.ROOT))) {
-                throw new ConfigException(key + "=" + value + " is not supported: " + meaning.reason());
+                throw ConfigException.of(key, "=" + value + " is not supported: " + meaning.reason());
             }
             ignore(key, meaning.reason());
         });

@@ -95,8 +95,8 @@ final class ZooCfg {
         });
         Path dataDir = config.dataDir();
         if (dataDir == null) {
-            throw new ConfigException(
-                    "dataDir is missing; set it to the directory for the transaction log and snapshots");
+            throw ConfigException.of(
+                    Setting.DATA_DIR.key, " is missing; set it to the directory for the transaction log and snapshots");
         }
         config = withMetrics(withAdmin(keptLocal(withMembers(readMyId(config, dataDir)))));
         checkTogether(config);
@@ -126,9 +126,11 @@ final class ZooCfg {
             return value;
         }
         if (holdsData(value)) {
-            throw new ConfigException("dataDir=" + value + " holds data, and so does "
-                    + Path.of(literal).toAbsolutePath()
-                    + ", which an earlier version derived from this line; move the unused directory away");
+            throw ConfigException.of(
+                    Setting.DATA_DIR.key,
+                    "=" + value + " holds data, and so does "
+                            + Path.of(literal).toAbsolutePath()
+                            + ", which an earlier version derived from this line; move the unused directory away");
         }
         return literal;
     }
@@ -140,7 +142,10 @@ final class ZooCfg {
         } catch (InvalidPathException e) {
             return false; // so nothing was ever stored there
         } catch (IOException e) {
-            throw new ConfigException("cannot determine whether " + directory + " holds data: " + e.getMessage(), e);
+            throw new ConfigException(
+                    Setting.DATA_DIR.key,
+                    "cannot determine whether " + directory + " holds data: " + e.getMessage(),
+                    e);
         }
     }
 
@@ -173,9 +178,11 @@ final class ZooCfg {
         String key = members.keySet().iterator().next();
         String value = members.get(key);
         if (value.toLowerCase(Locale.ROOT).contains(":observer")) {
-            throw new ConfigException(key + "=" + value
-                    + " is an observer, and there is no other member: an observer has no vote, so no write could succeed;"
-                    + " remove :observer, or add the lines of the voting members");
+            throw ConfigException.of(
+                    key,
+                    "=" + value
+                            + " is an observer, and there is no other member: an observer has no vote, so no write could succeed;"
+                            + " remove :observer, or add the lines of the voting members");
         }
         ServerConfig alone = config.withMemberId(memberId(key));
         if (isJoinable()) {
@@ -202,8 +209,10 @@ final class ZooCfg {
 
     private static int memberId(String key) {
         if (key.matches("server\\.0+")) {
-            throw new ConfigException(key + " is not valid: server IDs start at 1; give this member another ID in"
-                    + " the files of all members and in its myid");
+            throw ConfigException.of(
+                    key,
+                    " is not valid: server IDs start at 1; give this member another ID in"
+                            + " the files of all members and in its myid");
         }
         return ConfigValues.number(key, key.substring(SERVER.length()), 1, 254);
     }
@@ -225,8 +234,10 @@ final class ZooCfg {
             if (colon < 0) {
                 return config; // restricts nothing, and earlier versions started with it
             }
-            throw new ConfigException(key + "=" + value + " has a client port that differs from clientPort="
-                    + config.clientPort() + "; correct one of them, or remove clientPort");
+            throw ConfigException.of(
+                    key,
+                    "=" + value + " has a client port that differs from clientPort=" + config.clientPort()
+                            + "; correct one of them, or remove clientPort");
         }
         TransportSecurity security = config.security().withPlainPort(true);
         ServerConfig withPort = config.withSecurity(security).withClientPort(port);
@@ -250,7 +261,7 @@ final class ZooCfg {
         boolean needsCertificate = values.get(Setting.ADMIN_CERTIFICATE);
         if (!values.get(Setting.ADMIN_HTTPS)) {
             if (needsCertificate && isOpen) {
-                throw new ConfigException("admin.needClientAuth=true needs admin.forceHttps=true");
+                throw ConfigException.of(Setting.ADMIN_CERTIFICATE.key, "=true needs admin.forceHttps=true");
             }
             return config;
         }
@@ -259,8 +270,9 @@ final class ZooCfg {
         TlsConfig tls = Stream.of(security.peers(), security.clients(), security.onPlainPort())
                 .filter(Objects::nonNull)
                 .findFirst()
-                .orElseThrow(
-                        () -> new ConfigException("admin.forceHttps=true needs a certificate; set sslQuorum=true with"
+                .orElseThrow(() -> ConfigException.of(
+                        Setting.ADMIN_HTTPS.key,
+                        "=true needs a certificate; set sslQuorum=true with"
                                 + " ssl.quorum.keyStore.location, or secureClientPort with ssl.keyStore.location"));
         TlsConfig clients = security.clients() == null ? security.onPlainPort() : security.clients();
         if (tls.revoked() == null
@@ -279,8 +291,9 @@ final class ZooCfg {
             return config.withMetricsAddress(address(Setting.METRICS_HOST, Setting.METRICS_PORT));
         }
         if (!provider.endsWith(BUILT_IN)) {
-            throw new ConfigException("metricsProvider.className=" + provider + " is not supported; expected "
-                    + BUILT_IN + " or " + PROMETHEUS);
+            throw ConfigException.of(
+                    Setting.METRICS_PROVIDER.key,
+                    "=" + provider + " is not supported; expected " + BUILT_IN + " or " + PROMETHEUS);
         }
         return config;
     }
@@ -292,11 +305,12 @@ final class ZooCfg {
 
     private void checkTogether(ServerConfig config) {
         if (!config.has(Setting.CLIENT_PORT) && config.security().plainPort()) {
-            throw new ConfigException("clientPort is missing; set it to the port that clients connect to (0 to 65535)");
+            throw ConfigException.of(
+                    Setting.CLIENT_PORT.key, " is missing; set it to the port that clients connect to (0 to 65535)");
         }
-        List<String> conflicts = ConfigCheck.conflicts(config);
+        List<ConfigException> conflicts = ConfigCheck.conflicts(config);
         if (!conflicts.isEmpty()) {
-            throw new ConfigException(conflicts.get(0));
+            throw conflicts.get(0);
         }
     }
 

@@ -31,6 +31,25 @@ class ConfigFileTest {
     @TempDir
     private Path dir;
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "tickTime=soon",
+                "pinfold.heartbeat=5000",
+                "minSessionTimeout=900000",
+                "pinfold.allowPlaintext=some",
+                "enforce.auth.enabled=true",
+                "metricsProvider.className=Other",
+                "server.1=host:1:2:observer",
+                "DigestAuthenticationProvider.superDigest=secret",
+                "DigestAuthenticationProvider.digestAlg=SHA-0"
+            })
+    void errorNamesTheLineOfItsKeyHoweverItsMessageBegins(String line) {
+        ConfigException e = assertThrows(ConfigException.class, () -> load("dataDir=" + dir + "\n" + line));
+
+        assertTrue(e.getMessage().startsWith(dir.resolve("zoo.cfg") + ", line 3: "), e.getMessage());
+    }
+
     @Test
     void eachEncodingAndLineEndGivesTheSameValues() throws IOException {
         Path data = dir.resolve("größe");
