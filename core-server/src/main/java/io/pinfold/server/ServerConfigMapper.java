@@ -173,6 +173,7 @@ final class ServerConfigMapper {
                 budget.connections(),
                 clients(config).maxConnections(),
                 config.maxConnections() > 0,
+                budget.sessionsBesideData(),
                 budget.maxSessions(),
                 budget.maxWatches());
     }

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
  * Derives the current limits of sessions, watches and connections from the {@link SharedMemory}. Confined to the node loop.
  *
  * <p>The leader admits data without knowing what the other members have lent to their clients. So the data keeps its own limit, and a member
- * takes the borrowed memory back when the data needs it.
+ * takes the borrowed memory back when the data needs it. Sessions cannot be taken back, but the leader knows them, so
+ * very many of them lower the data limit instead.
  */
 final class ClientMemory {
     private static final long RECLAIM_INTERVAL_NANOS = 100_000_000;
@@ -121,16 +122,22 @@ final class ClientMemory {
         return connections.all().size();
     }
 
-    /** Publishes the limit of connections, and takes back borrowed memory if the budget is overdrawn by more than a sixteenth. */
+    /** Publishes the limits of connections and data, and takes back borrowed memory if the budget is overdrawn by more than a sixteenth. */
     void endOfTurn(long now) {
         if (shared.bytes() == 0) {
             return;
         }
         limits.setMaxConnections(maxConnections());
+        limits.setDataRoom(dataRoom());
         if (overdraft() > 0 && !watches.isSweeping() && now - reclaimedNanos >= RECLAIM_INTERVAL_NANOS) {
             reclaimedNanos = now;
             reclaim();
         }
+    }
+
+    private long dataRoom() {
+        long excess = Math.min(tree.sessions().size(), shared.maxSessions()) - shared.sessionsBesideData();
+        return excess <= 0 ? Limits.UNLIMITED : limits.dataLimitOf(options.memberId()) - excess * SESSION_BYTES;
     }
 
     private long overdraft() {

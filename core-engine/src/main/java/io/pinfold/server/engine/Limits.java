@@ -27,6 +27,7 @@ public final class Limits {
     private @Nullable ClusterMembership voters;
 
     private long dataLimit;
+    private long dataRoom = UNLIMITED;
     private volatile int maxConnections;
     private long now;
 
@@ -79,6 +80,16 @@ public final class Limits {
         voters = null;
     }
 
+    /** Records what the sessions leave of this member's data limit. */
+    void setDataRoom(long bytes) {
+        dataRoom = bytes;
+    }
+
+    /** {@return how much data this member can hold now} */
+    public long ownDataLimit(int self) {
+        return Math.min(dataLimitOf(self), dataRoom);
+    }
+
     /** Records whether a peer stores equal access control lists once. */
     public void setSharesAcls(int member, boolean shares) {
         if (shares) {
@@ -100,7 +111,7 @@ public final class Limits {
         return dataLimits.getOrDefault(member, UNLIMITED);
     }
 
-    /** {@return the smallest data limit of the voters} */
+    /** {@return the smallest data limit of the voters, or what the sessions leave if that is less} */
     @SuppressWarnings("ReferenceEquality") // called in each turn; a membership is immutable
     long dataLimit(ClusterMembership membership) {
         if (membership != voters) {
@@ -110,6 +121,6 @@ public final class Limits {
                     .min()
                     .orElse(UNLIMITED);
         }
-        return dataLimit;
+        return Math.min(dataLimit, dataRoom);
     }
 }

@@ -8,6 +8,7 @@ package io.pinfold.server.engine;
  * @param baseConnections the connections that always fit
  * @param maxConnections the connections that fit if enough memory is free
  * @param isConnectionLimitFixed whether an operator has set {@code maxConnections}, so that it holds however little is free
+ * @param sessionsBesideData the sessions that fit even if the data reaches its limit; further ones lower that limit
  * @param maxSessions the sessions that fit if enough memory is free
  * @param maxWatches the watches that clients may set if enough memory is free
  */
@@ -16,6 +17,7 @@ public record SharedMemory(
         int baseConnections,
         int maxConnections,
         boolean isConnectionLimitFixed,
+        int sessionsBesideData,
         int maxSessions,
         int maxWatches) {
     public static final int CONNECTION_BYTES = 3 * 1024;
@@ -23,5 +25,5 @@ public record SharedMemory(
     public static final int WATCH_BYTES = 256;
 
     /** Lends nothing, and does not limit the connections. */
-    static final SharedMemory NONE = new SharedMemory(0, 0, 0, true, 0, 0);
+    static final SharedMemory NONE = new SharedMemory(0, 0, 0, true, 0, 0, 0);
 }

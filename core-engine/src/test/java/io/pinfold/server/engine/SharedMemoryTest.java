@@ -27,7 +27,23 @@ class SharedMemoryTest {
 
     @BeforeEach
     void share() {
-        harness.engine.share(new SharedMemory(BUDGET, BASE_CONNECTIONS, 300, false, 400, 3_000));
+        harness.engine.share(new SharedMemory(BUDGET, BASE_CONNECTIONS, 300, false, 300, 400, 3_000));
+    }
+
+    @Test
+    void sessionsThatBorrowMuchLowerTheDataLimitUntilTheyEnd() {
+        harness.engine.limits().setDataLimit(1, BUDGET / 2);
+        while (harness.tree.sessions().size() < 400) {
+            harness.session(EngineHarness.MIN_SESSION).disconnect();
+        }
+        assertEquals(
+                BUDGET / 2 - 100 * SharedMemory.SESSION_BYTES,
+                harness.engine.inspect().dataLimit());
+
+        harness.at(2 * EngineHarness.MIN_SESSION);
+        harness.settle();
+
+        assertEquals(BUDGET / 2, harness.engine.inspect().dataLimit());
     }
 
     @Test

@@ -17,7 +17,8 @@ import static io.pinfold.server.engine.SharedMemory.WATCH_BYTES;
  * @param watches watches of all connections that always fit
  * @param maxWatches watches, with borrowed memory
  * @param sessions sessions of the whole cluster that always fit
- * @param maxSessions sessions, with borrowed memory; a member cannot take that back, so it is little
+ * @param sessionsBesideData sessions that the data need not make room for; a member cannot take their memory back, so they are few
+ * @param maxSessions sessions, with borrowed memory; they never lower a data limit that an operator has set
  * @param recentBytes committed transactions kept in memory for peers that are behind; others are read from the disk
  */
 public record HeapBudget(
@@ -30,6 +31,7 @@ public record HeapBudget(
         int watches,
         int maxWatches,
         int sessions,
+        int sessionsBesideData,
         int maxSessions,
         long recentBytes) {
     private static final long MIB = 1 << 20;
@@ -47,7 +49,10 @@ public record HeapBudget(
     public static HeapBudget of(long heapBytes, long connectionMemory, long logMemory, long dataLimit) {
         long dataShare = Math.max(heapBytes / 4, Math.min(heapBytes / 2, heapBytes - WORKING_BYTES));
         long dataBytes = dataLimit > 0 ? dataLimit : dataShare;
-        long clientBytes = heapBytes / 5 + Math.max(0, dataShare - dataBytes);
+        long leftByData = Math.max(0, dataShare - dataBytes);
+        long clientBytes = heapBytes / 5 + leftByData;
+        long maxSessionBytes = heapBytes / 16 * 5;
+        long sessionBytesBesideData = Math.min(maxSessionBytes, heapBytes / 8 + leftByData);
         return new HeapBudget(
                 dataBytes,
                 connectionMemory > 0 ? connectionMemory : Math.max(16 * MIB, heapBytes / 4),
@@ -58,7 +63,8 @@ public record HeapBudget(
                 count(clientBytes / 2, WATCH_BYTES),
                 count(heapBytes / 2, WATCH_BYTES),
                 count(clientBytes / 4, SESSION_BYTES),
-                count(heapBytes / 8, SESSION_BYTES),
+                count(sessionBytesBesideData, SESSION_BYTES),
+                count(dataLimit > 0 ? sessionBytesBesideData : maxSessionBytes, SESSION_BYTES),
                 logMemory > 0 ? logMemory : Math.max(MIB, Math.min(MAX_RECENT_BYTES, heapBytes / 16)));
     }
 

@@ -12,6 +12,14 @@ class HeapBudgetTest {
     private static final long MIB = 1 << 20;
 
     @Test
+    void sessionsMayUseTheShareOfTheDataUnlessAnOperatorHasSetItsLimit() {
+        HeapBudget explicit = HeapBudget.of(256 * MIB, 0, 0, 128 * MIB);
+
+        assertEquals(327_680, HeapBudget.of(256 * MIB, 0, 0, 0).maxSessions());
+        assertEquals(explicit.sessionsBesideData(), explicit.maxSessions());
+    }
+
+    @Test
     void theEndOfTheLogTakesLittleOfASmallHeap() {
         assertEquals(4 * MIB, HeapBudget.of(64 * MIB, 0, 0, 0).recentBytes());
         assertEquals(32 * MIB, HeapBudget.of(4096 * MIB, 0, 0, 0).recentBytes());
