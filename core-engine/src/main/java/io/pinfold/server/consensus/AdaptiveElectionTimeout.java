@@ -21,6 +21,11 @@ final class AdaptiveElectionTimeout {
         return options.electionNanos() << doublings;
     }
 
+    /** {@return the time that a leader bears the silence of its followers} It is one doubling ahead, up to the same maximum. */
+    long ofLeaderNanos(ReplicaOptions options) {
+        return options.electionNanos() << Math.min(doublings + 1, MOST_DOUBLINGS);
+    }
+
     /** {@return whether the timeout is longer than the configured one} */
     boolean isRaised() {
         return doublings > 0;

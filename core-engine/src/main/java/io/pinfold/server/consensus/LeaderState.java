@@ -37,8 +37,12 @@ final class LeaderState extends RoleState {
     private boolean over;
     /** Since when no quorum answers; {@code Long.MAX_VALUE} while one does. */
     private long aloneSinceNanos = Long.MAX_VALUE;
+    /** Until then, the silence of the followers may be the result of this member's own pause. */
+    private long excusedUntilNanos = Long.MIN_VALUE / 2;
     /** Since when there was no progress towards the next commit, although entries wait for it. */
     private long stuckSinceNanos = Long.MAX_VALUE;
+    /** The longest part of the present silence of this member's disk in which the others made no progress either. */
+    private long sharedStallNanos;
 
     /** @param founders the peers that get a vote if this leader writes the first membership */
     LeaderState(Replica replica, long barrierZxid, Set<Integer> founders) {
@@ -251,7 +255,7 @@ final class LeaderState extends RoleState {
         } else {
             aloneSinceNanos = Math.min(aloneSinceNanos, replica.now);
         }
-        if (replica.now - aloneSinceNanos >= replica.options.staggerNanos()) {
+        if (replica.now - aloneSinceNanos >= replica.options.staggerNanos() && replica.now >= excusedUntilNanos) {
             suspectSilentVoters();
             replica.stepDown(replica.epoch);
             return;
@@ -262,6 +266,7 @@ final class LeaderState extends RoleState {
         }
         change.advance();
         handover.advanceDiskSpace();
+        sharedStallNanos = Math.min(replica.status().diskSilenceNanos(), Math.max(sharedStallNanos, stuckNanos()));
         if (slowDiskDetector.isTooSlow(replica.now, replica.durableZxid(), replica.commitZxid())
                 && hasFasterQuorum()
                 && handover.begin()) {
@@ -271,6 +276,13 @@ final class LeaderState extends RoleState {
         }
         if (isStuck()) {
             replica.stepDown(replica.epoch);
+        }
+    }
+
+    /** Followers only answer, so after a pause of this process they need time to answer its next heartbeat. */
+    void onResumed(long nowNanos) {
+        if (aloneSinceNanos == Long.MAX_VALUE) {
+            excusedUntilNanos = nowNanos + replica.options.electionNanos() + 2 * replica.roundTripNanos();
         }
     }
 
@@ -305,10 +317,13 @@ final class LeaderState extends RoleState {
     /** Equally slow disks take turns at being behind, so being behind is not enough for a handover. */
     private boolean hasFasterQuorum() {
         long own = Math.max(
-                replica.effects.fsyncNanos(replica.self), replica.status().diskSilenceNanos());
-        long stalled = Math.max(0, replica.now - stuckSinceNanos); // the others' disks may hang, too
-        return 2 * stalled <= own
+                replica.effects.fsyncNanos(replica.self), replica.status().diskSilenceNanos() - sharedStallNanos);
+        return 2 * stuckNanos() <= own // the others' disks may hang, too
                 && replica.membership().isQuorum(id -> id != replica.self && 2 * replica.effects.fsyncNanos(id) <= own);
+    }
+
+    private long stuckNanos() {
+        return Math.max(0, replica.now - stuckSinceNanos);
     }
 
     /** A leader that cannot commit anything steps down, unless no other member could commit either. */

@@ -177,8 +177,7 @@ public final class ReplicaStatus {
     public long silenceLimitNanos(int peer) {
         long least = 2 * replica.options.electionNanos();
         return replica.isUp(peer)
-                ? Math.max(least, replica.electionTimeout.nanos(replica.options))
-                        + 2 * replica.effects.roundTripNanos(peer)
+                ? replica.electionTimeout.ofLeaderNanos(replica.options) + 2 * replica.effects.roundTripNanos(peer)
                 : least;
     }
 

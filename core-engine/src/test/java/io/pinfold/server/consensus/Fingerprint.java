@@ -22,7 +22,7 @@ final class Fingerprint {
 
     /** Constants, the clock itself, diagnostics, and the log's index, which follows from its entries. */
     private static final Set<String> SKIPPED =
-            Set.of("effects", "options", "now", "status", "diskProgressNanos", "zxids", "chains");
+            Set.of("effects", "options", "now", "status", "diskProgressNanos", "sharedStallNanos", "zxids", "chains");
 
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override

@@ -3,6 +3,7 @@ package io.pinfold.server.consensus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,46 @@ class SlowMemberTest {
             cluster.pass(1, 2);
             cluster.pass(1, 3);
         }
+    }
+
+    @Test
+    void firstFalseSuspicionDoublesTheTimeThatALeaderWaitsForItsFollowers() {
+        ReplicaStatus status = cluster.member(1).replica().status();
+        long before = status.silenceLimitNanos(2);
+
+        cluster.pass(700, 1);
+        cluster.pass(10, 1);
+        cluster.settle();
+
+        assertEquals(2 * before, status.silenceLimitNanos(2));
+    }
+
+    @Test
+    void newLeaderStaysWhileTheFollowerThatItNeedsCatchesUpWithItsBarrier() {
+        cluster.slow.addAll(List.of(1, 3));
+        cluster.blocked.add("1>3");
+        cluster.propose(1, Collections.nCopies(30, "a".repeat(300)));
+        cluster.settle();
+        cluster.crash(1);
+        cluster.slow.clear();
+        Replica successor = cluster.member(2).replica();
+        while (cluster.member(2).ledEpoch == 0) {
+            if (!cluster.step()) {
+                cluster.passForAll(10);
+            }
+        }
+        long epoch = successor.epoch();
+
+        cluster.slow.add(3);
+        int seconds = 0;
+        for (; seconds < 600 && !successor.accepting(); seconds++) {
+            cluster.workOnce(3);
+            cluster.run(1_000);
+        }
+
+        assertTrue(seconds > 10, "the follower needed only " + seconds + " s, so the leader had no reason to give up");
+        assertEquals(epoch, successor.epoch());
+        assertTrue(successor.accepting());
     }
 
     @Test

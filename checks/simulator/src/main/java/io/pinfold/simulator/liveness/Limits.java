@@ -59,9 +59,9 @@ record Limits(Hardware hardware, List<Integer> members, List<Integer> usable) {
         return 2 * SECOND + 4 * write();
     }
 
-    /** {@return whether the hardware leaves time for an election within a session timeout} */
-    boolean allowsLeases() {
-        return recovery() < Clients.DEFAULT_SESSION.toNanos();
+    /** {@return whether the hardware leaves time for so many elections in a row within a session timeout} */
+    boolean allowsLeases(int elections) {
+        return recovery() + (elections - 1) * election() < Clients.DEFAULT_SESSION.toNanos();
     }
 
     /**

@@ -288,6 +288,9 @@ final class LivenessRun {
                 limit,
                 () -> cluster.view().isVoting(absent)
                         && cluster.view().applied().get(absent - 1) >= applied);
+        pass(16
+                * hardware.fsyncNanos(
+                        absent)); // it applies entries before it has stored them, and speeds up no commit until then
         settle();
     }
 
@@ -316,7 +319,8 @@ final class LivenessRun {
             // With so many znodes, a snapshot is not due yet.
             require("LogSize", hasTaken || !isSnapshotDue(expected), "member " + member + " takes no snapshot");
         }
-        require("LeaseKept", !clients.hasLostLease() || !limits.allowsLeases(), "a client lost its lease");
+        int elections = isPausing ? 2 : 1; // a leader doubles its timeout twice until it outlasts the longest pause
+        require("LeaseKept", !clients.hasLostLease() || !limits.allowsLeases(elections), "a client lost its lease");
     }
 
     private boolean isSnapshotDue(long writes) {
