@@ -8,7 +8,9 @@ if not defined JAVA_HOME for %%j in (java.exe) do set "_java=%%~$PATH:j"
 if not exist "%_java%" goto noJava
 
 set "_jar=%~dp0..\lib\pinfold.jar"
+set "_file=%~dp0..\lib\server.options"
 if exist "%_jar%" goto run
+set "_file=%~dp0tools\cli\src\main\resources\io\pinfold\cli\server.options"
 set "_module=tools\cli"
 if "%~1"=="sim" set "_module=checks\simulator"
 set "_jar=%~dp0%_module%\target\pinfold.jar"
@@ -20,7 +22,7 @@ if errorlevel 1 goto noBuild
 :run
 set "_opts=-XX:TieredStopAtLevel=1"
 if "%~1"=="sim" set "_opts="
-if "%~1"=="server" set "_opts=-XX:+ExitOnOutOfMemoryError"
+if "%~1"=="server" set _opts="@%_file%"
 rem The line is expanded before endlocal runs, so the command of "pinfold lock" does not inherit these variables.
 endlocal & "%_java%" %_opts% %PINFOLD_JAVA_OPTS% -jar "%_jar%" %*
 exit /b %ERRORLEVEL%

@@ -124,6 +124,11 @@
                     </data>
                     <data>
                       <type>file</type>
+                      <src>${project.basedir}/../cli/src/main/resources/io/pinfold/cli/server.options</src>
+                      <dst>/usr/share/pinfold/lib/server.options</dst>
+                    </data>
+                    <data>
+                      <type>file</type>
                       <src>${project.basedir}/../../pinfold</src>
                       <dst>/usr/share/pinfold/bin/pinfold</dst>
                       <mapper>

@@ -26,6 +26,10 @@
       <outputDirectory>lib</outputDirectory>
     </file>
     <file>
+      <source>../cli/src/main/resources/io/pinfold/cli/server.options</source>
+      <outputDirectory>lib</outputDirectory>
+    </file>
+    <file>
       <source>src/conf/zoo.cfg</source>
       <outputDirectory>conf</outputDirectory>
     </file>

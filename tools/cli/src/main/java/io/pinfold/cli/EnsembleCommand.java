@@ -85,7 +85,7 @@ final class EnsembleCommand implements Callable<Integer> {
         Path config = Files.writeString(folder.resolve("zoo.cfg"), config(id));
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.add("-XX:+ExitOnOutOfMemoryError");
+        command.addAll(ServerJvm.options());
         command.addAll(collector(ManagementFactory.getRuntimeMXBean().getInputArguments()));
         String options = System.getenv().getOrDefault("PINFOLD_JAVA_OPTS", "");
         command.addAll(options.isBlank() ? List.of() : List.of(options.trim().split("\\s+")));
@@ -99,7 +99,7 @@ final class EnsembleCommand implements Callable<Integer> {
 
     /** {@return the options that keep the heap of a member with few data small, unless the user chose a collector} */
     static List<String> collector(List<String> ownOptions) {
-        return ownOptions.contains(SMALL_COLLECTOR) ? List.of("-XX:MaxNewSize=48m", SMALL_COLLECTOR) : List.of();
+        return ownOptions.contains(SMALL_COLLECTOR) ? List.of(SMALL_COLLECTOR) : List.of();
     }
 
     private String config(int id) {

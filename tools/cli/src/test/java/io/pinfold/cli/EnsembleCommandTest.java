@@ -65,8 +65,7 @@ class EnsembleCommandTest {
     @Test
     void membersGetASmallHeapUnlessTheUserChoseACollector() {
         assertEquals(
-                List.of("-XX:MaxNewSize=48m", "-XX:+UseSerialGC"),
-                EnsembleCommand.collector(List.of("-Xshare:auto", "-XX:+UseSerialGC")));
+                List.of("-XX:+UseSerialGC"), EnsembleCommand.collector(List.of("-Xshare:auto", "-XX:+UseSerialGC")));
         assertEquals(List.of(), EnsembleCommand.collector(List.of("-XX:+UseG1GC")));
     }
 

@@ -102,7 +102,6 @@ class LauncherTest {
         Result result = run(Map.of(), "server", "--port", "0");
 
         assertEquals(7, result.exitCode());
-        assertTrue(result.out().contains("-XX:+ExitOnOutOfMemoryError"), result.out());
         assertTrue(result.out().contains("pinfold.jar server --port 0\n"), result.out());
         assertTrue(result.out().contains("pid " + result.pid() + "\n"), result.out());
     }
@@ -116,7 +115,20 @@ class LauncherTest {
 
         assertFalse(server.out().contains("SerialGC"), server.out());
         assertTrue(server.out().contains("-XX:+AlwaysActAsServerClassMachine"), server.out());
-        assertTrue(server.out().contains("-XX:MaxNewSize=48m"), server.out());
+    }
+
+    @Test
+    void bothLaunchersAndTheEnsembleCommandUseOneFileOfServerOptions() throws IOException, InterruptedException {
+        String file = "tools/cli/src/main/resources/io/pinfold/cli/server.options";
+
+        Result command = run(Map.of(), "demo");
+        Result server = run(Map.of(), "server");
+
+        assertFalse(command.out().contains(file), command.out());
+        assertTrue(server.out().contains(" @" + root.toRealPath().resolve(file) + " "), server.out());
+        assertTrue(Files.readString(Path.of("../../pinfold.cmd")).contains(file.replace('/', '\\')));
+        assertTrue(Files.readAllLines(Path.of("../..", file)).containsAll(ServerJvm.options()));
+        assertTrue(ServerJvm.options().contains("-XX:+ExitOnOutOfMemoryError"));
     }
 
     @Test

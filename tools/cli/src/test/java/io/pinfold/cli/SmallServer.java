@@ -30,18 +30,6 @@ import java.util.concurrent.CompletionException;
 
 /** A server process with a small heap and default limits, and the means to bring it to these limits. */
 final class SmallServer implements AutoCloseable {
-    /** The collector and its options are those of the launcher. */
-    private static final List<String> JVM = List.of(
-            "-XX:+ExitOnOutOfMemoryError",
-            "-XX:-UseSerialGC",
-            "-XX:+UseG1GC",
-            "-XX:MaxNewSize=48m",
-            "-XX:InitialRAMPercentage=0.3",
-            "-XX:GCTimeRatio=1",
-            "-XX:G1HeapRegionSize=2m",
-            "-XX:-G1UseAdaptiveIHOP",
-            "-XX:InitiatingHeapOccupancyPercent=70");
-
     private static final Duration SESSION_TIMEOUT = Duration.ofHours(1);
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final int BATCH = 100;
@@ -75,8 +63,8 @@ final class SmallServer implements AutoCloseable {
 
     /** Starts a main class whose last argument is the configuration file, and waits until it serves clients. */
     void start(int heapMegabytes, Class<?> main, String firstArgument) {
-        List<String> options = new ArrayList<>(JVM);
-        options.add("-Xmx" + heapMegabytes + "m");
+        List<String> options = new ArrayList<>(ServerJvm.options());
+        options.addAll(List.of("-XX:-UseSerialGC", "-XX:+UseG1GC", "-Xmx" + heapMegabytes + "m"));
         process = ServerProcess.start(options, main.getName(), firstArgument, config.toString());
     }
 
