@@ -1,5 +1,6 @@
 package io.pinfold.server;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -29,6 +30,9 @@ import io.pinfold.server.tree.TreeListener;
 import io.pinfold.server.tree.Txn;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,6 +46,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The file in the data directory decides whether a server follows, or took over. */
 @Timeout(180)
@@ -263,6 +269,57 @@ class TakeoverTest {
                 PinfoldServer.start(config.withFollowedEnsemble(null).withClientsWhileFollowing(false))) {
             assertTrue(server.awaitServing(PATIENCE));
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void takeoverIsBlockedIfTheSessionsNeedNearlyAllConnections() throws Exception {
+        try (PinfoldServer server = PinfoldServer.start(copy().withMaxConnections(1))) {
+            awaitMoveStatus(server, "blocking\":[\"this server would have 1 connections, and its limit is 1");
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource({
+        "mntr, zk_watch_count\t50000000, 'blocking\":[\"this server would have 50000000 watches'",
+        "wchs, Total watches:50000000, 'blocking\":[\"this server would have 50000000 watches'",
+        "srvr, '', the watches on server 1 are not counted"
+    })
+    void watchesOnZooKeeperBlockTheTakeoverIfTheyDoNotFit(String word, String answer, String expected)
+            throws Exception {
+        ServerConfig config = copy();
+        try (ServerSocket zooKeeper = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"))) {
+            Files.writeString(
+                    dir.resolve("old.cfg"),
+                    "server.1=127.0.0.1:" + ObserverTest.freePort() + ":1;" + zooKeeper.getLocalPort());
+            new Thread(() -> answerOnly(word, answer, zooKeeper)).start();
+            try (PinfoldServer server = PinfoldServer.start(config)) {
+                awaitMoveStatus(server, expected);
+            }
+        }
+    }
+
+    private static void answerOnly(String word, String answer, ServerSocket port) {
+        while (!port.isClosed()) {
+            try (Socket socket = port.accept()) {
+                String asked = new String(socket.getInputStream().readNBytes(4), US_ASCII);
+                socket.getOutputStream()
+                        .write((asked.equals(word) ? answer : "not in the whitelist").getBytes(US_ASCII));
+            } catch (IOException e) {
+                // The test has ended, or the server asks again.
+            }
+        }
+    }
+
+    private static void awaitMoveStatus(PinfoldServer server, String part) {
+        await().ignoreExceptions().untilAsserted(() -> {
+            try (Socket socket = new Socket("127.0.0.1", server.clientPort())) {
+                socket.getOutputStream().write("move".getBytes(US_ASCII));
+                String status = new String(socket.getInputStream().readAllBytes(), US_ASCII);
+                assertTrue(status.contains(part), status);
+            }
+        });
     }
 
     @Test

@@ -276,7 +276,8 @@ public final class EngineView {
         return Arrays.stream(Limit.values()).map(this::use).toList();
     }
 
-    private LimitUse use(Limit limit) {
+    /** {@return how close this member is to one limit} */
+    public LimitUse use(Limit limit) {
         Limits limits = engine.limits();
         ClientMemory memory = processor.memory();
         return switch (limit) {

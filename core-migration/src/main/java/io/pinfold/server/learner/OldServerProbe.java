@@ -5,21 +5,28 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Looks from outside whether a ZooKeeper server runs, and whom it serves. Stateless. */
 final class OldServerProbe {
-    private static final int MOST_BYTES = 4_096;
+    private static final int MOST_BYTES = 1 << 20;
     private static final Pattern CONNECTIONS = Pattern.compile("(?m)^Connections: (\\d+)$");
+    private static final Pattern WATCHES = Pattern.compile("(?m)^(?:zk_watch_count\\t|Total watches:)(\\d{1,12})$");
 
     private OldServerProbe() {}
 
     /** {@return the answer to the four-letter word {@code srvr}} */
     static String ask(Sockets sockets, OldEnsemble.Server server, int timeoutMillis) throws IOException {
+        return ask(sockets, server, "srvr", timeoutMillis);
+    }
+
+    private static String ask(Sockets sockets, OldEnsemble.Server server, String word, int timeoutMillis)
+            throws IOException {
         try (Socket socket = sockets.connect(server.host(), server.clientPort(), timeoutMillis)) {
             socket.setSoTimeout(timeoutMillis);
-            socket.getOutputStream().write("srvr".getBytes(US_ASCII));
+            socket.getOutputStream().write(word.getBytes(US_ASCII));
             return new String(socket.getInputStream().readNBytes(MOST_BYTES), US_ASCII);
         }
     }
@@ -36,6 +43,24 @@ final class OldServerProbe {
             return others <= 0 ? "" : name + " has " + others;
         } catch (IOException e) {
             return Sockets.isRefusal(e) ? "" : name + " does not answer (" + e.getMessage() + ")";
+        }
+    }
+
+    /** {@return the number of its watches; empty if it does not tell} The second choice, {@code wchs}, omits watches on children. */
+    static OptionalLong watches(Sockets sockets, OldEnsemble.Server server, int timeoutMillis) {
+        if (server.clientPort() == 0) {
+            return OptionalLong.empty();
+        }
+        try {
+            for (String word : List.of("mntr", "wchs")) {
+                Matcher count = WATCHES.matcher(ask(sockets, server, word, timeoutMillis));
+                if (count.find()) {
+                    return OptionalLong.of(Long.parseLong(count.group(1)));
+                }
+            }
+            return OptionalLong.empty();
+        } catch (IOException e) {
+            return Sockets.isRefusal(e) ? OptionalLong.of(0) : OptionalLong.empty();
         }
     }
 

@@ -11,7 +11,6 @@ import io.pinfold.server.storage.Storage;
 import io.pinfold.server.tree.DataTree;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -161,7 +160,12 @@ final class ZooKeeperMove implements LiveMove {
             return;
         }
         follower.requirePreflight();
-        server.host.node().every(PREFLIGHT_SECONDS, () -> checkTakeover(server, follower));
+        Preflight preflight = new Preflight(new HostEnvironment(server.host), server.tree, settings);
+        server.host.node().every(PREFLIGHT_SECONDS, () -> {
+            if (!follower.hasTakenOver()) {
+                follower.preflight(preflight.check());
+            }
+        });
         follower.start();
         Path dir = settings.dataDir();
         if (dir != null && settings.servesClients()) {
@@ -174,24 +178,6 @@ final class ZooKeeperMove implements LiveMove {
                     isAlone ? null : server.host.peerAddress(),
                     lead -> becomeMember(server, lead));
         }
-    }
-
-    private void checkTakeover(Attached server, ZooKeeperFollower follower) {
-        if (follower.hasTakenOver()) {
-            return;
-        }
-        List<String> blocking = new ArrayList<>(
-                server.host.node().call(engine -> Preflight.obstacles(engine, server.tree, settings.memberId())));
-        List<String> harmless = List.of();
-        try {
-            Differences differences = settings.differences()
-                    .apply(Objects.requireNonNull(settings.followed()).get());
-            blocking.addAll(differences.blocking());
-            harmless = differences.harmless();
-        } catch (IllegalArgumentException e) {
-            blocking.add("the file of pinfold.follow cannot be read: " + e.getMessage());
-        }
-        follower.preflight(new Differences(List.copyOf(blocking), harmless));
     }
 
     private void becomeMember(Attached server, Runnable lead) {
