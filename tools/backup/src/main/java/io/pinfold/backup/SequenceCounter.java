@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Advances the counters from which sequential znodes get their numbers. Each created child counts, even if it is deleted in the same
@@ -61,10 +62,11 @@ final class SequenceCounter {
      *
      * @param notices is told how long that is going to take, and then of the progress
      */
-    static void advance(PinfoldClient client, String path, long wanted, Consumer<String> notices)
+    static void advance(
+            PinfoldClient client, String path, long wanted, LongSupplier nanoClock, Consumer<String> notices)
             throws InterruptedException {
         long count = Math.min(wanted, Integer.MAX_VALUE); // a Stat shows no more
-        long begin = System.nanoTime();
+        long begin = nanoClock.getAsLong();
         long nextNotice = begin + FIRST_NOTICE_NANOS;
         long advanced = 0;
         int failures = 0;
@@ -74,7 +76,7 @@ final class SequenceCounter {
                 if (rest <= 0) {
                     return;
                 }
-                long now = System.nanoTime();
+                long now = nanoClock.getAsLong();
                 if (advanced > 0 && now - nextNotice > 0) {
                     nextNotice = now + NANOS_BETWEEN_NOTICES;
                     notices.accept(String.format(

@@ -239,7 +239,7 @@ final class SubtreeRestore {
     private void complete(ZnodeState last) throws InterruptedException {
         try {
             if (isCountedAlone(last) && isJumpRefused) {
-                SequenceCounter.advance(client, last.path(), stepsOf(last), notices);
+                SequenceCounter.advance(client, last.path(), stepsOf(last), System::nanoTime, notices);
             }
             setOwnAcls();
         } finally {

@@ -3,6 +3,7 @@ package io.pinfold.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.pinfold.Acl;
 import io.pinfold.CreateMode;
@@ -11,8 +12,10 @@ import io.pinfold.client.CreateOptions;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.ZnodeState;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +36,24 @@ class OldCounterTest extends BackupScene {
         assertEquals(String.format(Locale.ROOT, "/queue/n-%010d", count), next());
         long transactions = client.create("/after", null).stat().czxid() - before;
         assertTrue(transactions < 20, transactions + " transactions");
+    }
+
+    @Test
+    void slowCounterAnnouncesTheRemainingTimeAndThenItsProgress() throws InterruptedException {
+        client.create("/queue", null);
+        SequenceCounter.advance(client, "/queue", 1_000, () -> 0, notice -> fail(notice));
+        LongSupplier fiveMillisPerStep =
+                () -> 5_000_000 * SequenceCounter.of(client.exists("/queue").orElseThrow());
+        List<String> notices = new ArrayList<>();
+
+        SequenceCounter.advance(client, "/queue", 5_000, fiveMillisPerStep, notices::add);
+
+        String beginning = "the sequence counter of /queue has to be advanced step by step: it is at ";
+        assertEquals(
+                List.of(
+                        beginning + "1,400 of 5,000, and the rest takes about 18 s",
+                        beginning + "3,800 of 5,000, and the rest takes about 6 s"),
+                notices);
     }
 
     @Test
