@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -39,16 +40,28 @@ func main() {
 	must(err)
 	_, _, signal, err := conn.ExistsW("/signal")
 	must(err)
+	must(conn.AddAuth("digest", []byte(strings.Repeat("u", 900)+":secret")))
 	fmt.Println("ready")
-	input := bufio.NewScanner(os.Stdin)
-	for number := 1; number <= 3; number++ {
-		input.Scan()
-		_, write := conn.Create("/written/n", make([]byte, 20000), zk.FlagSequence, open)
-		_, _, _, watch := conn.ExistsW("/" + strings.Repeat("x", 2000))
-		_, place := conn.Create("/exhausted/n", nil, zk.FlagEphemeral|zk.FlagSequence, open)
-		fmt.Printf("round %d: %s %s %s\n", number, outcome(write), outcome(watch), outcome(place))
+	input := bufio.NewReader(os.Stdin)
+	for {
+		var step, verb, path string
+		var size int
+		_, err = fmt.Fscan(input, &step, &verb, &path, &size)
+		must(err)
+		switch verb {
+		case "create":
+			_, err = conn.Create(path, make([]byte, size), zk.FlagEphemeral|zk.FlagSequence, open)
+		case "watch":
+			_, _, _, err = conn.ExistsW(path)
+		case "protect":
+			acl := make([]zk.ACL, size)
+			for i := range acl {
+				acl[i] = zk.ACL{Perms: zk.PermAll, Scheme: "auth", ID: strconv.Itoa(i)}
+			}
+			_, err = conn.SetACL(path, acl, -1)
+		default:
+			err = (<-signal).Err
+		}
+		fmt.Printf("%s %s after %d changes of state\n", step, outcome(err), atomic.LoadInt32(&losses))
 	}
-	<-signal
-	fmt.Printf("signalled after %d changes of state\n", atomic.LoadInt32(&losses))
-	input.Scan()
 }

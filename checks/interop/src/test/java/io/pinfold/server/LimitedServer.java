@@ -8,16 +8,17 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** The main class of a server with a data limit of 2 MiB, whose disk is nearly full while a certain file exists. Stateless. */
+/** The main class of a server with low limits, whose disk is nearly full while a certain file exists. Stateless. */
 public final class LimitedServer {
     private LimitedServer() {}
 
-    /** Serves until the process ends. The arguments are the data directory and the file that fills the disk. */
+    /** Serves until the process ends. The arguments are the data directory, the file that fills the disk, and the admin port. */
     public static void main(String[] args) throws IOException, InterruptedException {
         Disk real = new FileDisk(Path.of(args[0]));
         Disk disk = (Disk) Proxy.newProxyInstance(
@@ -34,7 +35,13 @@ public final class LimitedServer {
                 .withClientPort(0)
                 .withDataDir(Path.of(args[0]))
                 .withDataLimit(2 << 20)
-                .withMaxSessionTimeout(Duration.ofMinutes(1));
+                .withForceSync(false)
+                .withAdminAddress(new InetSocketAddress("127.0.0.1", Integer.parseInt(args[2])))
+                .withPolicy(ServicePolicy.defaults().withQuotasEnforced(true))
+                .withMaxClientCnxns(200)
+                .withMaxConnections(300)
+                .withConnectionMemory(80 << 20)
+                .withMaxSessionTimeout(Duration.ofHours(1));
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
         out.println("serves on 127.0.0.1:" + PinfoldServer.start(config, disk).clientPort());
         Thread.currentThread().join();

@@ -53,8 +53,12 @@ final class ForeignProgram implements AutoCloseable {
 
     /** Sends it an empty line. */
     void pressEnter() {
+        send("");
+    }
+
+    void send(String line) {
         try {
-            process.getOutputStream().write('\n');
+            process.getOutputStream().write((line + "\n").getBytes(UTF_8));
             process.getOutputStream().flush();
         } catch (IOException e) {
             throw new AssertionError("it ended too early:\n" + output(), e);
