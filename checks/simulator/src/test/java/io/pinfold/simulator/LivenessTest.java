@@ -30,7 +30,7 @@ class LivenessTest {
     @ParameterizedTest(name = "{1}")
     @CsvSource({
         "490, a leader blamed its followers for its own pause",
-        "642, a candidate kept yielding to one that heard no answers",
+        "642, a candidate waited a whole timeout for one that heard no answers",
         "887, a leader took a stall of all disks for one of its own"
     })
     void seedThatFoundADefectPasses(long seed, String defect) {

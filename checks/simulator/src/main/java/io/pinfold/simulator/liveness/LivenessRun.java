@@ -152,9 +152,13 @@ final class LivenessRun {
 
     /** Waits until the writes that piled up are answered. From then on, the leader has to stay. */
     private void settle() {
-        long now = cluster.nowNanos();
-        await("CommitRate", "answer the waiting writes", limits.recovery(), () -> clients.hasWrittenSince(now));
-        isStable = true;
+        int leader;
+        do {
+            leader = lastElected;
+            long now = cluster.nowNanos();
+            await("CommitRate", "answer the waiting writes", limits.recovery(), () -> clients.hasWrittenSince(now));
+            isStable = true;
+        } while (leader != lastElected); // more writes have piled up during a handover
     }
 
     /** @param isComplete whether each link loses at least one direction */
@@ -215,7 +219,8 @@ final class LivenessRun {
         hardware.stallDisksUntil(cluster.nowNanos() + stall);
         pass(stall);
         long end = cluster.nowNanos();
-        await("CommitRate", "write after a stall", 2 * limits.write(), () -> clients.hasWrittenSince(end));
+        long limit = 2 * limits.write() + (mayHandOver ? limits.election() : 0);
+        await("CommitRate", "write after a stall", limit, () -> clients.hasWrittenSince(end));
         require("ConnectionKept", mayHandOver || clients.failures() == failures, "a write failed during the stall");
     }
 
