@@ -136,7 +136,7 @@ final class ClientMemory {
     }
 
     private long dataRoom() {
-        long excess = Math.min(tree.sessions().size(), shared.maxSessions()) - shared.sessionsBesideData();
+        long excess = (long) Math.min(tree.sessions().size(), shared.maxSessions()) - shared.sessionsBesideData();
         return excess <= 0 ? Limits.UNLIMITED : limits.dataLimitOf(options.memberId()) - excess * SESSION_BYTES;
     }
 

@@ -156,13 +156,13 @@ final class LeaderSessions {
     }
 
     long nextDeadlineNanos() {
-        return tracker.nextDeadlineNanos();
+        return preparer.mayExpireSessions() ? tracker.nextDeadlineNanos() : Long.MAX_VALUE;
     }
 
     /** Ends the sessions whose clients were silent for too long. */
     void expire(long now, long wallMillis) {
         if (tracker.nextDeadlineNanos() <= now && replica.accepting()) {
-            tracker.expire(now, lease -> {
+            tracker.expire(now, preparer::mayExpireSessions, lease -> {
                 if (isAwaited(lease, now)) {
                     tracker.renew(lease, lease.timeoutNanos, returnedNanos);
                 } else {

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,18 +56,18 @@ final class SessionTracker {
         return byTick.isEmpty() ? Long.MAX_VALUE : byTick.firstKey() * tickNanos;
     }
 
-    /** Reports every expired session that is not already closing. */
-    void expire(long now, Consumer<SessionLease> expired) {
-        while (!byTick.isEmpty() && byTick.firstKey() * tickNanos <= now) {
-            for (SessionLease lease : byTick.pollFirstEntry().getValue()) {
-                if (lease.closing) {
-                    continue;
-                }
-                if (endTick(lease) * tickNanos <= now) {
-                    expired.accept(lease);
-                } else {
-                    file(lease);
-                }
+    /** Reports the expired sessions that are not already closing, for as long as the caller has room for them. */
+    void expire(long now, BooleanSupplier hasRoom, Consumer<SessionLease> expired) {
+        while (nextDeadlineNanos() <= now && hasRoom.getAsBoolean()) {
+            SessionLease lease = byTick.firstEntry().getValue().iterator().next();
+            unfile(lease);
+            if (lease.closing) {
+                continue;
+            }
+            if (endTick(lease) * tickNanos <= now) {
+                expired.accept(lease);
+            } else {
+                file(lease);
             }
         }
     }

@@ -50,6 +50,10 @@ final class PendingSessions {
         changes.put(sessionId, new Change(zxid, exists));
     }
 
+    int changeCount() {
+        return changes.size();
+    }
+
     void applied(long zxid) {
         if (changes.isEmpty()) {
             return;

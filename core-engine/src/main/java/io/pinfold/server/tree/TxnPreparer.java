@@ -24,7 +24,7 @@ public final class TxnPreparer {
     /** Leaves out a bit that sessions have that are not replicated. */
     private static final long RANDOM_MASK = 0x00fe_ffff_ffff_ffffL;
 
-    /** The pending changes of this many znodes take a few megabytes. */
+    /** The pending changes of this many znodes or sessions take a few megabytes. */
     private static final int MAX_BACKLOG = 10_000;
 
     private final PendingTree pending;
@@ -75,6 +75,11 @@ public final class TxnPreparer {
     /** {@return whether so many changes wait for the disks that the server should not add deletions of its own} */
     public boolean isBacklogged() {
         return pending.size() >= MAX_BACKLOG;
+    }
+
+    /** {@return whether so few sessions begin or end in pending transactions that more may expire} */
+    public boolean mayExpireSessions() {
+        return pending.sessions().changeCount() < MAX_BACKLOG;
     }
 
     /** {@return how many znodes have changes that are not applied yet} */

@@ -58,6 +58,24 @@ class OwnDeletionsTest {
     }
 
     @Test
+    void expiredSessionsWaitWhileTheDiskStallsAndEndAfterwards() {
+        for (long session = 1; session <= 30_000; session++) {
+            apply(session, new Txn.CreateSession(EngineHarness.MIN_SESSION));
+        }
+        EngineHarness harness = new EngineHarness(tree, 1, EngineHarness.options());
+
+        harness.at(2 * EngineHarness.MIN_SESSION);
+        harness.turn();
+
+        assertEquals(10_000, harness.log.size());
+        assertTrue(harness.engine.nextDeadlineNanos() > harness.nowMillis * 1_000_000, "the node loop may rest");
+        for (int force = 0; force < 3; force++) {
+            harness.settle();
+        }
+        assertEquals(0, tree.sessions().size());
+    }
+
+    @Test
     void sessionsThatCloseDuringABacklogEndTogether() {
         EngineHarness harness = new EngineHarness();
         List<Client> holders = Stream.generate(harness::session).limit(100).toList();
