@@ -40,7 +40,7 @@ class GaugesTest {
     @Test
     void everyGaugeReturnsToItsStartingValueAfterChurn() throws Exception {
         try (Ensemble ensemble = Ensemble.builder(3)
-                .config(config -> config.withAdminAddress(new InetSocketAddress("127.0.0.1", 0))
+                .config(config -> config.withAdminAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                         .withMaxClientCnxns(0))
                 .start()) {
             ensemble.awaitServing(Duration.ofMinutes(1));
@@ -63,7 +63,7 @@ class GaugesTest {
     /** Resets connections that have sent nothing, a four-letter word, half a handshake, or another protocol. */
     private static void abortConnections(int port) throws IOException {
         for (String sent : List.of("", "srvr", "dump", "\0\0\0\40half", "GET / HTTP/1.0\r\n\r\n")) {
-            try (Socket socket = new Socket(InetAddress.getByName("127.0.0.1"), port)) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 socket.setSoLinger(true, 0);
                 socket.getOutputStream().write(sent.getBytes(UTF_8));
             }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ public final class LimitedServer {
                 .withDataDir(Path.of(args[0]))
                 .withDataLimit(2 << 20)
                 .withForceSync(false)
-                .withAdminAddress(new InetSocketAddress("127.0.0.1", Integer.parseInt(args[2])))
+                .withAdminAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(args[2])))
                 .withPolicy(ServicePolicy.defaults().withQuotasEnforced(true))
                 .withMaxClientCnxns(200)
                 .withMaxConnections(300)

@@ -237,7 +237,8 @@ class RefusalsTest {
     }
 
     private Socket openSession(String from) throws IOException {
-        Socket socket = new Socket("127.0.0.1", server.port(), InetAddress.getByName(from), 0);
+        Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), server.port(), InetAddress.getAllByName(from)[0], 0);
         sockets.add(socket);
         socket.setSoLinger(true, 0); // tens of thousands of ports must not stay reserved
         JuteWriter out = new JuteWriter();

@@ -9,6 +9,7 @@ import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.server.engine.EngineHarness.Client;
 import io.pinfold.server.tree.DataTree;
+import io.pinfold.server.tree.Limit;
 import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.util.List;
@@ -171,6 +172,18 @@ class SharedMemoryTest {
 
         assertEquals(List.of("1 0", "2 " + ErrorCode.SYSTEM_ERROR.number()), curator.received());
         assertEquals(List.of("1 0", "2 " + ErrorCode.NO_ROOM.number()), writer.received());
+    }
+
+    @Test
+    void memberReportsInAdvanceThatTheWatchesOfAFailedOneWouldNotFit() {
+        EngineTeam.Mate member = new EngineTeam(3).member(2);
+        EngineClient client = member.session();
+
+        member.turn(() -> client.send(-8, restoring(0, 50)));
+        assertTrue(member.engine.inspect().use(Limit.WATCHES).survivesFailover());
+        member.turn(() -> client.send(new Request.Exists("/another", true)));
+
+        assertFalse(member.engine.inspect().use(Limit.WATCHES).survivesFailover());
     }
 
     private static Request restoring(long seen, int count) {

@@ -49,4 +49,13 @@ class HeapBudgetTest {
         HeapBudget budget = HeapBudget.of(64 * MIB, 0, 0, 0);
         assertTrue(budget.heldBytes() + budget.outstandingBytes() + budget.recentBytes() <= 32 * MIB);
     }
+
+    @ParameterizedTest
+    @ValueSource(longs = {20, 40, 64, 1000})
+    void heapThatAnImportRecommendsIsTheSmallestOneForTheData(long megabytes) {
+        long heap = HeapBudget.heapFor(megabytes * MIB);
+
+        assertEquals(megabytes * MIB, HeapBudget.of(heap, 0, 0, 0).dataBytes());
+        assertTrue(HeapBudget.of(heap - MIB, 0, 0, 0).dataBytes() < megabytes * MIB);
+    }
 }

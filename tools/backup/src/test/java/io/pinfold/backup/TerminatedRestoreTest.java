@@ -50,7 +50,7 @@ class TerminatedRestoreTest extends BackupScene {
             writer.complete();
         }
         Path output = directory.resolve("output");
-        try (ServerSocket olderServer = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket olderServer = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             var unused = threads.submit(() -> relayWithoutJumps(olderServer));
             Process restore = startRestore(olderServer.getLocalPort(), output);
             try {
@@ -88,7 +88,7 @@ class TerminatedRestoreTest extends BackupScene {
     /** Makes the server treat the jump of a counter as an ordinary creation, as ZooKeeper does. Ends when a socket closes. */
     private boolean relayWithoutJumps(ServerSocket port) throws IOException {
         try (Socket restore = port.accept();
-                Socket real = new Socket("127.0.0.1", server.clientPort())) {
+                Socket real = new Socket(InetAddress.getLoopbackAddress(), server.clientPort())) {
             var unusedNext = threads.submit(() -> relayWithoutJumps(port));
             var unusedReplies = threads.submit(() -> real.getInputStream().transferTo(restore.getOutputStream()));
             DataInputStream requests = new DataInputStream(restore.getInputStream());

@@ -12,6 +12,9 @@ import io.pinfold.client.PinfoldClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -73,6 +76,7 @@ class PackagesTest {
                 serve(home.resolve("bin/pinfold").toString(), "server", "--port", "0", "--data", dir + "/data");
 
         assertKeepsAValue(servers, servers);
+        assertHealthCheckOfTheImageNeedsOnly(servers);
         // The launcher builds the archive in the background at a low priority, so it gets little CPU time in CI.
         await().atMost(Duration.ofMinutes(15)).until(() -> hasClasses(home.resolve("lib")));
         assertTrue(Files.exists(home.resolve("licenses/README.txt")));
@@ -200,6 +204,24 @@ class PackagesTest {
         try (Stream<Path> files = Files.list(lib)) {
             return files.anyMatch(file -> file.getFileName().toString().matches("pinfold-.*\\.jsa")
                     && file.toFile().length() > 1 << 20);
+        }
+    }
+
+    private void assertHealthCheckOfTheImageNeedsOnly(String clientAddress) throws Exception {
+        String image = Files.readString(Path.of("src/container/Containerfile"));
+        try (Socket notListening = new Socket()) {
+            notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            String closed = "127.0.0.1:" + notListening.getLocalPort();
+            String check = image.substring(image.indexOf("CMD curl") + 4, image.indexOf("ENTRYPOINT"))
+                    .replace("127.0.0.1:8080", closed);
+
+            await().until(() -> start("sh", "-c", check.replace("127.0.0.1:2181 ", clientAddress + " "))
+                            .waitFor()
+                    == 0);
+            assertEquals(
+                    1,
+                    start("sh", "-c", check.replace("127.0.0.1:2181 ", closed + " "))
+                            .waitFor());
         }
     }
 
