@@ -143,7 +143,7 @@ final class Turns {
         });
     }
 
-    /** Waits until the last of some turns has ended or timed out. */
+    /** Waits until the last of some turns has ended, or the first one has timed out. */
     private CompletableFuture<Void> awaitEnd(List<String> turns) {
         if (turns.isEmpty()) {
             return completedFuture(null);
@@ -152,10 +152,15 @@ final class Turns {
             if (deleted) {
                 return completedFuture(null);
             }
-            stalled.add(turns.get(0)); // the listing forgets it if it has ended
             Set<String> awaited = Set.copyOf(turns);
-            return list().thenCompose(queue ->
-                    awaitEnd(queue.stream().filter(awaited::contains).toList()));
+            return list().thenCompose(queue -> {
+                List<String> left = queue.stream().filter(awaited::contains).toList();
+                if (!left.contains(turns.get(0))) {
+                    return awaitEnd(left);
+                }
+                stalled.addAll(left); // many writers may have crashed together, and each must not cost another timeout
+                return completedFuture(null);
+            });
         });
     }
 

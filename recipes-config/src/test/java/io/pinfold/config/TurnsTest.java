@@ -46,9 +46,11 @@ class TurnsTest {
     }
 
     @SimulatedTest(seeds = 3)
-    void turnThatNeverEndsDelaysEachWriterOnce(SimulatedEnsemble ensemble, PinfoldClient stuck) throws Exception {
+    void turnsThatNeverEndDelayEachWriterOnce(SimulatedEnsemble ensemble, PinfoldClient stuck) throws Exception {
         DistributedCounter.at(stuck, PATH).get();
-        stuck.create(PATH + '/' + TURN, new byte[0], CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL));
+        for (int i = 0; i < 20; i++) {
+            stuck.create(PATH + '/' + TURN, new byte[0], CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL));
+        }
         Duration deadline = ensemble.elapsed().plusSeconds(10);
 
         startWriters(ensemble);
