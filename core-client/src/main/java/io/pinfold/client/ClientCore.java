@@ -266,6 +266,9 @@ final class ClientCore {
         ActiveWork active = runtime.activeWork();
         while (true) {
             active.remove(active.ofCallingThread());
+            if (sessionNotifier.current().remaining().isZero()) {
+                active.removeRequests(); // closing does not wait for the end of a long outage
+            }
             long left = deadlineNanos - environment.nanoTime();
             boolean hasEnded = !active.has(which);
             if (hasEnded || left <= 0) {
@@ -281,10 +284,11 @@ final class ClientCore {
         long deadlineNanos = environment.nanoTime() + Blocking.toNanos(grace);
         ActiveWork active = runtime.activeWork();
         Set<String> held = observers.leases();
-        List<String> unmanaged =
-                held.stream().filter(path -> !active.hasWorkUnder(path)).toList();
+        List<String> unmanaged = held.stream()
+                .filter(path -> !active.hasFinishingWorkUnder(path))
+                .toList();
         active.refuseNewWorkUnless(
-                () -> unmanaged.stream().anyMatch(path -> held.contains(path) && !active.hasWorkUnder(path)));
+                () -> unmanaged.stream().anyMatch(path -> held.contains(path) && !active.hasFinishingWorkUnder(path)));
         try {
             Blocking.get(CompletableFuture.anyOf(observers.withoutLeases(), ended), Blocking.toNanos(grace));
         } catch (TimeoutException e) {

@@ -12,6 +12,7 @@ import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.internal.shutdown.RecipeLifetime;
 import io.pinfold.queue.Waiters.Kind;
+import io.pinfold.queue.Waiters.Origin;
 import io.pinfold.queue.Waiters.Waiter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -96,8 +97,8 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
                 context.layout().root(),
                 ClaimDelivery::returnUnseen,
                 () -> context.step(this::withdrawn));
-        Waiter<T> waiter = new Waiter<>(
-                turn, kind, kind != Kind.BACKGROUND && !active.current().isEmpty());
+        Waiter<T> waiter =
+                new Waiter<>(turn, kind, kind == Kind.BACKGROUND ? Origin.OTHER : Origin.ofCallingThread(active));
         context.step(() -> enter(waiter));
         return turn;
     }
@@ -129,11 +130,13 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         }
     }
 
-    /** Running work may still take items, but closing the queue is the only way to end a wait without a timeout. */
+    /** Closing the queue is how applications end their own loops of takes, so only a handler's timed take survives it. */
     private boolean isShutOut(Waiter<T> waiter) {
-        return waiter.isPartOfWork()
-                ? lifetime.isReleased() || lifetime.isClosed() && waiter.kind() != Kind.BOUNDED_CALLER
-                : isClosing();
+        boolean isTimed = waiter.kind() == Kind.BOUNDED_CALLER;
+        if (lifetime.isClosed()) {
+            return lifetime.isReleased() || !isTimed || waiter.origin() != Origin.HANDLER;
+        }
+        return waiter.origin() == Origin.OTHER && (isTimed ? active.refusesCallers() : active.isClientClosing());
     }
 
     private ClientClosedException closed() {

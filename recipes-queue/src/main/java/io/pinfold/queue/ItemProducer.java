@@ -73,6 +73,9 @@ final class ItemProducer {
 
     private boolean swept;
     private boolean busy;
+    /** Whether the queue is closed. Items are still put for running work, but only its own threads may wait. */
+    private boolean closing;
+
     private boolean closed;
     private volatile boolean full;
 
@@ -122,9 +125,18 @@ final class ItemProducer {
         pump();
     }
 
+    /** Ends the puts that wait for capacity or for a connection, unless running work has made them. */
+    void beginClosing() {
+        closing = true;
+        if (context.isOffline()) {
+            endUnsent();
+        }
+    }
+
+    /** Has no effect while the queue is open. */
     private void endUnsent() {
         waiting.removeIf(pending -> {
-            boolean ends = !pending.isDeadLetter && !pending.isSent();
+            boolean ends = !pending.isDeadLetter && !pending.isSent() && (closed || closing && !pending.isPartOfWork);
             if (ends) {
                 pending.done.completeExceptionally(closed());
             }
@@ -160,6 +172,7 @@ final class ItemProducer {
         if (waiting.isEmpty()) {
             idle();
         } else if (context.isOffline()) { // a put that has not been sent can still be withdrawn
+            endUnsent();
             async.exists(layout().root(), null).whenComplete((stat, failure) -> known(failure, () -> {}));
         } else if (bucket == null) {
             buckets.newest(closedBucket).whenComplete((number, failure) -> known(failure, () -> bucket = number));
@@ -213,9 +226,7 @@ final class ItemProducer {
         }
         waiting.removeIf(pending -> !pending.waits && pending.done.complete(null));
         full = true;
-        if (closed) {
-            endUnsent(); // those that were under way when it was closed
-        }
+        endUnsent();
         context.later(crowded.next(), this::proceed);
     }
 

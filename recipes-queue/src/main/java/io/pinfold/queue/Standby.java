@@ -74,6 +74,7 @@ final class Standby {
             environment.later(delay(roundTripNanos), () -> {
                 isTimerSet = false;
                 if (claimable.isFree(last)) {
+                    coveredLoad = 0;
                     itemsToSitOut = 0;
                 }
                 onChange.run();

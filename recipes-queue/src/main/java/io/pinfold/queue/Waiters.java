@@ -2,6 +2,8 @@ package io.pinfold.queue;
 
 import io.pinfold.PinfoldException;
 import io.pinfold.framework.PendingAcquire;
+import io.pinfold.internal.lease.LeasedWork;
+import io.pinfold.internal.shutdown.ActiveWork;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -20,12 +22,25 @@ final class Waiters<T> {
         BACKGROUND
     }
 
-    /**
-     * One wait.
-     *
-     * @param isPartOfWork whether the caller is running under a lease, so that a shutdown lets it finish
-     */
-    record Waiter<T>(PendingAcquire<ClaimDelivery<T>> turn, Kind kind, boolean isPartOfWork) {}
+    /** The code that waits, which decides whether a shutdown ends the wait. */
+    enum Origin {
+        /** The running handler or subscriber of any queue. */
+        HANDLER,
+        /** Other running work under a lease. */
+        WORK,
+        OTHER;
+
+        static Origin ofCallingThread(ActiveWork active) {
+            List<ActiveWork.Work> running = active.current();
+            if (running.stream()
+                    .anyMatch(work -> work instanceof LeasedWork leased && leased.isUnder(Delivery.class))) {
+                return HANDLER;
+            }
+            return running.isEmpty() ? OTHER : WORK;
+        }
+    }
+
+    record Waiter<T>(PendingAcquire<ClaimDelivery<T>> turn, Kind kind, Origin origin) {}
 
     /** In the order of arrival. */
     private final Set<Waiter<T>> all = new LinkedHashSet<>();

@@ -552,9 +552,9 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /**
-     * Stops taking items, and returns those whose handlers have not started. Handlers and other work under a lease that is
-     * running now can still put items, and take them with a timeout. When that work has finished, waiting puts and the
-     * watches end.
+     * Ends waiting puts and takes, and returns the items whose handlers have not started. Work under a lease that is running
+     * now can still put items, and a running handler can also take them with a timeout. The watches end when that work has
+     * finished.
      *
      * <p>Does not block. Claimed items stay claimed and can still be
      * acknowledged, rejected or released. Puts that were already sent are completed. If the client is closed or its
@@ -564,7 +564,10 @@ public final class WorkQueue<T> implements AutoCloseable {
     @Override
     public void close() {
         lifetime.close(this::release);
-        context.step(dispatcher::stopTaking);
+        context.step(() -> {
+            producer.beginClosing();
+            dispatcher.stopTaking();
+        });
         deadLetters.close();
     }
 

@@ -7,10 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.ClientClosedException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
+import io.pinfold.framework.ForwardingLease;
+import io.pinfold.framework.Lease;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -126,6 +131,36 @@ class QueueShutdownTest {
 
         ensemble.until(() -> orders.size() == 0);
         assertEquals(List.of("waiting", "parcel"), begun);
+    }
+
+    @SimulatedTest(members = 1)
+    void runningWorkDoesNotKeepLoopsAndBlockedPutsOfAClosedQueueAlive(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> full =
+                WorkQueue.builder(client, "/full", Codec.TEXT).maxItems(1).build();
+        full.put("first");
+        orders(client).put("42");
+        Lease otherLease = new ForwardingLease(orders(client).take()) {};
+        var blocked = full.putAsync("second");
+
+        try (LeasedWork work = new LeaseRunner(client.runtime()).begin(otherLease)) {
+            full.close();
+
+            assertThrows(ClientClosedException.class, () -> work.tryRun(full::tryTake));
+            ensemble.until(blocked::isCompletedExceptionally);
+        }
+    }
+
+    @SimulatedTest(members = 1)
+    void closingClientDoesNotWaitForClaimsDuringALongOutage(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        orders(client).putAll(Collections.nCopies(100, "order"));
+        orders(client).consume(4, order -> begun.add(order.item()));
+        ensemble.until(() -> begun.size() >= 10);
+        ensemble.faults().isolate(client);
+        ensemble.advance(Duration.ofMinutes(1));
+
+        assertClosesPromptly(ensemble, client);
     }
 
     private static void assertClosesPromptly(SimulatedEnsemble ensemble, PinfoldClient client) {

@@ -77,7 +77,7 @@ class LeasedWorkTest {
         LeasedWork idle = runner.begin(lease);
         idle.close();
         assertThat(idle.ended()).isDone();
-        assertThat(LeaseRunner.activeWork(client.runtime()).hasWorkUnder(lease.path()))
+        assertThat(LeaseRunner.activeWork(client.runtime()).hasFinishingWorkUnder(lease.path()))
                 .isFalse();
     }
 

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * #begin begins} a {@link LeasedWork} for each lease. Thread-safe once it is configured.
  */
 public final class LeaseRunner {
+    private static final Duration CLOSED_RECIPE_GRACE = Duration.ofSeconds(10);
+
     private final @Nullable ClientRuntime runtime;
     private final ActiveWork active;
     private @Nullable ClassLoader classLoader;
@@ -53,7 +55,7 @@ public final class LeaseRunner {
      * @param runtime belongs to the recipe's client
      */
     public static RecipeLifetime newLifetime(ClientRuntime runtime) {
-        return new RecipeLifetime(activeWork(runtime));
+        return new RecipeLifetime(activeWork(runtime), task -> runtime.schedule(CLOSED_RECIPE_GRACE, task));
     }
 
     /** {@return this runner} The code runs in other threads, with the context class loader of the calling thread. */

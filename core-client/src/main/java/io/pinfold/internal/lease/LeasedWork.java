@@ -247,6 +247,15 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
         }
     }
 
+    /**
+     * {@return whether one of its leases has a certain type}
+     *
+     * @param type the type
+     */
+    public boolean isUnder(Class<? extends Lease> type) {
+        return leases.stream().anyMatch(type::isInstance);
+    }
+
     boolean belongsTo(LeaseRunner candidate) {
         return runner == candidate;
     }

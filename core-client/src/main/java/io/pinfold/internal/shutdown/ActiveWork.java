@@ -202,12 +202,12 @@ public final class ActiveWork {
     }
 
     /**
-     * {@return whether any work runs under a lease}
+     * {@return whether work that ends by itself runs under a lease}
      *
      * @param path the znode of the lease
      */
-    public boolean hasWorkUnder(String path) {
-        return byLease.containsKey(path);
+    public boolean hasFinishingWorkUnder(String path) {
+        return byLease.getOrDefault(path, Set.of()).stream().anyMatch(entry -> entry.work.isFinishing());
     }
 
     /** The work that ends by itself has ended, so it no longer needs the leaderships and partitions of its process. */

@@ -3,6 +3,7 @@ package io.pinfold.internal.shutdown;
 import io.pinfold.internal.shutdown.ActiveWork.Entry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -12,10 +13,12 @@ import java.util.stream.Stream;
  * serves every thread, because work can continue in threads that Pinfold does not know.
  *
  * <p>Work that is older than the recipe counts only if it created the recipe and ends by itself. Otherwise a leader would
- * retain every short-lived recipe of its process. The work that closes the recipe does not count either. Thread-safe.
+ * retain every short-lived recipe of its process. The work that closes the recipe does not count either. A leader or an
+ * owner of a partition counts only for a grace period, unless it is told to stop within that period. Thread-safe.
  */
 public final class RecipeLifetime {
     private final ActiveWork active;
+    private final Executor afterGrace;
     private final long created;
     private final List<Entry> creators;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -25,8 +28,10 @@ public final class RecipeLifetime {
      * Begins the lifetime of a recipe that the calling thread is creating.
      *
      * @param active the work of the recipe's client
+     * @param afterGrace runs a task when a grace period has passed
      */
-    public RecipeLifetime(ActiveWork active) {
+    public RecipeLifetime(ActiveWork active, Executor afterGrace) {
+        this.afterGrace = afterGrace;
         this.active = active;
         this.created = active.mark();
         this.creators = active.currentEntries();
@@ -72,7 +77,20 @@ public final class RecipeLifetime {
         return active.isClientClosing() ? active.begunSince(0) : Stream.empty();
     }
 
-    private static CompletableFuture<Void> finished(Stream<Entry> work) {
+    private CompletableFuture<Void> finished(Stream<Entry> work) {
+        List<Entry> users = work.toList();
+        CompletableFuture<Void> finished = allFinished(users.stream());
+        if (!users.stream().allMatch(entry -> entry.work().isFinishing())) {
+            afterGrace.execute(() -> {
+                var unused = allFinished(
+                                users.stream().filter(entry -> entry.work().isFinishing()))
+                        .thenAccept(finished::complete);
+            });
+        }
+        return finished;
+    }
+
+    private static CompletableFuture<Void> allFinished(Stream<Entry> work) {
         return CompletableFuture.allOf(work.map(Entry::finished).toArray(CompletableFuture<?>[]::new));
     }
 }

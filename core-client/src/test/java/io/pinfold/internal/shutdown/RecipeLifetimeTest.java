@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class RecipeLifetimeTest {
     private final ActiveWork active = new ActiveWork();
-    private final RecipeLifetime recipe = new RecipeLifetime(active);
+    private final List<Runnable> timers = new ArrayList<>();
+    private final RecipeLifetime recipe = new RecipeLifetime(active, timers::add);
     private final List<String> events = new ArrayList<>();
 
     private record Job(List<String> paths, List<Thread> threads, Object group, boolean isFinishing)
@@ -36,6 +37,19 @@ class RecipeLifetimeTest {
         work.remove();
 
         assertEquals(List.of("released", "client closed"), events);
+    }
+
+    @Test
+    void onlyWorkThatEndsByItselfRetainsTheRecipeAfterTheGracePeriod() {
+        active.add(new Job(List.of("/leader"), List.of(), new Object(), false));
+        Entry work = begin();
+        recipe.close();
+
+        timers.forEach(Runnable::run);
+        assertFalse(recipe.isReleased());
+
+        work.remove();
+        assertTrue(recipe.isReleased());
     }
 
     @Test
@@ -65,9 +79,9 @@ class RecipeLifetimeTest {
     @Test
     void olderWorkRetainsOnlyTheRecipesThatItCreated() {
         Runnable leave = begin().enter();
-        RecipeLifetime own = new RecipeLifetime(active);
+        RecipeLifetime own = new RecipeLifetime(active, timers::add);
         leave.run();
-        RecipeLifetime unrelated = new RecipeLifetime(active);
+        RecipeLifetime unrelated = new RecipeLifetime(active, timers::add);
 
         own.close();
         unrelated.close();
