@@ -42,6 +42,8 @@ final class LivenessRun {
     private boolean isStable;
 
     private boolean isPausing;
+    /** Pauses about as long as the timeout may cause their first election late, and only then does the timeout grow. */
+    private int electionsDuringPauses;
 
     LivenessRun(long seed, Conditions conditions, @Nullable Consumer<String> story) {
         this.conditions = conditions;
@@ -308,9 +310,10 @@ final class LivenessRun {
         long duration = 10 * SECOND + 10 * limits.slowestFsync() + 2 * limits.write();
         long end = cluster.nowNanos() + duration;
         long longest = 0;
+        int elections = electionsDuringPauses;
         boolean mayHandOver = false;
         while (cluster.nowNanos() < end) {
-            mayHandOver |= limits.isSlowLeader(lastElected);
+            mayHandOver |= limits.isSlowLeader(lastElected) || electionsDuringPauses > elections;
             longest = Math.max(longest, clients.longestWaitNanos());
             pass(STEP);
         }
@@ -324,8 +327,8 @@ final class LivenessRun {
             // With so many znodes, a snapshot is not due yet.
             require("LogSize", hasTaken || !isSnapshotDue(expected), "member " + member + " takes no snapshot");
         }
-        int elections = isPausing ? 2 : 1; // a leader doubles its timeout twice until it outlasts the longest pause
-        require("LeaseKept", !clients.hasLostLease() || !limits.allowsLeases(elections), "a client lost its lease");
+        int inARow = isPausing ? 2 : 1; // a leader doubles its timeout twice until it outlasts the longest pause
+        require("LeaseKept", !clients.hasLostLease() || !limits.allowsLeases(inARow), "a client lost its lease");
     }
 
     private boolean isSnapshotDue(long writes) {
@@ -353,9 +356,10 @@ final class LivenessRun {
         int former = lastElected;
         lastElected = member;
         cluster.onNextElection(this::onElected);
+        electionsDuringPauses += isPausing ? 1 : 0;
         require(
                 "LeaderKept",
-                !isStable || limits.isSlowLeader(former),
+                !isStable || (isPausing && electionsDuringPauses == 1) || limits.isSlowLeader(former),
                 "member " + member + " was elected although member " + former + " was healthy");
     }
 
