@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs {@link ItemSource} against a model of the server, with random puts, rival claims, reply orders and faults. */
 class ItemSourceModelTest {
     private static final int BUCKET_SIZE = 200;
-    private static final PinfoldException CONNECTION_LOST = new ConnectionLostException(null, "injected");
 
     /** One queue, with the consumer under test. */
     private static final class World implements ItemSource.Listener {
@@ -146,7 +145,7 @@ class ItemSourceModelTest {
         void step() {
             switch (random.nextInt(100)) {
                 case 0 -> server.expireSession();
-                case 1 -> server.failOne(CONNECTION_LOST);
+                case 1 -> server.failOne(new ConnectionLostException(null, "injected"));
                 case 2 -> server.failOne(new NoAuthException(null, "injected"));
                 case 3 -> server.whileDisconnected(this::traffic);
                 case 4, 5, 6, 7, 8, 9 -> traffic();
@@ -268,7 +267,7 @@ class ItemSourceModelTest {
     void pollingEndsAfterAFailure() {
         World world = polling();
 
-        assertTrue(world.server.failOne(CONNECTION_LOST));
+        assertTrue(world.server.failOne(new ConnectionLostException(null, "injected")));
 
         assertEquals(State.SYNCING, world.source.state());
     }
@@ -310,7 +309,7 @@ class ItemSourceModelTest {
     void watchIsSetAgainAfterAFailure() {
         World world = new World(1);
 
-        world.server.failOne(CONNECTION_LOST);
+        world.server.failOne(new ConnectionLostException(null, "injected"));
         world.rest();
 
         assertEquals(State.WATCHING, world.source.state());

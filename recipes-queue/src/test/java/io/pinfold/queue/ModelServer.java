@@ -35,7 +35,7 @@ final class ModelServer implements SourceEnvironment {
     private final Map<String, Integer> childVersions = new HashMap<>();
     private final List<Pending> requests = new ArrayList<>();
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
-    private final List<Timer> timers = new CopyOnWriteArrayList<>();
+    private final List<Timer> timers = new ArrayList<>();
     private long now;
     private int session;
     private boolean connected = true;
@@ -118,7 +118,7 @@ final class ModelServer implements SourceEnvironment {
 
     void advance(Duration time) {
         now += time.toNanos();
-        for (Timer timer : timers) {
+        for (Timer timer : List.copyOf(timers)) {
             if (timer.dueNanos() <= now && timers.remove(timer)) {
                 timer.task().run();
             }
