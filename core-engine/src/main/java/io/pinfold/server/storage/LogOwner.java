@@ -27,6 +27,7 @@ record LogOwner(Path data) {
     /** Marks a directory as that of this data directory's log. */
     void mark(Path directory) throws IOException {
         write(directory, ID, String.valueOf(idOf(data)));
+        write(directory, LogPlace.OWNER, data + "\n"); // see markOf for the empty line
     }
 
     /** {@return whether a directory is marked as that of this data directory's log} */
@@ -56,14 +57,14 @@ record LogOwner(Path data) {
         }
     }
 
-    /** An earlier version names the owner again at each start and leaves the ID, which then says nothing about the files. */
+    /**
+     * An earlier version names the owner again at each start and leaves the ID, which then says nothing about the files. So the ID counts
+     * only if an empty line follows the owner, which earlier versions accept but do not write. Unlike a file's time, that survives a copy.
+     */
     private static @Nullable String markOf(Path directory) throws IOException {
-        String id = idOf(directory);
         Path owner = directory.resolve(LogPlace.OWNER);
-        boolean isStale = id != null
-                && Files.exists(owner)
-                && Files.getLastModifiedTime(owner).compareTo(Files.getLastModifiedTime(directory.resolve(ID))) > 0;
-        return isStale ? null : id;
+        boolean isStale = Files.exists(owner) && !Files.readString(owner).endsWith("\n\n");
+        return isStale ? null : idOf(directory);
     }
 
     private static @Nullable String idOf(Path directory) throws IOException {
@@ -72,7 +73,7 @@ record LogOwner(Path data) {
     }
 
     /** Replaces a file with one line, completely or not at all. */
-    static void write(Path directory, String name, String line) throws IOException {
+    private static void write(Path directory, String name, String line) throws IOException {
         Path staged = directory.resolve(name + FileNames.STAGED);
         PrivateFiles.write(staged, line + "\n");
         FileDisk.force(staged);

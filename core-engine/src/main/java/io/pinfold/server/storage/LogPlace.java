@@ -276,7 +276,6 @@ record LogPlace(Path data, Path wanted) {
     private void claim() throws IOException {
         deleteUnfinished(wanted);
         owner().renew(!links().isEmpty());
-        LogOwner.write(wanted, OWNER, data.toString());
         owner().mark(wanted);
     }
 

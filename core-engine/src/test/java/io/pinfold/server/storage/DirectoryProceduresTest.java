@@ -106,6 +106,7 @@ class DirectoryProceduresTest {
         trial = putAside();
 
         rename(original, data());
+        Files.setLastModifiedTime(logs.resolve(LogOwner.ID), FileTime.fromMillis(0)); // a copy changes the times
         assertThrows(StorageException.class, () -> start(logs, 0));
         assertThrows(StorageException.class, () -> start(null, 0));
         start(kept, 10);
@@ -145,7 +146,7 @@ class DirectoryProceduresTest {
                 Files.createSymbolicLink(file, Files.move(file, logs.resolve(file.getFileName()), REPLACE_EXISTING));
             }
         }
-        Files.setLastModifiedTime(logs.resolve(LogOwner.ID), FileTime.fromMillis(0));
+        Files.writeString(logs.resolve(LogPlace.OWNER), data() + "\n");
 
         start(logs, 3000);
     }
