@@ -38,8 +38,10 @@ final class Turns {
     private static final int COUNTER_DIGITS = 10;
     private static final Comparator<String> BY_NUMBER =
             Comparator.comparing(name -> name.substring(name.length() - COUNTER_DIGITS));
-    /** How long the first turn may last, because its writer may have crashed. */
+    /** How long the first turn may last on a fast disk, because its writer may have crashed. */
     private static final Duration TURN_TIMEOUT = Duration.ofSeconds(1);
+    /** A longer write was probably delayed by an outage. */
+    private static final Duration MAX_WRITE_TIME = Duration.ofSeconds(3);
     /** With this many writers in the queue, a turn is cheaper than the conflicts without one. */
     private static final int CROWD = 4;
 
@@ -56,6 +58,7 @@ final class Turns {
     private int ahead;
 
     private int seenChildren = -1;
+    private Duration turnTimeout = TURN_TIMEOUT;
 
     Turns(AsyncClient async, ClientRuntime runtime, Executor executor, String path) {
         this.async = async;
@@ -67,10 +70,12 @@ final class Turns {
     /** {@return a future that completes when it is this writer's turn} */
     CompletableFuture<Void> request() {
         requested = true;
+        long sentNanos = runtime.nanoTime();
         CreateOptions options = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
         return async.create(ZnodePath.child(path, NAME), new byte[0], options.withGuard())
                 .thenCompose(made -> {
                     own = made.path();
+                    writeAnswered(sentNanos);
                     return list().thenApply(queue -> queue.stream()
                             .filter(name -> BY_NUMBER.compare(name, made.path()) < 0)
                             .toList());
@@ -79,6 +84,11 @@ final class Turns {
                     ahead = earlier.size();
                     return awaitEnd(earlier);
                 });
+    }
+
+    /** A turn includes a write, so its timeout grows with the time that this writer's last write took. */
+    void writeAnswered(long sentNanos) {
+        turnTimeout = TURN_TIMEOUT.plusNanos(4 * Math.min(runtime.nanoTime() - sentNanos, MAX_WRITE_TIME.toNanos()));
     }
 
     /** {@return whether the current change has requested a turn} */
@@ -170,7 +180,7 @@ final class Turns {
         CompletableFuture<Boolean> deleted = new CompletableFuture<>();
         Watcher watcher = event -> deleted.complete(true);
         CompletableFuture<Boolean> watched = async.get(turn, watcher).thenCompose(node -> {
-            ClientRuntime.Cancellable timeout = Timers.schedule(runtime, TURN_TIMEOUT, executor, () -> {
+            ClientRuntime.Cancellable timeout = Timers.schedule(runtime, turnTimeout, executor, () -> {
                 async.removeWatcher(turn, watcher);
                 deleted.complete(false);
             });

@@ -319,11 +319,13 @@ final class ValueWriter {
         attempts++;
         List<Op> ops = new ArrayList<>(List.of(Op.set(path, newData, from.version()), marker.op()));
         turns.endingOp().ifPresent(ops::add);
+        long sentNanos = client.runtime().nanoTime();
         async.multi(ops).whenComplete((results, failure) -> {
             if (results != null) {
                 Stat now = ((OpResult.DataSet) results.get(0)).stat();
                 known = new Node(path, newData, now);
                 marker.written();
+                turns.writeAnswered(sentNanos);
                 giveWay(now.cversion());
                 finish(from.version() + 1);
             } else {
