@@ -309,7 +309,6 @@ final class Claim {
 
     private void send(ItemProducer target, Supplier<PendingPut> put, CompletableFuture<Boolean> answer) {
         PendingPut pending = put.get();
-        pending.isPartOfWork = true;
         pending.done.whenComplete((receipt, failure) -> context.step(() -> {
             if (failure == null || answer.isCancelled() && failure instanceof CancellationException) {
                 settled(receipt == null ? Result.REFUSED : Result.REMOVED);

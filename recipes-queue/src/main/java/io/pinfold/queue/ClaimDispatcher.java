@@ -136,7 +136,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         if (lifetime.isClosed()) {
             return lifetime.isReleased() || !isTimed || waiter.origin() != Origin.HANDLER;
         }
-        return waiter.origin() == Origin.OTHER && (isTimed ? active.refusesCallers() : active.isClientClosing());
+        return waiter.origin() == Origin.OTHER && active.isClientClosing();
     }
 
     private ClientClosedException closed() {

@@ -44,6 +44,7 @@ final class ItemProducer {
     private static final int MAX_BYTES = 256 * 1024;
     private static final Duration FIRST_LOOK = Duration.ofMillis(10);
     private static final Duration LAST_LOOK = Duration.ofMillis(320);
+    private static final Duration MAX_WAIT_WHEN_CLOSING = Duration.ofSeconds(10);
 
     private final QueueContext context;
     private final AsyncClient async;
@@ -73,7 +74,7 @@ final class ItemProducer {
 
     private boolean swept;
     private boolean busy;
-    /** Whether the queue is closed. Items are still put for running work, but only its own threads may wait. */
+    /** Whether the queue is closed. Items are still put for running work. */
     private boolean closing;
 
     private boolean closed;
@@ -125,7 +126,7 @@ final class ItemProducer {
         pump();
     }
 
-    /** Ends the puts that wait for capacity or for a connection, unless running work has made them. */
+    /** Limits the waits for capacity and for a connection. The running work that delays {@link #close} may be waiting itself. */
     void beginClosing() {
         closing = true;
         if (context.isOffline()) {
@@ -136,7 +137,9 @@ final class ItemProducer {
     /** Has no effect while the queue is open. */
     private void endUnsent() {
         waiting.removeIf(pending -> {
-            boolean ends = !pending.isDeadLetter && !pending.isSent() && (closed || closing && !pending.isPartOfWork);
+            boolean ends = !pending.isDeadLetter
+                    && !pending.isSent()
+                    && (closed || closing && context.now() - pending.since >= MAX_WAIT_WHEN_CLOSING.toNanos());
             if (ends) {
                 pending.done.completeExceptionally(closed());
             }

@@ -34,8 +34,6 @@ final class PendingPut {
 
     /** Whether it is sent even if the quota has no space for the {@link QuotaReserve}. */
     boolean skipsReserve;
-    /** Whether work under a lease has made it, which a shutdown lets finish; set before it is submitted. */
-    boolean isPartOfWork;
 
     final CompletableFuture<@Nullable Receipt> done = new CompletableFuture<>();
     private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.WAITING);

@@ -9,7 +9,6 @@ import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Failures;
-import io.pinfold.internal.lease.LeaseRunner;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
@@ -147,8 +146,6 @@ final class PutSubmitter<T> {
                     "Cannot put " + pending.bytes() + " bytes into " + root() + ": its maxBytes is "
                             + queue.maxBytes());
         }
-        pending.isPartOfWork =
-                !LeaseRunner.activeWork(context.runtime()).current().isEmpty();
         producer.submit(pending);
         return pending;
     }

@@ -553,8 +553,8 @@ public final class WorkQueue<T> implements AutoCloseable {
 
     /**
      * Ends waiting puts and takes, and returns the items whose handlers have not started. Work under a lease that is running
-     * now can still put items, and a running handler can also take them with a timeout. The watches end when that work has
-     * finished.
+     * now can still put items, and a running handler can also take them with a timeout. Until that work has finished,
+     * the watches stay, and a put ends only after it has waited for 10 seconds.
      *
      * <p>Does not block. Claimed items stay claimed and can still be
      * acknowledged, rejected or released. Puts that were already sent are completed. If the client is closed or its

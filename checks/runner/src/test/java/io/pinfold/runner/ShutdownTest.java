@@ -106,6 +106,7 @@ class ShutdownTest {
 
     @SimulatedTest
     void clientWaitsForRequestsThatBeginWhileItCloses(SimulatedEnsemble ensemble, PinfoldClient client) {
+        client.sync("/"); // a client without a session waits for no requests
         ActiveWork active = LeaseRunner.activeWork(client.runtime());
         ActiveWork.Entry claim = active.addRequests("/queue");
         ensemble.start("recipe", () -> {
