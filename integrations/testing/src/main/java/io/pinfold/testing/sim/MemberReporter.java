@@ -23,8 +23,6 @@ final class MemberReporter {
     /** The timeout doubles three times at most, and grows by two round trips, which pauses can lengthen. */
     private static final long MAX_ALONE_NANOS = 8 * SimMember.ELECTION_NANOS + 10_000 * SimCluster.MILLI;
 
-    private static final long SECOND_LOOK_NANOS = 100 * SimCluster.MILLI;
-
     private static final int COUNTER_MARGIN = 200;
     private static final byte REQUESTS = 32;
     private static final byte CATCH_UP = 35;
@@ -160,13 +158,13 @@ final class MemberReporter {
     }
 
     /**
-     * A leader without answers from a majority must step down; after a pause it may first process the input that has
-     * arrived.
+     * A leader without answers from a majority must step down. After a pause of its own, it may wait for the answers to
+     * its next heartbeat, which takes one election timeout less than the usual limit.
      */
     private void requireQuorum() {
         long limit = aloneLimitNanos();
         long since = simCluster.nowNanos() - limit;
-        if (ledSinceNanos >= since || member.pausedUntil() >= simCluster.nowNanos() - SECOND_LOOK_NANOS) {
+        if (ledSinceNanos >= since || member.pausedUntil() >= since + SimMember.ELECTION_NANOS) {
             return;
         }
         boolean heard = member.engine()
