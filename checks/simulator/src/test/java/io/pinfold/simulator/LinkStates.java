@@ -18,7 +18,9 @@ final class LinkStates implements SeedRunner.Trial {
     private static final long MILLI = 1_000_000;
     private static final long FOUNDED = 600 * MILLI;
     private static final long FIRST_FOR = 500 * MILLI;
-    private static final long SECOND_FOR = 2000 * MILLI;
+    /** The first state can double the timeouts, so a leader takes 1.2 s to step down and a follower 0.9 s to notice. */
+    private static final long SECOND_FOR = 2500 * MILLI;
+
     private static final long HEALED_FOR = 2000 * MILLI;
     private static final ClientBehavior BEHAVIOR = new ClientBehavior(
             1000,

@@ -31,7 +31,8 @@ class LivenessTest {
     @CsvSource({
         "490, a leader blamed its followers for its own pause",
         "642, a candidate waited a whole timeout for one that heard no answers",
-        "887, a leader took a stall of all disks for one of its own"
+        "887, a leader took a stall of all disks for one of its own",
+        "1599, two candidates kept yielding to one that heard no answers"
     })
     void seedThatFoundADefectPasses(long seed, String defect) {
         assertDoesNotThrow(() -> new LivenessRuns(Long::toString).run(seed), defect);

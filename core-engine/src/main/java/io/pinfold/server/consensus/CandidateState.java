@@ -22,6 +22,8 @@ final class CandidateState extends RoleState {
     private long nextBarrierZxid;
 
     private final TreeSet<Integer> promised = new TreeSet<>();
+    /** The candidates for which this member has dropped a pre-vote since its last election. */
+    private final TreeSet<Integer> yieldedTo = new TreeSet<>();
     /** Whether members with higher numbers must wait. Ends when this member cannot win at once, since then another one may. */
     private boolean goesFirst;
 
@@ -98,11 +100,12 @@ final class CandidateState extends RoleState {
     /**
      * This member has granted the pre-vote of another candidate. If that one ranks higher, this member drops its own pre-vote: on a
      * slow link, the two overlap most of the time, and would split the votes. It tries again as soon as the other one's election
-     * is overdue, because that candidate may be unable to hear the answers.
+     * is overdue, and does not yield to that candidate again, which may be unable to hear the answers.
      */
     void onPromised(int candidate, long lastZxid) {
         boolean ranksHigher = candidate < replica.self || lastZxid > replica.log.lastZxid();
-        if (ranksHigher && promised.remove(replica.self)) {
+        if (ranksHigher && promised.contains(replica.self) && yieldedTo.add(candidate)) {
+            promised.remove(replica.self);
             long overdueNanos = replica.now + 2 * replica.roundTripNanos() + replica.options.heartbeatNanos();
             retryAtNanos = Math.min(retryAtNanos, overdueNanos);
         }
@@ -120,6 +123,7 @@ final class CandidateState extends RoleState {
         barrierZxid = barrier;
         nextBarrierZxid = 0;
         promised.clear();
+        yieldedTo.clear();
         granted.clear();
         undecided.clear();
         present.addAll(replica.links.keySet());
