@@ -149,6 +149,7 @@ final class CandidateState extends RoleState {
         }
         if (!reply.granted()) {
             goesFirst = false;
+            retrySoonIfLost();
         } else if (reply.pre() && isPreVoting() && reply.epoch() > replica.epoch) {
             promised.add(from); // it may answer an earlier pre-vote, if the round trip is longer than the timeout
             countPromises();
@@ -162,6 +163,16 @@ final class CandidateState extends RoleState {
     private void countVotes() {
         if (isQuorum(granted) && replica.votes.isSaved()) {
             replica.become(new LeaderState(replica, barrierZxid, present));
+        } else {
+            retrySoonIfLost();
+        }
+    }
+
+    /** When all answers are in, there is no round trip to wait for. Just after a partition, the measured one can be seconds long. */
+    private void retrySoonIfLost() {
+        if (!isPreVoting() && granted.contains(replica.self) && undecided.isEmpty()) {
+            replica.votes.ownElectionLost();
+            retryAtNanos = Math.min(retryAtNanos, replica.after(replica.options.electionNanos()));
         }
     }
 

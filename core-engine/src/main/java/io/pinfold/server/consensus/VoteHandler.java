@@ -83,6 +83,11 @@ final class VoteHandler {
         }
     }
 
+    /** This member knows the result of the election in which it voted for itself. */
+    void ownElectionLost() {
+        resultDueNanos = Long.MIN_VALUE / 2;
+    }
+
     /** The leader is lost. A candidate that noticed this first gets another answer. */
     void leaderLost() {
         resultDueNanos = Long.MIN_VALUE / 2;
