@@ -45,9 +45,10 @@ public final class ClientBuilder {
     }
 
     /**
-     * {@return this builder}
+     * Sets the name of the client.
      *
      * @param name the client's name in log lines
+     * @return this builder
      */
     public ClientBuilder name(String name) {
         this.name = name;
@@ -70,7 +71,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Sets the deadline of each call, including all retries and reconnections. Default 15 seconds.
+     * Sets the deadline of each read or write, including all retries and reconnections. Default 15 seconds. It does not
+     * limit the wait for a lock or a queue.
      *
      * @param timeout more than zero; {@code ChronoUnit.FOREVER.getDuration()} for no limit
      * @return this builder

@@ -242,9 +242,10 @@ public final class OwnedNode implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Sets the data with which the znode is created.
          *
          * @param bytes the data of the znode; none by default; must not be changed afterwards
+         * @return this builder
          */
         public Builder data(byte @Nullable [] bytes) {
             this.data = bytes;
@@ -252,9 +253,10 @@ public final class OwnedNode implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Sets who may access the znode.
          *
          * @param entries the access control list of the znode; full access for every client by default
+         * @return this builder
          */
         public Builder acl(List<Acl> entries) {
             this.acl = List.copyOf(requireNonNull(entries, "entries"));

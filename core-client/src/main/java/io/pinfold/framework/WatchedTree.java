@@ -514,9 +514,10 @@ public final class WatchedTree implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Limits the depth of the tree.
          *
          * @param levels the number of levels to keep below the top: 1 for the top and its children; all by default
+         * @return this builder
          */
         public Builder maxDepth(int levels) {
             if (levels < 0) {
@@ -533,10 +534,11 @@ public final class WatchedTree implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Excludes subtrees from the tree.
          *
          * @param which selects paths to omit, with everything below them: they are not read, kept or reported. Called
          *     repeatedly for paths below the top; must be fast and always return the same answer
+         * @return this builder
          */
         public Builder leaveOut(Predicate<String> which) {
             this.leftOut = requireNonNull(which, "which");

@@ -462,9 +462,10 @@ public final class ConfigTree implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Limits the depth of the keys.
          *
          * @param levels the number of levels of keys to keep; all by default
+         * @return this builder
          */
         public Builder maxDepth(int levels) {
             this.maxDepth = levels;
@@ -472,10 +473,11 @@ public final class ConfigTree implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Excludes keys from the configuration.
          *
          * @param which selects keys to ignore with everything below them; must be fast and always return the same
          *     result for a key
+         * @return this builder
          */
         public Builder leaveOut(Predicate<String> which) {
             this.leftOut = requireNonNull(which, "which");
@@ -483,12 +485,13 @@ public final class ConfigTree implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Saves the configuration in a file, so that the process can start while no server is reachable.
          *
          * @param path a file for the last known configuration; its directory must exist. It is read by {@link #build} and
          *     written in the background after each change. Only configurations with the same root may share it. A damaged
          *     file, or one for another root, is ignored with a warning in the log; failed writes are also logged. An existing
          *     file keeps its POSIX permissions, and its group if this process may set it; a new one gets those of the umask
+         * @return this builder
          */
         public Builder lastGood(Path path) {
             this.file = requireNonNull(path, "path");
@@ -496,9 +499,10 @@ public final class ConfigTree implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Lets this process take part in gradual rollouts.
          *
          * @param name the name of this process for a {@link Rollout}
+         * @return this builder
          */
         public Builder member(String name) {
             this.member = name;

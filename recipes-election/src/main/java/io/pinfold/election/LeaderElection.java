@@ -186,10 +186,11 @@ public final class LeaderElection implements AutoCloseable {
      *
      * <p>The thread is interrupted in the body when the term ends, whatever the {@linkplain TermEnd.Reason reason},
      * except if the leader resigns itself. The next campaign begins when the body has returned. Until then this
-     * candidate does not lead, but keeps its place while its session lives, so that no other one can lead. After a loss
-     * by silence it keeps the place for half the session timeout at most, even if the body continues. {@link
-     * ElectionBuilder#onFailure} and {@link #failure()} get the exceptions of the body. After an exception, the
-     * candidate resigns, pauses (100 ms, doubled after each further failure up to 5 s) and campaigns again.
+     * candidate does not lead, but keeps its znode while its session lives, so that no other one can lead. If the term
+     * ended because no server answered, it keeps the znode for half the session timeout at most, even if the body
+     * continues. {@link ElectionBuilder#onFailure} and {@link #failure()} get the exceptions of the body. After an
+     * exception, the candidate resigns, pauses (100 ms, doubled after each further failure up to 5 s) and campaigns
+     * again.
      *
      * <p>An interrupt by another thread, as by {@code ExecutorService.shutdownNow()}, ends the run when the body has returned,
      * even if it came while the body cleaned up, or if the body caught it. Only after the body has used an interruptible

@@ -222,9 +222,10 @@ public final class Partitioner implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Sets the resources to divide among the members.
          *
          * @param names the names of the resources, which must be names of znodes; must be the same for all members
+         * @return this builder
          * @throws io.pinfold.BadArgumentsException if a name is not valid
          */
         public Builder resources(Collection<String> names) {
@@ -234,11 +235,12 @@ public final class Partitioner implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Sets how long to wait before rebalancing after a member has joined or left.
          *
          * @param quiet how long the members must remain unchanged before the resources are divided again; a second by
          *     default. If the group does not settle within ten times this duration, the resources are divided among
          *     the members that have stayed for that long
+         * @return this builder
          */
         public Builder settleFor(Duration quiet) {
             this.settle = requireNonNull(quiet, "quiet");
@@ -246,11 +248,12 @@ public final class Partitioner implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Sets the listener that starts the work on a resource.
          *
          * @param listener called with each resource that this process now owns. Calls of both listeners are made in
          *     order, one at a time, on the client's callback executor. If it throws an exception, it is called again
          *     after a pause, while this process owns the resource; {@link io.pinfold.framework.StalledWork} shows that
+         * @return this builder
          */
         public Builder onAssigned(Consumer<Partition> listener) {
             this.onAssigned = requireNonNull(listener, "listener");
@@ -258,10 +261,11 @@ public final class Partitioner implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Sets the listener that stops the work on a resource.
          *
          * @param listener called with each resource that this process must stop using, also if {@code onAssigned} threw
          *     an exception for it; when it returns, another member may own the resource. Its exceptions are logged
+         * @return this builder
          */
         public Builder onRevoking(Consumer<Partition> listener) {
             this.onRevoking = requireNonNull(listener, "listener");
@@ -269,27 +273,29 @@ public final class Partitioner implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Sets the listener that starts the work on a resource.
          *
          * @param listener like for {@link #onAssigned(Consumer)}, but it may throw checked exceptions
+         * @return this builder
          */
         public Builder onAssigned(Listener listener) {
             return onAssigned((Consumer<Partition>) listener);
         }
 
         /**
-         * {@return this builder}
+         * Sets the listener that stops the work on a resource.
          *
          * @param listener like for {@link #onRevoking(Consumer)}, but it may throw checked exceptions
+         * @return this builder
          */
         public Builder onRevoking(Listener listener) {
             return onRevoking((Consumer<Partition>) listener);
         }
 
         /**
-         * {@return this builder}
+         * Interrupts a running {@code onAssigned} when the lease of its resource is lost. This is off by default.
          *
-         * <p>A running {@code onAssigned} is interrupted when the lease of its resource is lost. By default it is not.
+         * @return this builder
          */
         public Builder interruptOnLoss() {
             this.interruptOnLoss = true;

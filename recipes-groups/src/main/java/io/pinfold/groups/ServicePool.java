@@ -226,9 +226,10 @@ public final class ServicePool implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Sets how the pool chooses an instance.
          *
          * @param how the strategy; {@link Strategy#POWER_OF_TWO} by default
+         * @return this builder
          */
         public Builder strategy(Strategy how) {
             this.strategy = requireNonNull(how, "how");
@@ -236,9 +237,10 @@ public final class ServicePool implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Prefers the instances of one zone.
          *
          * @param name the preferred zone; instances of other zones are only used if none in this zone is healthy
+         * @return this builder
          */
         public Builder preferZone(String name) {
             this.zone = name;
@@ -246,9 +248,10 @@ public final class ServicePool implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Restricts the instances that the pool may choose.
          *
          * @param which returns whether an instance may be chosen; called for each choice, so it must be fast
+         * @return this builder
          */
         public Builder filter(Predicate<ServiceInstance> which) {
             this.filter = requireNonNull(which, "which");
@@ -256,10 +259,11 @@ public final class ServicePool implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Sets when a failing instance is ejected, and for how long.
          *
          * @param failures the number of failures in a row after which an instance is ejected; 3 by default
          * @param time how long it is ejected; 30 seconds by default
+         * @return this builder
          * @throws IllegalArgumentException if the number of failures is less than 1
          */
         public Builder ejectAfter(int failures, Duration time) {
@@ -272,11 +276,12 @@ public final class ServicePool implements AutoCloseable {
         }
 
         /**
-         * {@return this builder}
+         * Keeps an instance in the pool for a while after its registration has disappeared.
          *
          * @param time how long an instance that disappeared may still be chosen; zero by default. This hides short
          *     losses of sessions, also of all instances at once. Drain an instance before you stop it, because
          *     otherwise it gets requests until this time has passed or it is ejected
+         * @return this builder
          */
         public Builder keepFor(Duration time) {
             this.grace = requireNonNull(time, "time");

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * A shared resource that callers acquire: a lock, one side of a read-write lock, or permits. Each successful call
  * returns a new lease. Thread-safe.
  *
- * <p>First come, first served. Waiters keep their place through lost connections; if the session expires, they queue
- * again at the end. However an attempt ends (success, timeout, cancellation, interrupt or failure), it leaves no znode
- * behind.
+ * <p>First come, first served. Waiters keep their position in the queue through lost connections; if the session
+ * expires, they queue again at the end. However an attempt ends (success, timeout, cancellation, interrupt or failure),
+ * it leaves no znode behind.
  *
  * <p>Prefer {@link #withLock} and its variants to {@link #acquire()}: they check the lease before and after the work,
  * interrupt the work when the lease is lost, and always release it. Closing the client waits for their work. For other

@@ -47,8 +47,7 @@ import org.jspecify.annotations.Nullable;
  * path. A free lock costs one round trip, and more if its path must be created first. A waiter has one znode and two
  * watches.
  *
- * <p>Thread-safe. It holds nothing on the server and needs no closing. Immutable, except for the local queue of {@link
- * Builder#localHandOff}.
+ * <p>Thread-safe. It holds nothing on the server and needs no closing.
  *
  * <p>The lock ignores children that are persistent, or have other names than its own, Curator's and kazoo's. A waiter
  * takes about 2 KB of heap; 100,000 tasks of one client can wait for a lock.
@@ -153,25 +152,26 @@ public final class DistributedLock implements Acquirable<Lease> {
     }
 
     /**
-     * Asks the owner of a place to release it. The owner must have a listener, see {@link Builder#onRevokeRequested};
-     * Apache Curator's revocable lock also understands the request. Overwrites the owner's name.
+     * Asks the owner of a lock node to release it. The owner must have a listener, see {@link
+     * Builder#onRevokeRequested}; Apache Curator's revocable lock also understands the request. Overwrites the owner's
+     * name.
      *
-     * @param place a place from {@link #inspect()}
-     * @return a future of whether the place still existed
-     * @throws IllegalArgumentException if the place belongs to another lock
+     * @param place a holder's or waiter's znode, from {@link #inspect()}
+     * @return a future of whether the znode still existed
+     * @throws IllegalArgumentException if the znode belongs to another lock
      */
     public CompletableFuture<Boolean> requestRevocation(LockPlace place) {
         return revocation.requestRevocation(place);
     }
 
     /**
-     * Releases a place of any owner by deleting its znode. The holder learns of it through an event, with the reason
+     * Removes any holder or waiter by deleting its znode. The holder learns of it through an event, with the reason
      * {@link io.pinfold.framework.LeaseLost.Reason#NODE_DELETED}, and may continue to work until then; only its fencing
      * token protects the resource. A waiter queues again at the end.
      *
-     * @param place a place from {@link #inspect()}
-     * @return a future of whether the place still existed
-     * @throws IllegalArgumentException if the place belongs to another lock
+     * @param place a holder's or waiter's znode, from {@link #inspect()}
+     * @return a future of whether the znode still existed
+     * @throws IllegalArgumentException if the znode belongs to another lock
      */
     public CompletableFuture<Boolean> forceRelease(LockPlace place) {
         return revocation.forceRelease(place);
@@ -233,9 +233,10 @@ public final class DistributedLock implements Acquirable<Lease> {
         }
 
         /**
-         * {@return this builder}
+         * Sets the name that identifies this process as a holder or waiter.
          *
          * @param text the owner's name in {@link DistributedLock#inspect()}; {@code host/pid} by default
+         * @return this builder
          */
         public Builder owner(String text) {
             this.owner = text;
@@ -243,10 +244,11 @@ public final class DistributedLock implements Acquirable<Lease> {
         }
 
         /**
-         * {@return this builder}
+         * Sets who may access the lock.
          *
          * @param entries the access control list of the lock's znodes; open by default. All users of the lock must be
          *     able to create, read and delete children of its znode
+         * @return this builder
          */
         public Builder acl(List<Acl> entries) {
             this.acl = List.copyOf(requireNonNull(entries, "entries"));
@@ -254,10 +256,11 @@ public final class DistributedLock implements Acquirable<Lease> {
         }
 
         /**
-         * {@return this builder}
+         * Sets a listener for other clients' requests to release the lock.
          *
          * @param listener called with the lease when another client requests its release. It should stop the work and
          *     close the lease. Calls are made in order, one at a time, on the client's callback executor
+         * @return this builder
          */
         public Builder onRevokeRequested(Consumer<Lease> listener) {
             this.revokeListener = listener;
@@ -265,7 +268,7 @@ public final class DistributedLock implements Acquirable<Lease> {
         }
 
         /**
-         * {@return this builder}
+         * Limits how long a lease may be held.
          *
          * <p>A lease that is still held after this time is lost, with the reason {@link
          * io.pinfold.framework.LeaseLost.Reason#TIME_RAN_OUT}; the session continues. The next waiter gets the lock
@@ -273,6 +276,7 @@ public final class DistributedLock implements Acquirable<Lease> {
          * the holder ignores the loss, only its fencing token protects the resource.
          *
          * @param limit the time since the grant of the lease
+         * @return this builder
          * @throws IllegalArgumentException if the time is not positive
          */
         public Builder maxHold(Duration limit) {
@@ -282,10 +286,11 @@ public final class DistributedLock implements Acquirable<Lease> {
         }
 
         /**
-         * {@return this builder}
+         * Sets a listener for leases that are held for too long.
          *
          * @param after the time since the grant of the lease
          * @param alarm called once on the client's callback executor if the lease is still held after this time
+         * @return this builder
          * @throws IllegalArgumentException if the time is not positive
          */
         public Builder alarmAfter(Duration after, Consumer<Lease> alarm) {
@@ -296,7 +301,7 @@ public final class DistributedLock implements Acquirable<Lease> {
         }
 
         /**
-         * {@return this builder}
+         * Lets callers in this process pass the lock directly to each other.
          *
          * <p>All callers that use the same {@link DistributedLock} object then share one znode. A holder passes the
          * lock to the next local caller without asking the server. After this many hand-overs, or if its {@linkplain
@@ -311,6 +316,7 @@ public final class DistributedLock implements Acquirable<Lease> {
          * #maxHold} the next holder has a larger token.
          *
          * @param handOvers the maximum number of hand-overs in a row, 0 to 1,000,000; 0 by default
+         * @return this builder
          * @throws IllegalArgumentException if the number is out of range
          */
         public Builder localHandOff(int handOvers) {

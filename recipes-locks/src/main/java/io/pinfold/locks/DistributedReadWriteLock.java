@@ -206,9 +206,10 @@ public final class DistributedReadWriteLock {
         }
 
         /**
-         * {@return this builder}
+         * Sets the name that identifies this process as a holder or waiter.
          *
          * @param text the owner's name in {@link DistributedReadWriteLock#inspect()}; {@code host/pid} by default
+         * @return this builder
          */
         public Builder owner(String text) {
             this.owner = text;
@@ -216,10 +217,11 @@ public final class DistributedReadWriteLock {
         }
 
         /**
-         * {@return this builder}
+         * Sets who may access the lock.
          *
          * @param entries the access control list of the lock's znodes; open by default. All users of the lock must be
          *     able to create, read and delete children of its znode
+         * @return this builder
          */
         public Builder acl(List<Acl> entries) {
             this.acl = List.copyOf(requireNonNull(entries, "entries"));
@@ -227,11 +229,12 @@ public final class DistributedReadWriteLock {
         }
 
         /**
-         * {@return this builder}
+         * Sets a listener for other clients' requests to release the lock.
          *
          * @param listener called with the lease when another client requests its release. It should stop the work and
          *     close the lease. Calls are made in order, one at a time, on the client's callback executor. Not called
          *     for a lease from a downgrade
+         * @return this builder
          */
         public Builder onRevokeRequested(Consumer<Lease> listener) {
             this.revokeListener = listener;

@@ -268,10 +268,11 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
         }
 
         /**
-         * {@return this builder}
+         * Sets the size of the semaphore.
          *
          * @param size the number of permits, at least 1. The first user stores it, and later ones must agree. Without
          *     it, the stored size applies
+         * @return this builder
          */
         public Builder permits(int size) {
             if (size < 1) {
@@ -283,10 +284,11 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
         }
 
         /**
-         * {@return this builder}
+         * Reads the size of the semaphore from a shared counter.
          *
          * @param znode the znode of an Apache Curator {@code SharedCount} with the size, if Curator's programs use one;
          *     {@link #permits} is then only the initial value
+         * @return this builder
          * @throws io.pinfold.BadArgumentsException if the path is not valid
          */
         public Builder sharedCount(String znode) {
@@ -295,9 +297,10 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
         }
 
         /**
-         * {@return this builder}
+         * Sets the name that identifies this process as a holder or waiter.
          *
          * @param text the owner's name in {@link DistributedSemaphore#inspect()}; {@code host/pid} by default
+         * @return this builder
          */
         public Builder owner(String text) {
             this.owner = text;
@@ -305,9 +308,10 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
         }
 
         /**
-         * {@return this builder}
+         * Sets who may access the semaphore.
          *
          * @param entries the access control list of the semaphore's znodes; open by default
+         * @return this builder
          */
         public Builder acl(List<Acl> entries) {
             this.acl = List.copyOf(requireNonNull(entries, "entries"));

@@ -33,21 +33,23 @@ import org.jspecify.annotations.Nullable;
  * nightly.runIfDue(run -> billing.closeDay(run.slotBegin(), run.fencingToken()));
  * }</pre>
  *
- * <p>Time is divided into slots of one period each. The guard's znode contains the last completed slot. A process that
- * finds the current slot incomplete acquires a lock, checks again, runs the job and records the slot. The guard does
- * not schedule anything: call it from any scheduler, in every process, as often as you like.
+ * <p>Time is divided into numbered periods, which {@link JobRun} calls slots. The guard's znode contains the last
+ * completed period. A process that finds the current period incomplete acquires a lock, checks again, runs the job and
+ * records the period. The guard does not schedule anything: call it from any scheduler, in every process, as often as
+ * you like.
  *
  * <p><b>Guarantee.</b> Two runs never overlap, within the limits of a lease (see {@link JobRun#lease()}). Each run has
- * a larger fencing token than all earlier ones. A slot is completed once. If a run fails, the slot is due again at
- * once; if its process dies, when the session expires. With {@link Builder#atMostOnce()} each slot is started at most
+ * a larger fencing token than all earlier ones. A period is completed once. If a run fails, the period is due again at
+ * once; if its process dies, when the session expires. With {@link Builder#atMostOnce()} each period is started at most
  * once.
  *
- * <p><b>Clocks.</b> Each process determines the current slot by its own clock. If clocks differ by less than a slot, a
- * run may start earlier or later, but never twice. Records of a process whose clock was far ahead are ignored, and a
- * process whose clock is far behind runs nothing; the server's clock distinguishes the two cases.
+ * <p><b>Clocks.</b> Each process determines the current period by its own clock. If clocks differ by less than a
+ * period, a run may start earlier or later, but never twice. Records of a process whose clock was far ahead are
+ * ignored, and a process whose clock is far behind runs nothing; the server's clock distinguishes the two cases.
  *
- * <p><b>Changed periods.</b> The period of a job may change at any time. The new slot that contains the beginning of
- * the last completed one counts as completed.
+ * <p><b>Changed periods.</b> The period of a job may change at any time. After a switch from hourly to daily, the day
+ * of the last completed hour counts as completed. After a switch from daily to hourly, only the first hour of the last
+ * completed day does.
  *
  * <p>Immutable and thread-safe. It needs no closing, and leaves one persistent znode.
  */
@@ -70,9 +72,9 @@ public final class JobGuard {
         /**
          * Runs the job.
          *
-         * @param run the slot, the fencing token and the lease
-         * @throws E if the job fails; the caller of {@link JobGuard#runIfDue} gets the exception, and the slot remains
-         *     due
+         * @param run the period, the fencing token and the lease
+         * @throws E if the job fails; the caller of {@link JobGuard#runIfDue} gets the exception, and the period
+         *     remains due
          */
         void run(JobRun run) throws E;
     }
@@ -113,16 +115,16 @@ public final class JobGuard {
     }
 
     /**
-     * Runs the job in this thread if a slot is due and no other process runs it. Records the slot afterwards.
+     * Runs the job in this thread if a period is due and no other process runs it. Records the period afterwards.
      *
      * @param job the job
      * @param <E> the type of the job's exceptions
      * @return whether the job ran
-     * @throws E if the job fails; the slot remains due
+     * @throws E if the job fails; the period remains due
      * @throws InterruptedException if the thread is interrupted before the job starts
-     * @throws io.pinfold.LeaseLostException if the lease was lost before or during the job, or before the slot was
-     *     recorded. The slot remains due, unless the job runs at most once
-     * @throws io.pinfold.OutcomeUnknownException if it is unknown whether the slot was recorded
+     * @throws io.pinfold.LeaseLostException if the lease was lost before or during the job, or before the period was
+     *     recorded. The period remains due, unless the job runs at most once
+     * @throws io.pinfold.OutcomeUnknownException if it is unknown whether the period was recorded
      * @throws io.pinfold.PinfoldException if the read fails
      */
     public <E extends Exception> boolean runIfDue(Job<E> job) throws E, InterruptedException {
@@ -147,7 +149,7 @@ public final class JobGuard {
     }
 
     /**
-     * Starts a run if a slot is due and no other process runs the job. Waits for the server, but not for other runs.
+     * Starts a run if a period is due and no other process runs the job. Waits for the server, but not for other runs.
      *
      * @return the run, which the caller must {@linkplain JobRun#complete() complete} and close; or empty
      * @throws IllegalStateException if the znode contains other data than a job record
@@ -160,7 +162,7 @@ public final class JobGuard {
     }
 
     /**
-     * Starts a run if a slot is due and no other process runs the job, without blocking.
+     * Starts a run if a period is due and no other process runs the job, without blocking.
      *
      * @return a future that completes like {@link #tryBegin()}, on the client's callback executor. It fails with a {@link
      *     LeaseLostException} if the run was lost before. Cancelling it withdraws the attempt
@@ -214,10 +216,11 @@ public final class JobGuard {
         }
 
         /**
-         * {@return this builder}
+         * Uses periods of a fixed length.
          *
-         * @param length the length of a slot, at least a millisecond; must be the same in all processes. A day always
+         * @param length the length of a period, at least a millisecond; must be the same in all processes. A day always
          *     has 24 hours here; for a job at a local time of day use {@link #period(Period, ZonedDateTime)}
+         * @return this builder
          */
         public Builder period(Duration length) {
             this.period = requireNonNull(length, "length");
@@ -226,13 +229,12 @@ public final class JobGuard {
         }
 
         /**
-         * {@return this builder}
+         * Uses periods that follow the calendar of a time zone. With a length of one day, each calendar day is one
+         * period, even when daylight saving time begins or ends.
          *
-         * <p>Slots follow the calendar of a time zone: a period of one day gives one slot for each day, also when
-         * daylight saving time begins or ends.
-         *
-         * @param length the days, months or years of a slot; must be the same in all processes
-         * @param first the beginning of slot 0, with its time zone
+         * @param length the days, months or years of a period; must be the same in all processes
+         * @param first the beginning of period 0, with its time zone
+         * @return this builder
          */
         public Builder period(Period length, ZonedDateTime first) {
             requireNonNull(length, "length");
@@ -243,10 +245,11 @@ public final class JobGuard {
         }
 
         /**
-         * {@return this builder}
+         * Shifts the start of periods that have a fixed length.
          *
-         * @param after the beginning of slot 0 of a fixed period, after 1970-01-01T00:00Z; zero by default. With two
-         *     hours and a period of a day, slots begin at 02:00 UTC. Must be the same in all processes
+         * @param after the beginning of period 0, relative to 1970-01-01T00:00Z; zero by default. With two
+         *     hours and a length of one day, periods begin at 02:00 UTC. Must be the same in all processes
+         * @return this builder
          */
         public Builder offset(Duration after) {
             this.offset = requireNonNull(after, "after");
@@ -254,10 +257,12 @@ public final class JobGuard {
         }
 
         /**
-         * {@return this builder}
+         * Runs the job for missed periods too.
          *
-         * @param slots the number of missed slots before the current one that are made up for, one for each call; 0 by
-         *     default. Slots count as missed only after a run has been recorded, so a first run that fails is not made up for
+         * @param slots the number of missed periods before the current one that are made up for, one for each call; 0
+         *     by default. Periods count as missed only after a run has been recorded, so a first run that fails is not
+         *     made up for
+         * @return this builder
          */
         public Builder catchUp(int slots) {
             this.catchUp = slots;
@@ -265,10 +270,10 @@ public final class JobGuard {
         }
 
         /**
-         * {@return this builder}
+         * Records a period before its run starts, instead of after it ends. A run that fails, or whose process dies, is
+         * then not repeated.
          *
-         * <p>A slot is recorded before its run starts, not after it ends. A run that fails, or whose process dies, is
-         * not repeated.
+         * @return this builder
          */
         public Builder atMostOnce() {
             this.atMostOnce = true;
@@ -276,9 +281,9 @@ public final class JobGuard {
         }
 
         /**
-         * {@return this builder}
+         * Interrupts the job of {@link JobGuard#runIfDue} when its lease is lost. This is off by default.
          *
-         * <p>The job of {@link JobGuard#runIfDue} is interrupted when its lease is lost. By default it is not.
+         * @return this builder
          */
         public Builder interruptOnLoss() {
             this.interruptOnLoss = true;
@@ -286,10 +291,11 @@ public final class JobGuard {
         }
 
         /**
-         * {@return this builder}
+         * Sets the minimum time for which a run excludes other processes.
          *
          * @param time how long no other process can start a run, counted from the start of a run, even if the job takes
          *     less; zero by default. Ends early if this process or its session ends
+         * @return this builder
          */
         public Builder holdAtLeast(Duration time) {
             this.holdAtLeast = requireNonNull(time, "time");
@@ -297,9 +303,10 @@ public final class JobGuard {
         }
 
         /**
-         * {@return this builder}
+         * Sets the clock that determines the current period.
          *
          * @param source the clock; the system clock by default
+         * @return this builder
          */
         public Builder clock(InstantSource source) {
             this.clock = requireNonNull(source, "source");
@@ -307,9 +314,10 @@ public final class JobGuard {
         }
 
         /**
-         * {@return this builder}
+         * Sets the name that identifies this process as the owner of a run.
          *
          * @param text the owner's name in {@link JobGuard#inspect()}; {@code host/pid} by default
+         * @return this builder
          */
         public Builder owner(String text) {
             this.owner = text;
@@ -317,10 +325,11 @@ public final class JobGuard {
         }
 
         /**
-         * {@return this builder}
+         * Sets who may access the guard.
          *
          * @param entries the access control list of the guard's znodes; open by default. All users of the guard must be
          *     able to read and write its znode, and to create and delete its children
+         * @return this builder
          */
         public Builder acl(List<Acl> entries) {
             this.acl = List.copyOf(requireNonNull(entries, "entries"));

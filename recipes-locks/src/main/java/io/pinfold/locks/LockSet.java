@@ -194,27 +194,30 @@ public final class LockSet implements Acquirable<LeaseSet> {
         }
 
         /**
-         * {@return this builder}
+         * Adds an exclusive lock to the set.
          *
          * @param path the path of an exclusive lock, like for {@link DistributedLock#at}
+         * @return this builder
          */
         public Builder lock(String path) {
             return add(path, DistributedLock.at(client, path).untracked());
         }
 
         /**
-         * {@return this builder}
+         * Adds a read lock to the set.
          *
          * @param path the path of a read-write lock to acquire as a reader
+         * @return this builder
          */
         public Builder read(String path) {
             return add(path, DistributedReadWriteLock.at(client, path).untracked(false));
         }
 
         /**
-         * {@return this builder}
+         * Adds a write lock to the set.
          *
          * @param path the path of a read-write lock to acquire as a writer
+         * @return this builder
          */
         public Builder write(String path) {
             return add(path, DistributedReadWriteLock.at(client, path).untracked(true));

@@ -107,7 +107,7 @@ public interface Delivery<T> extends Lease {
     CompletableFuture<Void> ackAsync(Op... effects);
 
     /**
-     * Releases the item, which is delivered again at once, in its old place. Does not block. Has no effect if the
+     * Releases the item, which is delivered again at once, at its old position. Does not block. Has no effect if the
      * delivery has ended. The same as {@link #close()}.
      */
     default void nack() {

@@ -42,11 +42,12 @@ public final class WorkQueueBuilder<T> {
     }
 
     /**
-     * {@return this builder}
+     * Sets the approximate capacity of the queue in items.
      *
      * @param most the maximum number of items, 10,000 by default; 0 for no limit. A producer checks the size before it
      *     has used a quarter of the free capacity, and at least once a second. So concurrent producers may exceed the
      *     limit by a quarter of the free capacity each
+     * @return this builder
      */
     public WorkQueueBuilder<T> maxItems(int most) {
         this.maxItems = atLeast("maxItems", 0, most);
@@ -54,11 +55,12 @@ public final class WorkQueueBuilder<T> {
     }
 
     /**
-     * {@return this builder}
+     * Sets the approximate capacity of the queue in bytes.
      *
      * @param most the maximum size of all items on the server in bytes, with their metadata; 0, the default, for no
      *     limit. The limit is approximate, like {@link #maxItems}. With more than 250 items, the size is extrapolated
      *     from a sample of about 250. Each check lists the queue. An item that is larger than the limit is refused
+     * @return this builder
      * @throws IllegalArgumentException if the limit is negative
      */
     public WorkQueueBuilder<T> maxBytes(long most) {
@@ -70,11 +72,12 @@ public final class WorkQueueBuilder<T> {
     }
 
     /**
-     * {@return this builder}
+     * Limits how often an item is delivered.
      *
      * @param most the maximum number of deliveries before an item goes to the dead letters, 10 by default; 0 for no
      *     limit. Claims that no caller or handler received do not count, for example after a timeout. They do count if
      *     the process dies, because it is unknown whether the handling had started
+     * @return this builder
      */
     public WorkQueueBuilder<T> maxDeliveries(int most) {
         this.maxDeliveries = atLeast("maxDeliveries", 0, most);
@@ -82,12 +85,13 @@ public final class WorkQueueBuilder<T> {
     }
 
     /**
-     * {@return this builder}
+     * Limits how long a consumer may hold its claim on an item.
      *
      * @param limit the time after which a claim is lost that has not ended. By default only the end of the session
      *     limits it, which detects dead processes but not blocked ones. See {@link Delivery#extend}. An item that
      *     waits this long for a thread of {@link WorkQueue#consume} is released, and does not count as a delivery; the
      *     time of its handler begins with the handler
+     * @return this builder
      * @throws IllegalArgumentException if it is zero or negative
      */
     public WorkQueueBuilder<T> handlingTimeout(Duration limit) {
@@ -100,10 +104,11 @@ public final class WorkQueueBuilder<T> {
     }
 
     /**
-     * {@return this builder}
+     * Sets the backoff after a handler fails.
      *
      * @param first the delay before an item is delivered again after its handler failed, 1 s by default; doubled after
      *     each delivery, up to a minute
+     * @return this builder
      */
     public WorkQueueBuilder<T> redeliveryPause(Duration first) {
         this.redeliveryPause = requireNonNull(first, "first");
@@ -111,9 +116,10 @@ public final class WorkQueueBuilder<T> {
     }
 
     /**
-     * {@return this builder}
+     * Sets how many items share a parent znode.
      *
      * @param items the number of items in a directory before the next one is created, 1,000 by default
+     * @return this builder
      */
     public WorkQueueBuilder<T> bucketSize(int items) {
         this.bucketSize = atLeast("bucketSize", 1, items);
@@ -121,9 +127,10 @@ public final class WorkQueueBuilder<T> {
     }
 
     /**
-     * {@return this builder}
+     * Sets the name that identifies this process as a consumer.
      *
      * @param text the consumer's name in {@link WorkQueue#inspect()}; {@code host/pid} by default
+     * @return this builder
      */
     public WorkQueueBuilder<T> consumer(String text) {
         this.consumer = text;
@@ -131,9 +138,10 @@ public final class WorkQueueBuilder<T> {
     }
 
     /**
-     * {@return this builder}
+     * Sets who may access the queue.
      *
      * @param entries the access control list of the queue's znodes; open by default
+     * @return this builder
      */
     public WorkQueueBuilder<T> acl(List<Acl> entries) {
         this.acl = List.copyOf(requireNonNull(entries, "entries"));
@@ -165,9 +173,9 @@ public final class WorkQueueBuilder<T> {
     }
 
     /**
-     * {@return this builder}
+     * Interrupts a handler of {@link WorkQueue#consume} when its claim is lost. This is off by default.
      *
-     * <p>A handler of {@link WorkQueue#consume} is interrupted when its claim is lost. By default it is not.
+     * @return this builder
      */
     public WorkQueueBuilder<T> interruptOnLoss() {
         this.interruptOnLoss = true;

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The meters are removed when the client is closed. Clients that are open at the same time therefore need different
  * names.
  *
- * <p>Thread-safe, as meters are.
+ * <p>Thread-safe.
  */
 public final class ClientMeters implements ClientObserver {
     private final MeterRegistry registry;

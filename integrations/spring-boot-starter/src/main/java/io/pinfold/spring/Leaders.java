@@ -13,8 +13,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * The elections in which this instance of the application stands, by the names that {@link LeaderOnly} gives them. It stands
- * from the start of the application to its end, and gives its leaderships back before other beans stop. Thread-safe.
+ * The elections in which this instance of the application is a candidate, by the names that {@link LeaderOnly} gives
+ * them. It is a candidate from the start of the application to its end, and releases its leaderships before other beans
+ * stop. Thread-safe.
  */
 public final class Leaders implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(Leaders.class);
@@ -41,8 +42,8 @@ public final class Leaders implements SmartLifecycle {
     /**
      * {@return the leadership of this instance, if it leads now} Its fencing token lets other systems refuse an old leader.
      *
-     * <p>An instance that asks stands in the election from then on. So ask only where the leader's work can be done; elsewhere, use
-     * a {@link io.pinfold.election.LeaderObserver} with the {@link #path}.
+     * <p>Calling this method makes the instance a candidate in the election, so call it only where the leader's work
+     * can be done; elsewhere, use a {@link io.pinfold.election.LeaderObserver} with the {@link #path}.
      *
      * @param election the name of the election
      */
