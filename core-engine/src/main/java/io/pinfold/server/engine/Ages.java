@@ -8,6 +8,10 @@ import java.util.ArrayDeque;
  * clocks of two machines differ. So each member records the jumps of the clock that dates the znodes: that of the leader, whose
  * transactions show it, or its own. Confined to the node loop.
  *
+ * <p>The log is divided into periods in which that clock had nearly the same offset from this member's monotonic clock. The smallest
+ * offset of its period converts a znode's timestamp to monotonic time. A member that applies a transaction late sees a smaller offset,
+ * so the age can be too low, but not too high.
+ *
  * <p>Of older znodes, those that were dated in the future count as written when the record began. If the clocks of other machines may have
  * dated them, and none was seen, all of them do.
  */
@@ -16,44 +20,55 @@ final class Ages {
     /** Smaller differences between the two clocks are not jumps. */
     private static final long LEAST_JUMP_MILLIS = 1000;
     /**
-     * The number of jumps that are kept; then the oldest two are merged. Znodes written between them may live too long, but never
-     * too short.
+     * The number of periods that are kept; then the oldest two are merged. Their znodes may live too long, but never too short.
      */
-    private static final int MOST_JUMPS = 64;
+    private static final int MAX_PERIODS = 64;
 
-    /** A jump of the clock, after the entry with this zxid. */
-    private record Jump(long zxid, long millis) {}
+    /** The entries after a zxid, and the range of the clock's offset in milliseconds while they were written. */
+    private record Period(long afterZxid, long minOffset, long maxOffset) {
+        Period merge(Period next) {
+            return new Period(afterZxid, Math.min(minOffset, next.minOffset), Math.max(maxOffset, next.maxOffset));
+        }
+    }
 
-    private final ArrayDeque<Jump> jumps = new ArrayDeque<>();
+    private final ArrayDeque<Period> periods = new ArrayDeque<>();
     private final boolean datedByOthers;
     private final long firstZxid;
     private final long firstWallMillis;
-    private long wallMillis;
-    /** The difference between the wall clock and the monotonic clock. */
-    private long aheadMillis;
+    private long monotonicMillis;
 
     /** @param datedByOthers whether the clock of another machine, about which nothing is known, may have dated the older znodes */
     Ages(long lastZxid, long now, long wallMillis, boolean datedByOthers) {
         this.datedByOthers = datedByOthers;
         this.firstZxid = lastZxid;
         this.firstWallMillis = wallMillis;
-        this.wallMillis = wallMillis;
-        this.aheadMillis = wallMillis - now / NANOS_PER_MILLI;
+        this.monotonicMillis = now / NANOS_PER_MILLI;
+        long offset = wallMillis - monotonicMillis;
+        periods.add(new Period(lastZxid, offset, offset));
     }
 
     /** Sets the time, before anything is written at that time. */
     void advance(long lastZxid, long now, long nowWallMillis) {
-        wallMillis = nowWallMillis;
-        long ahead = nowWallMillis - now / NANOS_PER_MILLI;
-        if (Math.abs(ahead - aheadMillis) >= LEAST_JUMP_MILLIS) {
-            jumps.add(new Jump(lastZxid, ahead - aheadMillis));
-            if (jumps.size() > MOST_JUMPS) {
-                Jump oldest = jumps.remove();
-                Jump next = jumps.remove();
-                jumps.addFirst(new Jump(next.zxid, Math.max(0, oldest.millis) + next.millis));
-            }
+        monotonicMillis = now / NANOS_PER_MILLI;
+        long offset = nowWallMillis - monotonicMillis;
+        Period current = periods.getLast();
+        if (offset < current.minOffset || offset > current.maxOffset) {
+            append(new Period(lastZxid, offset, offset));
         }
-        aheadMillis = ahead;
+    }
+
+    private void append(Period next) {
+        Period widened = periods.getLast().merge(next);
+        if (widened.maxOffset - widened.minOffset < LEAST_JUMP_MILLIS) {
+            periods.removeLast();
+            periods.add(widened);
+            return;
+        }
+        periods.add(next);
+        if (periods.size() > MAX_PERIODS) {
+            Period oldest = periods.remove();
+            periods.addFirst(oldest.merge(periods.remove()));
+        }
     }
 
     /** {@return the time since the last write to a znode} */
@@ -61,12 +76,16 @@ final class Ages {
         boolean isOlder = node.mzxid() <= firstZxid;
         long latest = isOlder ? Math.min(node.mtime(), firstWallMillis) : node.mtime();
         long written = isOlder && datedByOthers ? firstWallMillis : latest;
-        long idle = wallMillis - written;
-        for (Jump jump : jumps) {
-            if (node.mzxid() <= jump.zxid) {
-                idle -= jump.millis;
+        return monotonicMillis - (written - periodOf(node.mzxid()).minOffset);
+    }
+
+    private Period periodOf(long zxid) {
+        Period found = periods.getFirst();
+        for (Period period : periods) {
+            if (period.afterZxid < zxid) {
+                found = period;
             }
         }
-        return idle;
+        return found;
     }
 }

@@ -175,6 +175,57 @@ class ContainerManagerTest {
     }
 
     @Test
+    void nextLeaderThatLaggedAsAFollowerDoesNotShortenATimeToLive() {
+        EngineTeam team = new EngineTeam(
+                3,
+                new Policy(true, Policy.Login.DEFAULT, true, false, false, false, new Policy.Removal(1000, 10_000, 0)));
+        EngineClient writer = team.member(1).session();
+        writer.send(new Request.Create(
+                OpCode.CREATE_TTL, "/t", null, Acl.OPEN, CreateMode.PERSISTENT_WITH_TTL.flag(), 21_000));
+        team.settleSubmitted(1);
+        team.run(100);
+        for (int stall = 0; stall < 4; stall++) {
+            team.blocked.add("1>2");
+            writeSteadily(team, writer, 3000);
+            team.blocked.clear();
+            writeSteadily(team, writer, 1000);
+        }
+
+        team.kill(1);
+        team.run(4000);
+
+        assertEquals(2, team.member(3).engine.status().leader());
+        assertNotNull(team.member(2).tree.get("/t"));
+        team.run(4000);
+        assertNull(team.member(2).tree.get("/t"));
+    }
+
+    private static void writeSteadily(EngineTeam team, EngineClient writer, int millis) {
+        for (int passed = 0; passed < millis; passed += 200) {
+            writer.send(new Request.SetData("/", null, -1));
+            team.settleSubmitted(1);
+            team.run(200);
+        }
+    }
+
+    @Test
+    void clockThatGainsInSmallStepsDoesNotShortenATimeToLive() {
+        EngineHarness prompt = harness(new Policy.Removal(100, 10_000, 0));
+        Client alone = prompt.session();
+        ttl(alone, "/t", 10_000);
+        for (int step = 0; step < 99; step++) {
+            prompt.settle();
+            prompt.wallOffsetMillis += 300;
+            tick(prompt, alone, 100);
+        }
+        assertNotNull(prompt.tree.get("/t"));
+
+        pass(prompt, alone, 300);
+
+        assertNull(prompt.tree.get("/t"));
+    }
+
+    @Test
     void znodeWithChildrenIsNotDeletedAfterItsTimeToLive() {
         ttl(client, "/t", 1);
         client.create("/t/child");
