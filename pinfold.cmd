@@ -32,5 +32,5 @@ exit /b %ERRORLEVEL%
 exit /b 1
 
 :noBuild
->&2 echo pinfold: the build failed; it needs Maven 3.8 or newer on the PATH
+>&2 echo pinfold: the build failed; it needs Maven 3.8.7 or newer on the PATH
 exit /b 1
