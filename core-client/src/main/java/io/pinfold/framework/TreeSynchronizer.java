@@ -396,8 +396,8 @@ final class TreeSynchronizer {
     }
 
     /** No event tells that a znode may be read again. */
-    private void readUnreadableLater() {
-        if (rereading || unreadable.isEmpty()) {
+    void readUnreadableLater() {
+        if (stopped || rereading || unreadable.isEmpty()) {
             return;
         }
         rereading = true;
@@ -417,7 +417,6 @@ final class TreeSynchronizer {
         }
         pump();
         if (visits.isEmpty() && !stopped) {
-            readUnreadableLater();
             onIdle.run();
         }
     }

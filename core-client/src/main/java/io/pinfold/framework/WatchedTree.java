@@ -99,6 +99,9 @@ public final class WatchedTree implements AutoCloseable {
     private final Listeners<TreeChange> listeners;
     private final List<Awaiting> awaited = new ArrayList<>();
     private Sync sync = Sync.LOST;
+    /** Whether all reads of the latest walk are answered. */
+    private BooleanSupplier isWalked = () -> false;
+
     private boolean closed;
     /** Whether {@code ready} fails, because the first attempts failed. */
     private boolean isRefused;
@@ -311,6 +314,7 @@ public final class WatchedTree implements AutoCloseable {
     private void walk() {
         sync = Sync.WALKING;
         synchronizer.walk();
+        isWalked = synchronizer.readUpToNow();
     }
 
     private void onEvent(WatchEvent event) {
@@ -350,15 +354,19 @@ public final class WatchedTree implements AutoCloseable {
     }
 
     private void waitForRest() {
-        if (timeout == null && sync == Sync.LIVE && !synchronizer.isIdle()) {
-            timeout = Timers.schedule(runtime, MAX_QUIET_WAIT, executor, () -> {
-                timeout = null;
-                if (sync == Sync.LIVE && !synchronizer.isIdle() && !closed) {
-                    publish(false);
-                    waitForRest();
-                }
-            });
+        if (timeout == null && sync != Sync.LOST && !synchronizer.isIdle()) {
+            timeout = Timers.schedule(runtime, MAX_QUIET_WAIT, executor, this::onQuietWaitElapsed);
         }
+    }
+
+    private void onQuietWaitElapsed() {
+        timeout = null;
+        if (sync == Sync.WALKING && isWalked.getAsBoolean()) {
+            sync = Sync.LIVE; // the walk may just have ended, so the wait for an exact snapshot begins now
+        } else if (sync == Sync.LIVE && !synchronizer.isIdle()) {
+            report(false);
+        }
+        waitForRest();
     }
 
     private void onSynchronized() {
@@ -366,6 +374,12 @@ public final class WatchedTree implements AutoCloseable {
             timeout.cancel();
             timeout = null;
         }
+        report(true);
+    }
+
+    /** Publishes the copy, or the reason why it could not be read. */
+    private void report(boolean exact) {
+        synchronizer.readUnreadableLater();
         PinfoldException refusal = synchronizer.refusal();
         if (refusal != null) {
             fail(refusal);
@@ -391,7 +405,7 @@ public final class WatchedTree implements AutoCloseable {
             incomplete = false;
             sync = Sync.LIVE;
             if (refusal == null || known) { // otherwise it is unknown whether there are any znodes
-                publish(true);
+                publish(exact);
             }
         }
     }
