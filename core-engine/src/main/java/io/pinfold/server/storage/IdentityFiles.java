@@ -54,10 +54,13 @@ final class IdentityFiles {
         return identity;
     }
 
-    /** {@return the identity from an intact copy} Changes nothing. */
+    /**
+     * {@return the identity from an intact copy} Changes nothing. Prefers the second copy, because a server locks the first one, and
+     * POSIX releases that lock when any reader in the server's process closes the file.
+     */
     static Identity read(Directory directory) throws IOException {
-        Identity a = read(directory, FileNames.IDENTITY_A);
-        Identity intact = a == null ? read(directory, FileNames.IDENTITY_B) : a;
+        Identity b = read(directory, FileNames.IDENTITY_B);
+        Identity intact = b == null ? read(directory, FileNames.IDENTITY_A) : b;
         if (intact == null) {
             throw new StorageException("both copies of the identity " + BOTH + " in " + directory.location()
                     + " are damaged or in a newer format; restore one from a backup" + OR_EMPTY);

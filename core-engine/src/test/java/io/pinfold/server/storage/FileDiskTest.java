@@ -97,6 +97,20 @@ class FileDiskTest {
         assertEquals(OtherProcess.LOCKED, OtherProcess.lock(directory));
     }
 
+    /** The HTTP command {@code snapshot} reads the directory like this, in the server's process. */
+    @Test
+    @Timeout(180)
+    @Tag("slow")
+    void readerInTheSameProcessReleasesNoLock() throws Exception {
+        try (Storage storage = Storage.open(new FileDisk(directory), SMALL)) {
+            appendForced(storage, 1, 1);
+            ReadOnlyStorage.open(directory);
+            Files.delete(directory.resolve("lock"));
+
+            assertEquals(OtherProcess.REFUSED, OtherProcess.lock(directory));
+        }
+    }
+
     /** An application server loads the classes once for each application. */
     private static void lockWithOtherClassLoader(Path path) throws Exception {
         URL[] classes = {FileDisk.class.getProtectionDomain().getCodeSource().getLocation()};
