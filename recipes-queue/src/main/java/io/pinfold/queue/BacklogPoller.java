@@ -162,6 +162,10 @@ final class BacklogPoller implements ItemChooser {
     /** {@return the items within the spread that have the highest priority} */
     private List<Item> head() {
         List<Item> head = claimable.head(spread);
+        if (head.isEmpty()
+                || head.get(0).priority() == head.get(head.size() - 1).priority()) {
+            return head;
+        }
         return head.stream()
                 .takeWhile(item -> item.priority() == head.get(0).priority())
                 .toList();

@@ -32,7 +32,6 @@ final class ClaimableItems {
     private final Set<Item> busy = new TreeSet<>(Item.BY_ARRIVAL);
     private final TreeSet<Item> delayed = new TreeSet<>(Item.BY_DUE);
     private final TreeSet<Item> free = new TreeSet<>(Item.BY_PRIORITY);
-    private long now;
 
     /** Creates an empty copy; the parser converts bucket and name to an item. */
     ClaimableItems(BiFunction<Integer, String, Optional<Item>> parser) {
@@ -119,17 +118,15 @@ final class ClaimableItems {
 
     /** All markers were listed. */
     void markersListed(Collection<String> names) {
-        Set<String> changed = new HashSet<>(markers);
-        changed.addAll(names);
-        markers.clear();
-        markers.addAll(names);
-        changed.forEach(this::reconsiderMarked);
+        Set<String> removed = new HashSet<>(markers);
+        names.forEach(removed::remove);
+        removed.forEach(this::markerRemoved);
+        names.forEach(this::markerAdded);
     }
 
-    /** The leader's clock has reached this time. */
+    /** Frees the items that are due at this time. The time is not kept, because the leader's clock can be set back. */
     void timeIs(long leaderMillis) {
-        now = Math.max(now, leaderMillis);
-        while (!delayed.isEmpty() && delayed.first().due() <= now) {
+        while (!delayed.isEmpty() && delayed.first().due() <= leaderMillis) {
             reconsider(delayed.pollFirst());
         }
     }
@@ -197,7 +194,7 @@ final class ClaimableItems {
     Optional<Item> successor(Item item) {
         return Optional.ofNullable(byKey.get(item.keyToken()))
                 .map(ofKey -> ofKey.higher(item))
-                .filter(next -> next.due() <= now && !busy.contains(next));
+                .filter(next -> !delayed.contains(next) && !busy.contains(next));
     }
 
     /** {@return whether the item is known to be deleted or claimed} */
@@ -218,8 +215,9 @@ final class ClaimableItems {
 
     /** {@return the closed buckets that are empty} */
     List<Integer> usedUp() {
-        return buckets.headMap(lastBucket()).keySet().stream()
-                .filter(number -> itemsOf(number).isEmpty())
+        return buckets.headMap(lastBucket()).entrySet().stream()
+                .filter(bucket -> bucket.getValue().isEmpty())
+                .map(Map.Entry::getKey)
                 .toList();
     }
 
@@ -235,7 +233,7 @@ final class ClaimableItems {
                 reconsider(first); // the listings of buckets may arrive in any order
             }
         }
-        if (item.due() > now) {
+        if (item.due() > 0) {
             delayed.add(item);
         } else {
             reconsider(item);
@@ -278,7 +276,10 @@ final class ClaimableItems {
     }
 
     private boolean isClaimable(Item item) {
-        return item.due() <= now && !busy.contains(item) && !markers.contains(item.marker()) && isFirstOfKey(item);
+        return !delayed.contains(item)
+                && !busy.contains(item)
+                && !markers.contains(item.marker())
+                && isFirstOfKey(item);
     }
 
     private boolean isFirstOfKey(Item item) {

@@ -2,9 +2,6 @@ package io.pinfold.queue;
 
 import java.util.Comparator;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The parsed name of an item's znode: {@code PRIORITY.DUE.KEY.ID.SEQUENCE}. Immutable.
@@ -30,25 +27,9 @@ record Item(int bucket, int priority, long due, String keyToken, String id, int 
     /** The order in which items become due. */
     static final Comparator<Item> BY_DUE = Comparator.comparingLong(Item::due).thenComparing(BY_ARRIVAL);
 
-    private static final Pattern NAME = Pattern.compile(
-            "(\\d{3})\\.(0|[1-9a-f][0-9a-f]{0,14})\\.(_|[=~][\\w-]{1,64})\\.([0-9a-f-]{36})\\.(\\d{10})");
-    private static final int HEX = 16;
-
     /** {@return the name for the creation, to which the server appends the sequence} */
     static String request(int priority, long due, String keyToken, String id) {
         return String.format(Locale.ROOT, "%03d.%s.%s.%s.", priority, Long.toHexString(due), keyToken, id);
-    }
-
-    /** {@return the item of a znode; empty for other names} */
-    static Optional<Item> parse(int bucket, String name) {
-        Matcher parts = NAME.matcher(name);
-        if (!parts.matches() || Long.parseLong(parts.group(5)) > Integer.MAX_VALUE) {
-            return Optional.empty();
-        }
-        int priority = Integer.parseInt(parts.group(1));
-        long due = Long.parseLong(parts.group(2), HEX);
-        int sequence = Integer.parseInt(parts.group(5));
-        return Optional.of(new Item(bucket, priority, due, parts.group(3), parts.group(4), sequence, name));
     }
 
     private int compareArrival(Item other) {

@@ -101,7 +101,7 @@ record OwnLayout(String root) implements Layout {
 
     @Override
     public Optional<Item> parse(int bucket, String name) {
-        return Item.parse(bucket, name);
+        return ItemNameParser.parse(bucket, name);
     }
 
     @Override

@@ -92,7 +92,7 @@ final class PutBatch {
         int last = 0;
         for (OpResult result : results) {
             if (result instanceof OpResult.Created created) {
-                last = Item.parse(0, ZnodePath.name(created.path()))
+                last = ItemNameParser.parse(0, ZnodePath.name(created.path()))
                         .map(Item::sequence)
                         .orElse(last);
             }

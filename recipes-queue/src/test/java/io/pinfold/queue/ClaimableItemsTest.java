@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ClaimableItemsTest {
-    private final ClaimableItems claimable = new ClaimableItems(Item::parse);
+    private final ClaimableItems claimable = new ClaimableItems(ItemNameParser::parse);
 
     private static String guid(int n) {
         return String.format("00000000-0000-4000-8000-%012d", n);
@@ -120,6 +120,19 @@ class ClaimableItemsTest {
         claimable.timeIs(2500);
         assertEquals(List.of(1), taken());
         assertEquals(OptionalLong.empty(), claimable.nextDue());
+    }
+
+    @Test
+    void delayAppliesAfterTheLeadersClockWasSetBack() {
+        claimable.timeIs(3_600_000);
+
+        claimable.itemAdded(0, name(500, 2000, Item.NO_KEY, 1));
+
+        assertEquals(OptionalLong.of(2000), claimable.nextDue());
+        claimable.timeIs(1999);
+        assertEquals(List.of(), taken());
+        claimable.timeIs(2000);
+        assertEquals(List.of(1), taken());
     }
 
     @Test

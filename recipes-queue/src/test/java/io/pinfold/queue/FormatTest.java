@@ -23,14 +23,15 @@ class FormatTest {
         String name = Item.request(42, 0x18bcfe5687bL, "=order-7", ID) + "0000000012";
 
         assertEquals("042.18bcfe5687b.=order-7." + ID + ".0000000012", name);
-        assertEquals(Optional.of(new Item(3, 42, 0x18bcfe5687bL, "=order-7", ID, 12, name)), Item.parse(3, name));
+        assertEquals(
+                Optional.of(new Item(3, 42, 0x18bcfe5687bL, "=order-7", ID, 12, name)), ItemNameParser.parse(3, name));
     }
 
     @Test
     void otherNamesAreIgnored() {
-        assertEquals(Optional.empty(), Item.parse(0, "queue-0000000001"));
-        assertEquals(Optional.empty(), Item.parse(0, "042.0._." + ID + ".-000000001"));
-        assertEquals(Optional.empty(), Item.parse(0, "042.0._." + ID + ".9999999999"));
+        assertEquals(Optional.empty(), ItemNameParser.parse(0, "queue-0000000001"));
+        assertEquals(Optional.empty(), ItemNameParser.parse(0, "042.0._." + ID + ".-000000001"));
+        assertEquals(Optional.empty(), ItemNameParser.parse(0, "042.0._." + ID + ".9999999999"));
         assertEquals(OptionalInt.empty(), OwnLayout.bucketNumber("12"));
         assertEquals(OptionalInt.of(12), OwnLayout.bucketNumber("0000000012"));
     }
@@ -40,7 +41,7 @@ class FormatTest {
         assertEquals("=order-7", KeyToken.of("order-7"));
         for (String key : new String[] {"", "a/b", "a.b", "ü", "x".repeat(1000)}) {
             String name = Item.request(1, 0, KeyToken.of(key), ID) + "0000000001";
-            assertTrue(Item.parse(0, name).isPresent(), name);
+            assertTrue(ItemNameParser.parse(0, name).isPresent(), name);
         }
         assertNotEquals(KeyToken.of("a/b"), KeyToken.of("a.b"));
     }

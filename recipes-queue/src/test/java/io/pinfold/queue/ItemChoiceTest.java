@@ -18,7 +18,7 @@ class ItemChoiceTest {
     /** Always draws the largest number, which is the worst case for the first item. */
     private final ModelServer server = new ModelServer(limit -> limit - 1);
 
-    private final ClaimableItems claimable = new ClaimableItems(Item::parse);
+    private final ClaimableItems claimable = new ClaimableItems(ItemNameParser::parse);
     private final LaggingKeys keys = new LaggingKeys(claimable);
     private int changes;
     private final RaceAvoidance races = new RaceAvoidance(server, claimable, () -> changes++);

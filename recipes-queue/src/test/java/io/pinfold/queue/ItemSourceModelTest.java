@@ -34,7 +34,7 @@ class ItemSourceModelTest {
         final Random random;
         final ModelServer server;
         final Layout layout;
-        final ClaimableItems claimable = new ClaimableItems(Item::parse);
+        final ClaimableItems claimable = new ClaimableItems(ItemNameParser::parse);
         final ItemSource source;
         /** The items on the server, in the order of their arrival. */
         final List<Item> items = new ArrayList<>();

@@ -46,7 +46,7 @@ final class ModelServer implements SourceEnvironment {
 
     static Item item(int bucket, int priority, String key, int sequence) {
         String request = Item.request(priority, 0, key, new UUID(0, sequence).toString());
-        return Item.parse(bucket, request + String.format(Locale.ROOT, "%010d", sequence))
+        return ItemNameParser.parse(bucket, request + String.format(Locale.ROOT, "%010d", sequence))
                 .orElseThrow();
     }
 
