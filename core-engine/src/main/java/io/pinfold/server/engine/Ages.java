@@ -24,10 +24,15 @@ final class Ages {
      */
     private static final int MAX_PERIODS = 64;
 
-    /** The entries after a zxid, and the range of the clock's offset in milliseconds while they were written. */
-    private record Period(long afterZxid, long minOffset, long maxOffset) {
+    /**
+     * The entries after a zxid, and the range of the clock's offset in milliseconds while they were written.
+     *
+     * @param startMillis the monotonic time by which all earlier entries had been written
+     */
+    private record Period(long afterZxid, long startMillis, long minOffset, long maxOffset) {
         Period merge(Period next) {
-            return new Period(afterZxid, Math.min(minOffset, next.minOffset), Math.max(maxOffset, next.maxOffset));
+            return new Period(
+                    afterZxid, startMillis, Math.min(minOffset, next.minOffset), Math.max(maxOffset, next.maxOffset));
         }
     }
 
@@ -44,7 +49,7 @@ final class Ages {
         this.firstWallMillis = wallMillis;
         this.monotonicMillis = now / NANOS_PER_MILLI;
         long offset = wallMillis - monotonicMillis;
-        periods.add(new Period(lastZxid, offset, offset));
+        periods.add(new Period(lastZxid, monotonicMillis, offset, offset));
     }
 
     /** Sets the time, before anything is written at that time. */
@@ -53,7 +58,7 @@ final class Ages {
         long offset = nowWallMillis - monotonicMillis;
         Period current = periods.getLast();
         if (offset < current.minOffset || offset > current.maxOffset) {
-            append(new Period(lastZxid, offset, offset));
+            append(new Period(lastZxid, monotonicMillis, offset, offset));
         }
     }
 
@@ -76,16 +81,15 @@ final class Ages {
         boolean isOlder = node.mzxid() <= firstZxid;
         long latest = isOlder ? Math.min(node.mtime(), firstWallMillis) : node.mtime();
         long written = isOlder && datedByOthers ? firstWallMillis : latest;
-        return monotonicMillis - (written - periodOf(node.mzxid()).minOffset);
+        return monotonicMillis - toMonotonic(node.mzxid(), written);
     }
 
-    private Period periodOf(long zxid) {
-        Period found = periods.getFirst();
+    /** {@return the latest monotonic time at which an entry with this timestamp can have been written} */
+    private long toMonotonic(long zxid, long timestamp) {
+        long latest = timestamp - periods.getFirst().minOffset;
         for (Period period : periods) {
-            if (period.afterZxid < zxid) {
-                found = period;
-            }
+            latest = period.afterZxid < zxid ? timestamp - period.minOffset : Math.min(latest, period.startMillis);
         }
-        return found;
+        return latest;
     }
 }

@@ -139,6 +139,25 @@ class ContainerManagerTest {
         assertNotNull(harness.tree.get("/t"));
     }
 
+    /** A follower that catches up after an outage sees the leader's clock move like this. */
+    @Test
+    void manyClockJumpsDoNotAddUpToALongerTimeToLive() {
+        for (int jump = 0; jump < 200; jump++) {
+            harness.wallOffsetMillis += MINUTE;
+            pass(harness, client, 1);
+            if (jump == 100) {
+                ttl(client, "/t", 90_000);
+                harness.settle();
+            }
+        }
+        pass(harness, client, MINUTE);
+        assertNotNull(harness.tree.get("/t"));
+
+        pass(harness, client, 2 * MINUTE);
+
+        assertNull(harness.tree.get("/t"));
+    }
+
     @Test
     void newLeaderDeletesZnodesThatWereWrittenWhileTheClockWasAhead() {
         harness.wallOffsetMillis = 365L * 24 * 60 * MINUTE;
