@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-distribution</artifactId>
   <name>Pinfold tutorial and release</name>
-  <description>Carries out the tutorial and the steps of a release, from a clone of the last commit.</description>
+  <description>Carries out the tutorial, the steps of a release and the upgrades, from a clone of the last commit.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -20,6 +20,11 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>

@@ -1,0 +1,213 @@
+package io.pinfold.distribution;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.pinfold.CreateMode;
+import io.pinfold.client.Node;
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.testing.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks the compatibility policy with server processes of every release that {@code docs/versions.md} lists. */
+@Tag("extended")
+@Timeout(3600)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class UpgradeTest {
+    private static final String CURRENT = "HEAD";
+    private static final int SNAP_COUNT = 100;
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private record Member(Path directory, String address) {}
+
+    private final Map<Member, Command> running = new HashMap<>();
+    private Workstation workstation;
+    private Path home;
+
+    @BeforeAll
+    void createWorkstation(@TempDir Path directory) throws IOException {
+        home = directory;
+        workstation = new Workstation(home);
+    }
+
+    @AfterEach
+    void killServers() {
+        running.values().forEach(Command::close);
+        running.clear();
+    }
+
+    @AfterAll
+    void closeWorkstation() throws IOException {
+        if (workstation != null) {
+            workstation.close();
+        }
+    }
+
+    static Stream<String> releases() throws IOException {
+        String page = Files.readString(Workstation.PROJECT.resolve("docs/versions.md"));
+        return Pattern.compile("\\| `(\\p{XDigit}{8})` \\|")
+                .matcher(page)
+                .results()
+                .map(row -> row.group(1));
+    }
+
+    /** There are no peers that could replace what the new server fails to read. */
+    @ParameterizedTest
+    @MethodSource("releases")
+    void serverOpensTheDataOfAKilledRelease(String release) throws Exception {
+        Path current = jarOf(CURRENT);
+        Member server = configure(1).get(0);
+        start(server, jarOf(release));
+        try (PinfoldClient owner = connect(List.of(server))) {
+            owner.create("/data", new byte[0]);
+            owner.create("/data/ephemeral", new byte[0], CreateMode.EPHEMERAL);
+            Map<String, String> written = write(server);
+            Awaitility.await().until(() -> hasSnapshot(server));
+
+            running.get(server).close();
+            start(server, current);
+
+            assertEquals(written, read(server));
+            assertOwnsEphemeral(owner);
+        }
+    }
+
+    /** While the second member is down, an old and a new member form the majority. */
+    @ParameterizedTest
+    @MethodSource("releases")
+    void ensembleServesWritesThroughoutARollingUpgrade(String release) throws Exception {
+        Path current = jarOf(CURRENT);
+        List<Member> members = configure(3);
+        for (Member member : members) {
+            start(member, jarOf(release));
+        }
+        try (PinfoldClient owner = connect(members)) {
+            owner.create("/data", new byte[0]);
+            owner.create("/data/ephemeral", new byte[0], CreateMode.EPHEMERAL);
+            assertAllHave(write(members.get(0)), members);
+
+            for (int i = 0; i < members.size(); i++) {
+                Process old = running.get(members.get(i)).shell();
+                old.destroy();
+                old.waitFor();
+                Map<String, String> written = write(members.get((i + 1) % members.size()));
+                start(members.get(i), current);
+                assertAllHave(written, members);
+            }
+
+            assertOwnsEphemeral(owner);
+        }
+    }
+
+    private Path jarOf(String commit) throws IOException, InterruptedException {
+        Path jar = home.resolve(commit + ".jar");
+        if (!Files.exists(jar)) {
+            workstation.run(workstation.emptyDirectory(commit), """
+                    git clone -q %s .
+                    git checkout -q %s
+                    mvn -q -Dmaven.test.skip=true package -pl :pinfold-cli -am
+                    cp "$(find . -path '*cli/target/pinfold.jar')" '%s'
+                    """.formatted(Workstation.GIT_URL, commit, jar));
+        }
+        return jar;
+    }
+
+    private List<Member> configure(int size) throws IOException {
+        StringBuilder peers = new StringBuilder();
+        for (int id = 1; size > 1 && id <= size; id++) {
+            peers.append(
+                    "server.%s=127.0.0.1:%s:%s\n".formatted(id, ServerProcess.freePort(), ServerProcess.freePort()));
+        }
+        List<Member> members = new ArrayList<>();
+        for (int id = 1; id <= size; id++) {
+            Path directory = Files.createTempDirectory(home, "member");
+            int port = ServerProcess.freePort();
+            Files.writeString(directory.resolve("myid"), id + "\n");
+            Files.writeString(directory.resolve("zoo.cfg"), """
+                    dataDir=%s
+                    clientPort=%s
+                    snapCount=%s
+                    maxSessionTimeout=%s
+                    %s""".formatted(
+                            directory, port, SNAP_COUNT, PATIENCE.toMillis(), peers));
+            members.add(new Member(directory, "127.0.0.1:" + port));
+        }
+        return members;
+    }
+
+    private void start(Member member, Path jar) throws IOException {
+        String command = "exec \"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -jar '" + jar + "' server zoo.cfg";
+        running.put(member, workstation.start(member.directory(), command));
+    }
+
+    private static boolean hasSnapshot(Member member) throws IOException {
+        try (Stream<Path> files = Files.list(member.directory())) {
+            return files.anyMatch(file -> file.getFileName().toString().matches("snapshot-\\p{XDigit}+"));
+        }
+    }
+
+    private static PinfoldClient connect(List<Member> members) {
+        return PinfoldClient.builder(members.stream().map(Member::address).collect(Collectors.joining(",")))
+                .sessionTimeout(PATIENCE)
+                .operationTimeout(PATIENCE)
+                .build();
+    }
+
+    /** {@return all znodes, after enough writes for a snapshot and a part of the log} */
+    private static Map<String, String> write(Member member) {
+        try (PinfoldClient client = connect(List.of(member))) {
+            client.sync("/");
+            int before = client.children("/data").size();
+            for (int i = 0; i < SNAP_COUNT * 5 / 2; i++) {
+                client.create("/data/item-", ("value " + i).getBytes(UTF_8), CreateMode.PERSISTENT_SEQUENTIAL);
+            }
+            Map<String, String> all = read(member);
+            assertEquals(before + SNAP_COUNT * 5 / 2, all.size());
+            return all;
+        }
+    }
+
+    /** {@return the data and the metadata of each znode} */
+    private static Map<String, String> read(Member member) {
+        try (PinfoldClient client = connect(List.of(member))) {
+            client.sync("/");
+            Map<String, String> znodes = new TreeMap<>();
+            for (String name : client.children("/data")) {
+                Node node = client.get("/data/" + name);
+                znodes.put(name, new String(node.data(), UTF_8) + " " + node.stat());
+            }
+            return znodes;
+        }
+    }
+
+    private static void assertAllHave(Map<String, String> written, List<Member> members) {
+        members.forEach(member -> assertEquals(written, read(member), member::toString));
+    }
+
+    private static void assertOwnsEphemeral(PinfoldClient owner) {
+        assertEquals(
+                owner.get("/data/ephemeral").stat().ephemeralOwner(),
+                owner.session().id());
+    }
+}
