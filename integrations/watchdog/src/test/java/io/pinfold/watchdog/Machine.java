@@ -151,6 +151,14 @@ final class Machine implements AutoCloseable {
         }
     }
 
+    /** Waits for a complete registration. The temporary file that precedes it does not count. */
+    void awaitRegistration() {
+        await("a registration")
+                .atMost(SOON)
+                .until(() -> Files.exists(sessions)
+                        && !new SessionDirectory(sessions).names().isEmpty());
+    }
+
     List<Path> files() throws IOException {
         try (Stream<Path> files = Files.list(sessions)) {
             return files.toList();

@@ -203,14 +203,10 @@ class WatchdogStatesTest {
 
     private void directoryWasDeleted() throws Exception {
         Process process = launch(ZNODE);
-        for (Path file : machine.files()) {
-            Files.delete(file);
-        }
-        Files.delete(machine.sessions);
+        // The directory must vanish in one step, because the process may put its file back at any time.
+        Files.move(machine.sessions, dir.resolve("deleted"));
         if (isLocked) {
-            await().atMost(Machine.SOON)
-                    .until(() ->
-                            Files.exists(machine.sessions) && !machine.files().isEmpty());
+            machine.awaitRegistration();
         }
         machine.watch();
         if (isLocked) {

@@ -149,7 +149,8 @@ class WatchdogTest {
         try (PinfoldClient registered = machine.settings().build()) {
             Watchdog.register(registered, machine.sessions);
             registered.awaitConnected(Machine.SOON);
-            await().atMost(Machine.SOON).until(() -> machine.files().size() == 1);
+            machine.awaitRegistration();
+            assertEquals(1, machine.files().size());
         }
 
         await().atMost(Machine.SOON).until(() -> machine.files().isEmpty());
