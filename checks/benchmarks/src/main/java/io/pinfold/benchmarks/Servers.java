@@ -33,6 +33,9 @@ final class Servers implements AutoCloseable {
     private static final int FIRST_OUTGOING_PORT = 32_768;
 
     private static final int ANSWER_MILLIS = 1_000;
+    /** A starting ZooKeeper server may never answer a probe, and the wait counts toward its measured startup time. */
+    private static final int PROBE_MILLIS = 50;
+
     private static final long START_NANOS = TimeUnit.MINUTES.toNanos(2); // it may be built first
 
     /** Further environment variables of the members. */
@@ -148,15 +151,15 @@ final class Servers implements AutoCloseable {
     /** {@return the member that leads, by its answer to {@code srvr}} */
     int leader() {
         return IntStream.range(0, size())
-                .filter(i -> says(ports.clients().get(i), "Mode: leader"))
+                .filter(i -> says(ports.clients().get(i), "Mode: leader", ANSWER_MILLIS))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("No member of " + product.title + " leads"));
     }
 
-    private static boolean says(int port, String text) {
+    private static boolean says(int port, String text, int timeoutMillis) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), ANSWER_MILLIS);
-            socket.setSoTimeout(ANSWER_MILLIS);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), timeoutMillis);
+            socket.setSoTimeout(timeoutMillis);
             socket.getOutputStream().write("srvr".getBytes(US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), US_ASCII).contains(text);
         } catch (IOException e) {
@@ -166,7 +169,11 @@ final class Servers implements AutoCloseable {
 
     /** {@return whether each member serves clients, by its answer to {@code srvr}} */
     boolean allServe() {
-        return ports.clients().stream().allMatch(port -> says(port, "Mode: "));
+        return ports.clients().stream().allMatch(Servers::serves);
+    }
+
+    private static boolean serves(int port) {
+        return says(port, "Mode: ", PROBE_MILLIS);
     }
 
     /** Waits until a member that has just been started opens sessions. */
@@ -175,7 +182,7 @@ final class Servers implements AutoCloseable {
                 .atMost(Duration.ofMinutes(10))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(2))
-                .until(() -> says(port(member), "Mode: ")); // ZooKeeper may never answer who connects before that
+                .until(() -> serves(port(member))); // ZooKeeper may never answer who connects before that
         new RawSession(port(member)).close();
     }
 
