@@ -1,14 +1,13 @@
 package io.pinfold.framework;
 
-import io.pinfold.AuthFailedException;
-import io.pinfold.ClientClosedException;
 import io.pinfold.ErrorCode;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
-import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Attempts;
+import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.core.Namespace;
 import io.pinfold.mistakes.MistakeLog;
 import java.time.Duration;
@@ -29,11 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackgroundWork {
     private static final MistakeLog LOG = new MistakeLog(BackgroundWork.class);
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-    /** Without a connection the pauses stay short, so that the work goes on soon after an outage. */
-    private static final Duration MAX_PAUSE_OFFLINE = Duration.ofMillis(1600);
-
-    private static final Duration MAX_PAUSE_STALLED = Duration.ofMillis(12_800);
 
     /** The stalled work of a client and all its namespaces, with absolute paths. Thread-safe. */
     private record Stalled(Map<BackgroundWork, StalledWork> now) {}
@@ -90,8 +84,7 @@ public final class BackgroundWork {
      * @param failure the exception with which an attempt failed
      */
     public static boolean isEndedBy(@Nullable Throwable failure) {
-        PinfoldException cause = Failures.causeOf(failure);
-        return cause instanceof ClientClosedException || cause instanceof AuthFailedException;
+        return FailureKind.of(failure) == FailureKind.FINAL;
     }
 
     /**
@@ -114,9 +107,11 @@ public final class BackgroundWork {
                             ? new IllegalStateException("The attempt had no result")
                             : Failures.innermost(failure));
         }
-        Duration delay = Backoff.delay(FIRST_PAUSE, isOffline ? MAX_PAUSE_OFFLINE : MAX_PAUSE_STALLED, failures++);
+        // No caller waits for background work, so it skips the immediate retry.
+        Duration delay = isOffline ? Attempts.outageDelay(failures + 1) : Attempts.refusalDelay(failures);
+        failures++;
         if (client.session().state() == SessionState.CLOSED) {
-            delay = FIRST_PAUSE; // the next attempt learns of it
+            delay = Attempts.refusalDelay(0); // the next attempt learns of it
         }
         cancelPause();
         pause = runtime.schedule(delay, () -> executor.execute(() -> endPause(attempt)));

@@ -1,9 +1,9 @@
 package io.pinfold.framework;
 
-import io.pinfold.ClientClosedException;
 import io.pinfold.ErrorCode;
 import io.pinfold.PinfoldException;
-import io.pinfold.QuotaExceededException;
+import io.pinfold.TransactionFailedException;
+import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -62,12 +62,8 @@ public final class Failures {
      * @param cause the exception of the call
      */
     public static boolean mayPass(PinfoldException cause) {
-        return switch (cause.code()) {
-            case OPERATION_TIMEOUT -> !(cause instanceof QuotaExceededException);
-            case CONNECTION_LOSS, REQUEST_TIMEOUT, SESSION_MOVED, THROTTLED, NOT_READ_ONLY -> true;
-            case SESSION_EXPIRED -> !(cause instanceof ClientClosedException);
-            default -> false;
-        };
+        return FailureKind.of(cause).isOutage()
+                || cause instanceof TransactionFailedException && cause.code() == ErrorCode.NO_ROOM;
     }
 
     /**
