@@ -60,12 +60,15 @@ public final class ConfigTree implements AutoCloseable {
     private final WatchedTree tree;
     private final ConfigWrites writes;
     private final @Nullable LastGoodFile lastGoodFile;
+    private final boolean savesOnlyAccepted;
     private final @Nullable String member;
     private final ConfigSnapshot atFirst;
     private final RefusalReports refusalReports;
     private final FollowedValues values = new FollowedValues(this::onSnapshot);
     /** Held from taking a snapshot until it is queued for the file, so that an older snapshot never follows a newer one. */
     private final ReentrantLock saving = new ReentrantLock();
+    /** The zxid of the snapshot that was accepted last; guarded by {@code saving}. */
+    private long acceptedZxid = -1;
 
     private final RecipeLifetime lifetime;
 
@@ -82,6 +85,7 @@ public final class ConfigTree implements AutoCloseable {
             file.open();
         }
         this.lastGoodFile = file;
+        this.savesOnlyAccepted = builder.savesOnlyAccepted;
         this.member = builder.member;
         this.atFirst = file == null ? ConfigSnapshot.empty(keys) : file.load().orElse(ConfigSnapshot.empty(keys));
         Predicate<String> leftOut = builder.leftOut;
@@ -365,6 +369,28 @@ public final class ConfigTree implements AutoCloseable {
     }
 
     /**
+     * Saves a snapshot that the application has found valid in the {@linkplain Builder#lastGood file}, in the background.
+     * Has no effect without a file or without {@link Builder#saveOnlyAccepted()}.
+     *
+     * @param snapshot a snapshot of this configuration that is not older than the one accepted before
+     * @throws IllegalArgumentException if the snapshot has another root
+     */
+    public void accept(ConfigSnapshot snapshot) {
+        if (!snapshot.root().equals(root())) {
+            throw new IllegalArgumentException(snapshot + " is not a snapshot of " + root());
+        }
+        if (lastGoodFile != null && savesOnlyAccepted && tree.isKnown()) {
+            saving.lock();
+            try {
+                acceptedZxid = snapshot.zxid();
+                lastGoodFile.save(snapshot, freshness());
+            } finally {
+                saving.unlock();
+            }
+        }
+    }
+
+    /**
      * Stops following the server.
      *
      * @return a future that completes when the latest configuration is in the {@linkplain Builder#lastGood file}, or
@@ -406,7 +432,10 @@ public final class ConfigTree implements AutoCloseable {
             saving.lock();
             try {
                 Freshness age = freshness(); // first, because the snapshot only gets newer
-                lastGoodFile.save(snapshot(), age);
+                ConfigSnapshot latest = snapshot();
+                if (!savesOnlyAccepted || latest.zxid() == acceptedZxid) {
+                    lastGoodFile.save(latest, age);
+                }
             } finally {
                 saving.unlock();
             }
@@ -454,6 +483,7 @@ public final class ConfigTree implements AutoCloseable {
         private int maxDepth = Integer.MAX_VALUE;
         private Predicate<String> leftOut = key -> false;
         private @Nullable Path file;
+        private boolean savesOnlyAccepted;
         private @Nullable String member;
 
         private Builder(RecipeClient client, String root) {
@@ -495,6 +525,17 @@ public final class ConfigTree implements AutoCloseable {
          */
         public Builder lastGood(Path path) {
             this.file = requireNonNull(path, "path");
+            return this;
+        }
+
+        /**
+         * Saves only the snapshots that are passed to {@link ConfigTree#accept} in the {@linkplain #lastGood file}. This is
+         * for applications that validate whole snapshots instead of single {@linkplain ConfigTree#value values}.
+         *
+         * @return this builder
+         */
+        public Builder saveOnlyAccepted() {
+            this.savesOnlyAccepted = true;
             return this;
         }
 
