@@ -77,6 +77,14 @@ public interface ClientObserver {
     default void leaseEnded(Hold hold) {}
 
     /**
+     * This client moved an item of a work queue to the dead letters.
+     *
+     * @param queue the path of the queue
+     * @param item the ID of the item
+     */
+    default void deadLettered(String queue, String item) {}
+
+    /**
      * One request with all its attempts.
      *
      * @param kind the kind of request, such as {@code GetData}

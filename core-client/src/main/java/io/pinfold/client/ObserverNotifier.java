@@ -90,6 +90,11 @@ final class ObserverNotifier implements ClientObserver {
         notifyObservers(observer -> observer.leaseEnded(hold));
     }
 
+    @Override
+    public void deadLettered(String queue, String item) {
+        notifyObservers(observer -> observer.deadLettered(queue, item));
+    }
+
     private void notifyObservers(Consumer<ClientObserver> notification) {
         if (FlightRecording.isActive()) {
             notification.accept(recorder);

@@ -19,6 +19,7 @@ final class DeadLetterQueue<T> {
 
     private final QueueOptions<T> options;
     private final WorkQueue<T> owner;
+    private final DeadLetterLog log;
     /** The pause of items that cannot be moved here; confined to the executor of the main queue. */
     private final Backoff backoff;
 
@@ -36,6 +37,8 @@ final class DeadLetterQueue<T> {
     DeadLetterQueue(QueueOptions<T> options, WorkQueue<T> owner) {
         this.options = options;
         this.owner = owner;
+        this.log =
+                new DeadLetterLog(options.client().runtime(), options.layout().root());
         this.backoff = Backoff.afterImmediateRetry(options.redeliveryPause(), LONGEST_PAUSE);
     }
 
@@ -79,6 +82,9 @@ final class DeadLetterQueue<T> {
         moved.whenComplete((nothing, failure) -> {
             if (failure == null) {
                 backoff.reset();
+                if (!options.isDeadLetters()) {
+                    log.report(claim.content().item().id(), String.valueOf(envelope.reason()));
+                }
                 return;
             }
             LOG.warn("queue-item-not-rejected item={}", claim.itemPath(), failure);

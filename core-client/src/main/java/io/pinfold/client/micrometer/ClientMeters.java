@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>{@code pinfold.lease.waited}</td><td>timer</td><td>{@code granted}</td></tr>
  * <tr><td>{@code pinfold.lease.held}</td><td>timer</td><td>{@code end}</td></tr>
  * <tr><td>{@code pinfold.leases}</td><td>gauge</td><td></td></tr>
+ * <tr><td>{@code pinfold.queue.dead.lettered}</td><td>counter</td><td></td></tr>
  * </table>
  *
  * <p>The meters are removed when the client is closed. Clients that are open at the same time therefore need different
@@ -52,6 +53,7 @@ public final class ClientMeters implements ClientObserver {
     private final MeterProvider<Counter> sessionChanges;
     private final MeterProvider<Timer> leaseWaits;
     private final MeterProvider<Timer> leaseHolds;
+    private final Counter deadLetters;
     /** Its state also follows from the clock, without a report. */
     private volatile @Nullable Session lastSession;
 
@@ -76,6 +78,9 @@ public final class ClientMeters implements ClientObserver {
                 Counter.builder("pinfold.session.changes").tag(tag, client).withRegistry(registry);
         leaseWaits = Timer.builder("pinfold.lease.waited").tag(tag, client).withRegistry(registry);
         leaseHolds = Timer.builder("pinfold.lease.held").tag(tag, client).withRegistry(registry);
+        // Starts at zero, because a monitoring system sees no increase in a counter that first appears with 1.
+        deadLetters = registry.counter("pinfold.queue.dead.lettered", tag, client);
+        made.add(deadLetters);
         gauge("pinfold.session.connected", this::connected, client);
         gauge("pinfold.watches", watches::get, client);
         gauge("pinfold.leases", leases::get, client);
@@ -151,5 +156,10 @@ public final class ClientMeters implements ClientObserver {
     public void leaseEnded(Hold hold) {
         leases.decrementAndGet();
         record(() -> leaseHolds.withTag("end", hold.end().name()), timer -> timer.record(hold.took()));
+    }
+
+    @Override
+    public void deadLettered(String queue, String item) {
+        deadLetters.increment();
     }
 }

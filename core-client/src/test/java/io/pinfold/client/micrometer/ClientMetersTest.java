@@ -126,6 +126,13 @@ class ClientMetersTest {
     }
 
     @Test
+    void deadLettersAreCountedFromZero() {
+        assertEquals(0, registry.get("pinfold.queue.dead.lettered").counter().count());
+        meters.deadLettered("/queue", "1");
+        assertEquals(1, registry.get("pinfold.queue.dead.lettered").counter().count());
+    }
+
+    @Test
     void metersAreRemovedWithTheClient() {
         PinfoldClient client =
                 PinfoldClient.builder(silentServer()).observer(meters).build();

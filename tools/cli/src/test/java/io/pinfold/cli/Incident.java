@@ -38,7 +38,7 @@ enum Incident {
             "/uploads", "The subtree uses 19 of the 20 znodes that its quota allows", "raise the limit with setquota"),
     QUEUE_BACKLOG("/queues/thumbnails", "and no consumer has claimed one", "Start the consumers"),
     DEAD_LETTERS(
-            "/queues/mail", " in the dead-letter queue", "Look for queue-handler-failed in the logs of the consumers");
+            "/queues/mail", " in the dead-letter queue", "Look for queue-dead-letter in the logs of the consumers");
 
     final String cause;
     final String nextStep;

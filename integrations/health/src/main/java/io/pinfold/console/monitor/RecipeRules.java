@@ -39,7 +39,7 @@ record RecipeRules(MonitorProvider.Limits limits) {
                     new Problem(
                             "dead letters",
                             PathDiagnoser.counted(queue.dead(), "item is", "items are") + " in the dead-letter queue",
-                            "look for queue-handler-failed in the logs of the consumers and fix the cause; then retry the items"
+                            "look for queue-dead-letter in the logs of the consumers and fix the cause; then retry the items"
                                     + " with \"Retry all\" in the console, or with retryDeadLetters()")));
         }
         return found;
