@@ -24,7 +24,8 @@ import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
 import io.pinfold.client.Watcher;
 import io.pinfold.framework.KnownDirectories.Prediction;
-import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Attempts;
+import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.SyncedRead;
 import io.pinfold.internal.core.InlineBudget;
 import java.time.Duration;
@@ -43,8 +44,6 @@ import org.jspecify.annotations.Nullable;
  * work, and each becomes one step. Any thread may withdraw the contender or {@linkplain #giveBack release} its lease.
  */
 final class ContenderCalls implements ContenderActions {
-    private static final Duration PAUSE_FIRST = Duration.ofMillis(50);
-    private static final Duration PAUSE_MAX = Duration.ofMillis(1600);
     private static final byte[] NO_DATA = {};
     private static final String FIRST_SEQUENCE = "0000000000";
 
@@ -60,6 +59,7 @@ final class ContenderCalls implements ContenderActions {
     private final ClientRuntime runtime;
     private final Contender contender;
     private final SerialExecutor steps;
+    private final Attempts attempts = new Attempts(this::schedule);
     private final PendingAcquire<Lease> pending;
     private final CreateOptions options;
     /** Completes when the contender has no znode left. */
@@ -300,7 +300,7 @@ final class ContenderCalls implements ContenderActions {
         if (setbacks <= 1) {
             steps.execute(() -> contender.pauseOver(round));
         } else {
-            after(Backoff.delay(PAUSE_FIRST, PAUSE_MAX, setbacks - 2), () -> contender.pauseOver(round));
+            attempts.later(Attempts.outageDelay(setbacks - 1), () -> contender.pauseOver(round));
         }
     }
 
@@ -435,6 +435,7 @@ final class ContenderCalls implements ContenderActions {
 
     private void onPredecessorRead(String name, @Nullable Node node, @Nullable Throwable failure) {
         if (node != null) {
+            attempts.succeeded();
             if (!node.stat().isEphemeral()) {
                 contender.predecessorIsNoPlace(name);
             } else if (name.equals(predecessor)) {
@@ -447,10 +448,10 @@ final class ContenderCalls implements ContenderActions {
         if (cause instanceof NoNodeException) {
             contender.predecessorGone(name, false);
         } else if (Failures.mayPass(cause)) {
-            after(PAUSE_FIRST, () -> contender.predecessorUnwatched(name));
+            attempts.retrySoon(() -> contender.predecessorUnwatched(name));
         } else if (cause instanceof QuotaExceededException) {
             pending.queued();
-            after(PAUSE_MAX, () -> contender.predecessorUnwatched(name)); // the limit of watches is reached
+            attempts.retrySoon(() -> contender.predecessorUnwatched(name)); // the limit of watches is reached
         } else {
             contender.predecessorHidden(name, cause);
         }
@@ -461,6 +462,7 @@ final class ContenderCalls implements ContenderActions {
             return;
         }
         if (node != null) {
+            attempts.succeeded();
             byte[] data = node.data();
             if (node.version() > 0) {
                 unseenData = data == null ? NO_DATA : data;
@@ -471,10 +473,8 @@ final class ContenderCalls implements ContenderActions {
         PinfoldException cause = Failures.causeOf(failure);
         if (cause instanceof NoNodeException) {
             contender.ownDeleted(name);
-        } else if (Failures.mayPass(cause)) {
-            after(PAUSE_FIRST, () -> watchOwnAgain(name));
-        } else if (!BackgroundWork.isEndedBy(cause)) {
-            after(PAUSE_MAX, () -> watchOwnAgain(name)); // the server may accept the watch later
+        } else if (FailureKind.of(cause) != FailureKind.FINAL) {
+            attempts.retrySoon(() -> watchOwnAgain(name)); // also after a refusal: a limit may admit the watch later
         }
     }
 
@@ -518,8 +518,8 @@ final class ContenderCalls implements ContenderActions {
         }
     }
 
-    private void after(Duration pause, Runnable input) {
-        runtime.schedule(pause, () -> steps.executeInline(input));
+    private ClientRuntime.Cancellable schedule(Duration pause, Runnable input) {
+        return runtime.schedule(pause, () -> steps.executeInline(input));
     }
 
     private String path(String name) {

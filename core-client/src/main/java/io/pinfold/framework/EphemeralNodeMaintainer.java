@@ -19,10 +19,8 @@ import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
 import io.pinfold.client.Watcher;
-import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Attempts;
 import io.pinfold.internal.SyncedRead;
-import io.pinfold.internal.Timers;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -47,6 +45,7 @@ final class EphemeralNodeMaintainer {
     private final AsyncClient async;
     private final SerialExecutor executor;
     private final BackgroundWork work;
+    private final Attempts attempts;
     private final String path;
     private final CreateOptions options;
     private final boolean waits;
@@ -59,10 +58,7 @@ final class EphemeralNodeMaintainer {
     private final OwnedData data;
     /** Written by the executor; also read by the closing thread. */
     private volatile @Nullable Stat own;
-    /** Counts the reads; answers to older ones and ends of older pauses are ignored. */
-    private int round;
 
-    private final Backoff backoff = Backoff.of(Duration.ofMillis(50), Duration.ofMillis(1600));
     private boolean wasThere;
     private boolean creating;
     /** A write is under way, which changes the version; also read by the closing thread. */
@@ -96,6 +92,7 @@ final class EphemeralNodeMaintainer {
         this.client = client;
         this.async = client.async(executor);
         this.work = new BackgroundWork(client, path, executor);
+        this.attempts = new Attempts(client.runtime(), executor);
         this.executor = executor;
         this.path = path;
         this.data = new OwnedData(data);
@@ -147,7 +144,7 @@ final class EphemeralNodeMaintainer {
         if (closed || closing.get() || creating) {
             return;
         }
-        round++;
+        attempts.cancel();
         byte[] sent = data.wanted();
         creating = true;
         async.create(path, sent, options).whenComplete((made, failure) -> {
@@ -171,7 +168,7 @@ final class EphemeralNodeMaintainer {
             readAndWatch(true); // another object lost the reply to its own creation, and found this znode first
             return;
         }
-        backoff.reset();
+        attempts.succeeded();
         there(made.stat());
         data.stored(sent);
         if (data.isWanted(sent)) {
@@ -191,10 +188,10 @@ final class EphemeralNodeMaintainer {
         } else if ((tooMuch || lost && data.isHopeless()) && withdraw(sent, cause)) {
             attempt();
         } else if (lost || cause instanceof NoNodeException || Failures.mayPass(cause)) {
-            later(this::attempt);
+            attempts.retrySoon(this::attempt);
         } else if (wasThere && !(cause instanceof ClientClosedException)) {
             work.stall(cause);
-            later(this::attempt);
+            attempts.retrySoon(this::attempt);
         } else {
             end(cause);
         }
@@ -207,16 +204,14 @@ final class EphemeralNodeMaintainer {
         if (closed || closing.get()) {
             return;
         }
-        int asked = ++round;
+        attempts.cancel();
         watched = true;
         // If this object is closed during the sync, the read must not leave a watch behind.
         Supplier<CompletableFuture<Optional<Stat>>> read = () -> async.exists(path, closed ? null : watcher);
-        (behindLeader ? SyncedRead.of(async, path, read) : read.get()).whenComplete((found, failure) -> {
-            if (asked != round || closed) {
-                return;
-            }
+        CompletableFuture<Optional<Stat>> reply = behindLeader ? SyncedRead.of(async, path, read) : read.get();
+        attempts.await(reply).whenComplete((found, failure) -> {
             if (found == null) {
-                later(() -> readAndWatch(behindLeader));
+                attempts.retrySoon(() -> readAndWatch(behindLeader));
             } else if (found.isEmpty()) {
                 absent();
                 attempt();
@@ -289,7 +284,7 @@ final class EphemeralNodeMaintainer {
             return;
         }
         if (session.state() != SessionState.CONNECTED) {
-            later(() -> readAndWatch(true)); // by the end of the outage, another client's znode may have the path
+            attempts.retrySoon(() -> readAndWatch(true)); // by the end of the outage, another client's znode may have the path
             return;
         }
         byte[] sent = data.wanted();
@@ -315,7 +310,7 @@ final class EphemeralNodeMaintainer {
             } else if (withdrawn) {
                 write();
             } else {
-                later(() -> readAndWatch(false));
+                attempts.retrySoon(() -> readAndWatch(false));
             }
         });
     }
@@ -373,11 +368,11 @@ final class EphemeralNodeMaintainer {
 
     private void onSession(Session session, SessionState state) {
         switch (state) {
-            case CONNECTED, SUSPENDED -> backoff.reset();
+            case CONNECTED, SUSPENDED -> attempts.succeeded();
             case EXPIRED -> {
                 earlierSessions.add(session.id());
                 maybeThere = false;
-                round++;
+                attempts.cancel();
                 if (closed) {
                     gone();
                 } else {
@@ -392,15 +387,6 @@ final class EphemeralNodeMaintainer {
         }
     }
 
-    private void later(Runnable step) {
-        int asked = round;
-        Timers.schedule(client.runtime(), backoff.next(), executor, () -> {
-            if (asked == round) {
-                step.run();
-            }
-        });
-    }
-
     // The end.
 
     private void end(PinfoldException cause) {
@@ -409,7 +395,7 @@ final class EphemeralNodeMaintainer {
         }
         closed = true;
         work.close();
-        round++;
+        attempts.cancel();
         outcome.ended(cause);
         if (watched) {
             async.removeWatcher(path, watcher);
@@ -474,14 +460,14 @@ final class EphemeralNodeMaintainer {
         if (client.session().state() == SessionState.CLOSED) {
             gone();
         } else {
-            later(this::remove);
+            attempts.retrySoon(this::remove);
         }
     }
 
     private void gone() {
         disown();
         maybeThere = false;
-        round++;
+        attempts.cancel();
         sessions.close();
         outcome.gone();
     }

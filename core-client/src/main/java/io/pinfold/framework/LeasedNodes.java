@@ -1,15 +1,14 @@
 package io.pinfold.framework;
 
 import io.pinfold.NoNodeException;
-import io.pinfold.PinfoldException;
 import io.pinfold.WatchEvent;
 import io.pinfold.client.AsyncClient;
-import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.Watcher;
+import io.pinfold.internal.Attempts;
+import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.Futures;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,12 +21,9 @@ import java.util.concurrent.CompletableFuture;
  * thread-safe.
  */
 public final class LeasedNodes {
-    private static final Duration PAUSE = Duration.ofMillis(100);
-    private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(1);
-
-    private final ClientRuntime runtime;
     private final SerialExecutor executor;
     private final AsyncClient async;
+    private final Attempts attempts;
     private final List<String> paths;
     private final NodeLease lease;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
@@ -36,9 +32,8 @@ public final class LeasedNodes {
     private boolean over;
 
     private LeasedNodes(RecipeClient client, Session session, List<String> paths, long fencingToken) {
-
-        this.runtime = client.runtime();
-        this.executor = new SerialExecutor(runtime.callbackExecutor());
+        this.executor = new SerialExecutor(client.runtime().callbackExecutor());
+        this.attempts = new Attempts(client.runtime(), executor);
         this.async = client.async(executor);
         this.paths = List.copyOf(paths);
         this.lease = NodeLease.begin(client, session, paths.get(0), fencingToken, this::giveBack, gone);
@@ -64,19 +59,14 @@ public final class LeasedNodes {
             return;
         }
         async.get(path, watcher).whenComplete((node, failure) -> {
-            if (failure != null) {
-                unwatched(path, Failures.causeOf(failure));
+            if (failure == null) {
+                attempts.succeeded();
+            } else if (Failures.causeOf(failure) instanceof NoNodeException) {
+                lease.nodeDeleted();
+            } else if (FailureKind.of(failure) != FailureKind.FINAL) {
+                attempts.retrySoon(() -> watch(path)); // also after a refusal: a limit may admit the watch later
             }
         });
-    }
-
-    private void unwatched(String path, PinfoldException cause) {
-        if (cause instanceof NoNodeException) {
-            lease.nodeDeleted();
-        } else if (!over && !BackgroundWork.isEndedBy(cause)) {
-            Duration pause = Failures.mayPass(cause) ? PAUSE : PAUSE_AFTER_REFUSAL; // the limit may admit it later
-            runtime.schedule(pause, () -> executor.execute(() -> watch(path)));
-        }
     }
 
     private void onEvent(WatchEvent event) {
@@ -95,7 +85,7 @@ public final class LeasedNodes {
 
     private void forget() {
         over = true;
-
+        attempts.close();
         paths.forEach(path -> async.removeWatcher(path, watcher));
     }
 }

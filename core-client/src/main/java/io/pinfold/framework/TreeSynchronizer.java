@@ -11,10 +11,8 @@ import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Children;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Node;
-import io.pinfold.internal.Backoff;
-import io.pinfold.internal.Timers;
+import io.pinfold.internal.Attempts;
 import io.pinfold.internal.core.IdentityCheckingCalls;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -49,9 +47,6 @@ final class TreeSynchronizer {
      */
     private static final int VISITS_AT_ONCE = 256;
 
-    private static final Duration PAUSE_FIRST = Duration.ofMillis(50);
-    private static final Duration PAUSE_MAX = Duration.ofMillis(1600);
-    private static final Duration REREAD_PAUSE_MAX = Duration.ofMillis(12_800);
     private static final int ZNODES_PER_AUDIT = 16;
 
     private static final long NONE = Long.MAX_VALUE;
@@ -79,8 +74,7 @@ final class TreeSynchronizer {
     }
 
     private final AsyncClient async;
-    private final ClientRuntime runtime;
-    private final Executor executor;
+    private final Attempts attempts;
     private final TreeOptions options;
     private final Runnable onIdle;
     private final Map<String, Visit> visits = new HashMap<>();
@@ -96,7 +90,6 @@ final class TreeSynchronizer {
     private final NavigableMap<String, PinfoldException> unreadable = new TreeMap<>();
 
     private boolean rereading;
-    private final Backoff rereads = Backoff.of(PAUSE_FIRST, REREAD_PAUSE_MAX);
     /** Whether the next read of the whole tree must wait for a sync. */
     private boolean needsSync;
     /** The last path that an audit has passed. */
@@ -110,8 +103,7 @@ final class TreeSynchronizer {
     TreeSynchronizer(
             AsyncClient async, ClientRuntime runtime, Executor executor, TreeOptions options, Runnable onIdle) {
         this.async = async;
-        this.runtime = runtime;
-        this.executor = executor;
+        this.attempts = new Attempts(runtime, executor);
         this.options = options;
         this.onIdle = onIdle;
     }
@@ -182,6 +174,7 @@ final class TreeSynchronizer {
     /** Sends no further requests. */
     void stop() {
         stopped = true;
+        attempts.close();
         waiting.clear();
     }
 
@@ -368,7 +361,7 @@ final class TreeSynchronizer {
             onIdle.run();
         } else if (Failures.mayPass(cause)) {
             underWay--;
-            Timers.schedule(runtime, Backoff.delay(PAUSE_FIRST, PAUSE_MAX, visit.setbacks++), executor, () -> {
+            attempts.later(Attempts.outageDelay(visit.setbacks++), () -> {
                 waiting.add(visit);
                 pump();
             });
@@ -381,7 +374,7 @@ final class TreeSynchronizer {
             }
             if (unreadable.put(visit.path, cause) == null) {
                 LOG.warn("watched-tree-hidden path={} reason={}", visit.path, cause.getMessage());
-                rereads.reset();
+                attempts.succeeded(); // the first retry for this znode must not wait long
             }
             done(visit);
         }
@@ -397,15 +390,13 @@ final class TreeSynchronizer {
 
     /** No event tells that a znode may be read again. */
     void readUnreadableLater() {
-        if (stopped || rereading || unreadable.isEmpty()) {
+        if (rereading || unreadable.isEmpty()) {
             return;
         }
         rereading = true;
-        Timers.schedule(runtime, rereads.next(), executor, () -> {
+        attempts.retry(unreadable.firstEntry().getValue(), () -> {
             rereading = false;
-            if (!stopped) {
-                unreadable().forEach(path -> visit(path, true));
-            }
+            unreadable().forEach(path -> visit(path, true));
         });
     }
 

@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * the tree is read again after the next lost connection.
  *
  * <p>Znodes that the client may not read are omitted, with a warning in the log. If it could read them before, their last
- * state stays, and the snapshot is stale. They are read again every 50 ms to 13 s. The server sends no event for a znode
+ * state stays, and the snapshot is stale. They are read again every 100 ms to 13 s. The server sends no event for a znode
  * that is created unreadable, nor for a later permission, and Apache ZooKeeper sends none when a permission is revoked.
  * The tree therefore checks the top and 16 other persistent znodes, in turn, every 10 s. The server must support recursive watches (Pinfold; Apache ZooKeeper 3.6 and later).
  *
