@@ -18,8 +18,8 @@ import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeasedNodes;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.Attempts;
 import io.pinfold.internal.GrantFuture;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * deletes the first. Thread-safe like the lease.
  */
 final class DowngradableLease extends ForwardingLease implements WriteLease {
-    private static final Duration PAUSE = Duration.ofMillis(100);
-
     private final RecipeClient client;
     private final byte[] owner;
     private final List<Acl> acl;
@@ -60,11 +58,11 @@ final class DowngradableLease extends ForwardingLease implements WriteLease {
     @Override
     public CompletableFuture<Lease> downgradeAsync() {
         CompletableFuture<Lease> answer = new GrantFuture<>(Lease::close);
-        createReader(answer);
+        createReader(answer, 0);
         return answer;
     }
 
-    private void createReader(CompletableFuture<Lease> answer) {
+    private void createReader(CompletableFuture<Lease> answer, int retries) {
         SerialExecutor callbacks = new SerialExecutor(client.runtime().callbackExecutor());
         AsyncClient async = client.async(callbacks);
         Session session = client.session();
@@ -82,7 +80,7 @@ final class DowngradableLease extends ForwardingLease implements WriteLease {
                     } else if (isOver()) {
                         answer.completeExceptionally(gone());
                     } else if (!answer.isDone()) { // the transaction had no effect
-                        client.runtime().schedule(PAUSE, () -> createReader(answer));
+                        client.runtime().schedule(Attempts.outageDelay(retries), () -> createReader(answer, retries + 1));
                     }
                 }));
     }

@@ -18,9 +18,8 @@ import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
+import io.pinfold.internal.Attempts;
 import io.pinfold.internal.SyncedRead;
-import io.pinfold.internal.Timers;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +31,6 @@ import java.util.function.Function;
  * same GUID, so a listing after a {@code sync} shows the outcome after a lost reply. Immutable.
  */
 final class GuardedCreation {
-    private static final Duration PAUSE = Duration.ofMillis(100);
     private static final int GUARD = 0;
 
     /** The created znodes. */
@@ -94,7 +92,7 @@ final class GuardedCreation {
             }
         }
         return stat == null // from a server before 3.7.2
-                ? identify(paths).exceptionallyCompose(failure -> tryOn(Failures.causeOf(failure)))
+                ? Attempts.repeat(runtime, this::mustFindOut, () -> identify(paths))
                 : CompletableFuture.completedFuture(new Made(paths, stat.czxid(), stat.ephemeralOwner()));
     }
 
@@ -111,15 +109,17 @@ final class GuardedCreation {
     }
 
     private CompletableFuture<Made> resolveOutcome() {
-        return SyncedRead.of(async, directory, this::names)
-                .thenCompose(names -> {
-                    List<String> found = names.stream()
-                            .filter(name -> name.startsWith(guidPrefix))
-                            .map(name -> ZnodePath.child(directory, name))
-                            .toList();
-                    return found.isEmpty() ? start() : identify(found);
-                })
-                .exceptionallyCompose(failure -> tryOn(Failures.causeOf(failure)));
+        return Attempts.repeat(runtime, this::mustFindOut, this::findOrCreate);
+    }
+
+    private CompletableFuture<Made> findOrCreate() {
+        return SyncedRead.of(async, directory, this::names).thenCompose(names -> {
+            List<String> found = names.stream()
+                    .filter(name -> name.startsWith(guidPrefix))
+                    .map(name -> ZnodePath.child(directory, name))
+                    .toList();
+            return found.isEmpty() ? start() : identify(found);
+        });
     }
 
     /** The server may have deleted the directory, if it is an empty container. */
@@ -131,14 +131,12 @@ final class GuardedCreation {
     /**
      * If the znodes may have been created, they must be found, or at least deleted, while their session may be alive.
      */
-    private CompletableFuture<Made> tryOn(PinfoldException cause) {
+    private boolean mustFindOut(Throwable failure) {
+        PinfoldException cause = Failures.causeOf(failure);
         SessionState state = session.state();
         boolean sessionIsOver = state == SessionState.EXPIRED || state == SessionState.CLOSED;
         boolean isHidden = cause instanceof NoAuthException; // a read was refused; the transaction has other exceptions
-        if (sessionIsOver || cause instanceof LeaseLostException || !isHidden && !Failures.mayPass(cause)) {
-            return CompletableFuture.failedFuture(cause);
-        }
-        return Timers.delay(runtime, PAUSE).thenCompose(over -> resolveOutcome());
+        return !sessionIsOver && (isHidden || Failures.mayPass(cause));
     }
 
     private CompletableFuture<Made> identify(List<String> paths) {

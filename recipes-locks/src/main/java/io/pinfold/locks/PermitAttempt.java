@@ -9,7 +9,6 @@ import io.pinfold.PinfoldException;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
-import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
@@ -22,7 +21,8 @@ import io.pinfold.framework.LeasedNodes;
 import io.pinfold.framework.LivePlaces;
 import io.pinfold.framework.PendingAcquire;
 import io.pinfold.framework.SerialExecutor;
-import io.pinfold.internal.Timers;
+import io.pinfold.internal.Attempts;
+import io.pinfold.internal.FailureKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -47,7 +47,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to its executor, except for {@code pending}.
  */
 final class PermitAttempt {
-    private static final Duration PAUSE = Duration.ofMillis(100);
     /** How long a caller with an expired timeout may still wait for its turn while enough permits seem to be free. */
     private static final Duration TURN = Duration.ofSeconds(1);
     /** How long a full semaphore must remain unchanged before the server has to confirm all its permits. */
@@ -76,6 +75,7 @@ final class PermitAttempt {
     private final int wanted;
     private final SerialExecutor executor;
     private final AsyncClient async;
+    private final Attempts attempts;
     private final LivePlaces livePlaces;
     private final PendingAcquire<Permits> pending;
     private final Watcher watcher = event -> changed();
@@ -85,8 +85,6 @@ final class PermitAttempt {
     /** Whether anything has changed since the current read was sent. */
     private boolean stale;
 
-    private int round;
-    private ClientRuntime.Cancellable confirmation = () -> {};
     private @Nullable CompletableFuture<Optional<Lease>> queueing;
     /** Held by the first caller in the queue; the permits are other znodes. */
     private @Nullable Lease queueLock;
@@ -97,6 +95,7 @@ final class PermitAttempt {
         this.wanted = wanted;
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
         this.async = client.async(executor);
+        this.attempts = new Attempts(client.runtime(), executor);
         this.livePlaces = LivePlaces.of(client);
         this.pending = new PendingAcquire<Permits>(client, options.path(), Lease::close, this::withdraw).observed();
     }
@@ -123,11 +122,8 @@ final class PermitAttempt {
             return;
         }
         step = Step.AGREEING;
-        int asked = ++round; // cancels a pause that would start the same step again
-        new SemaphoreSizeStore(async, options).readOrCreate().whenComplete((stored, failure) -> {
-            if (asked != round) {
-                return;
-            }
+        attempts.cancel(); // also a retry that would start the same step again
+        attempts.await(new SemaphoreSizeStore(async, options).readOrCreate()).whenComplete((stored, failure) -> {
             if (stored != null) {
                 pending.answered();
                 guarded(() -> {
@@ -157,7 +153,7 @@ final class PermitAttempt {
             return;
         }
         step = Step.QUEUEING;
-        round++;
+        attempts.cancel();
         Contention entered = Contention.enter(client, options.queue());
         entered.onRefused(pending::delayed);
         entered.onQueued(() -> executor.execute(() -> compareWithSize(stored)));
@@ -220,17 +216,13 @@ final class PermitAttempt {
         }
         step = Step.READING;
         stale = false;
-        confirmation.cancel();
-        int asked = ++round;
+        attempts.cancel();
         CompletableFuture<Node> size = async.get(options.size().path(), watcher);
         CompletableFuture<Optional<List<String>>> granted = Failures.ifRefused(
                 async.children(options.leases(), watcher).thenApply(children -> Optional.of(children.names())),
                 ErrorCode.NO_NODE,
                 Optional.empty());
-        size.thenCombine(granted, PermitState::new).whenComplete((seen, failure) -> {
-            if (asked != round || step != Step.READING) {
-                return;
-            }
+        attempts.await(size.thenCombine(granted, PermitState::new)).whenComplete((seen, failure) -> {
             if (seen != null) {
                 guarded(() -> judge(seen));
             } else {
@@ -270,17 +262,15 @@ final class PermitAttempt {
     }
 
     private void compareWithGranted(PermitState seen, SemaphoreSize.Stored stored, boolean isConfirmed) {
-        int asked = round;
-        areFree(stored, seen.granted().orElse(List.of()), isConfirmed).whenComplete((free, failure) -> {
-            if (asked != round || step != Step.READING) {
-                return;
-            }
+        List<String> granted = seen.granted().orElse(List.of());
+        attempts.await(areFree(stored, granted, isConfirmed)).whenComplete((free, failure) -> {
             if (free == null) {
                 setback(Failures.causeOf(failure), this::readStateAgain);
             } else if (free) {
                 createPermits(seen);
             } else {
                 pending.queued(); // ends the wait of a caller without patience
+                attempts.succeeded();
                 step = Step.FULL;
                 if (stale) {
                     readState();
@@ -293,12 +283,9 @@ final class PermitAttempt {
 
     /** A permit that the client remembers may have been replaced by a persistent znode, and no further event would follow. */
     private void confirmLater(PermitState seen, SemaphoreSize.Stored stored) {
-        int asked = round;
-        confirmation = Timers.schedule(client.runtime(), CONFIRM_AFTER, executor, () -> {
-            if (asked == round && step == Step.FULL) {
-                step = Step.READING;
-                compareWithGranted(seen, stored, true);
-            }
+        attempts.later(CONFIRM_AFTER, () -> {
+            step = Step.READING;
+            compareWithGranted(seen, stored, true);
         });
     }
 
@@ -390,21 +377,15 @@ final class PermitAttempt {
         if (isOver()) {
             return;
         }
-        if (Failures.mayPass(cause)
-                || cause.code() == ErrorCode.NO_ROOM) { // a place in the queue waits for capacity, too
-            if (cause.code() == ErrorCode.NO_ROOM) {
-                pending.delayed(cause);
-            }
-            step = step == Step.CREATING ? Step.READING : step;
-            int paused = ++round;
-            Timers.schedule(client.runtime(), PAUSE, executor, () -> {
-                if (paused == round && !isOver()) {
-                    again.run();
-                }
-            });
-        } else {
+        if (cause.code() == ErrorCode.NO_ROOM) { // a place in the queue waits for capacity, too
+            pending.delayed(cause);
+        } else if (!FailureKind.of(cause).isOutage()) {
             fail(cause);
+            return;
         }
+        step = step == Step.CREATING ? Step.READING : step;
+        attempts.cancel();
+        attempts.retrySoon(again);
     }
 
     /** Ends the attempt if the semaphore is used incorrectly. */
@@ -431,6 +412,7 @@ final class PermitAttempt {
 
     private void leave() {
         step = Step.OVER;
+        attempts.close();
         CompletableFuture<Optional<Lease>> place = queueing;
         queueing = null;
         if (place != null) {
