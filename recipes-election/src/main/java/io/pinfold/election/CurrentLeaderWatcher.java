@@ -8,6 +8,7 @@ import io.pinfold.client.Children;
 import io.pinfold.client.Node;
 import io.pinfold.client.Watcher;
 import io.pinfold.framework.PlaceNames;
+import io.pinfold.internal.Attempts;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,23 +21,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class CurrentLeaderWatcher extends LeaderWatcher {
     private final Watcher watcher = event -> findLeader();
+    /** Each search is one round. The observer retries in it, and closes it. */
+    private final Attempts search;
 
     private boolean closed;
-    /** The number of the latest read; replies to older ones are ignored. */
-    private int round;
     /** The path of the watch, if there is one. */
     private @Nullable String watched;
 
-    CurrentLeaderWatcher(AsyncClient async, String path, PlaceNames names, Reports reports) {
+    CurrentLeaderWatcher(AsyncClient async, Attempts search, String path, PlaceNames names, Reports reports) {
         super(async, path, names, reports);
+        this.search = search;
     }
 
     @Override
     void findLeader() {
         if (!closed) {
-            round++;
-            int asked = round;
-            async.children(path, null).whenComplete((listing, failure) -> onListed(asked, false, listing, failure));
+            search.cancel();
+            search.await(async.children(path, null)).whenComplete((listing, failure) -> onListed(false, listing, failure));
         }
     }
 
@@ -48,39 +49,33 @@ final class CurrentLeaderWatcher extends LeaderWatcher {
         }
     }
 
-    private void onListed(int asked, boolean watching, @Nullable Children listing, @Nullable Throwable failure) {
-        if (isOver(asked)) {
-            return;
-        }
+    private void onListed(boolean watching, @Nullable Children listing, @Nullable Throwable failure) {
         if (listing == null) {
             if (failure instanceof NoNodeException) {
                 watched = path;
-                async.exists(path, watcher).whenComplete((stat, missed) -> onDirectoryChecked(asked, stat, missed));
+                search.await(async.exists(path, watcher)).whenComplete((stat, missed) -> onDirectoryChecked(stat, missed));
             } else {
                 reports.failed(failure);
             }
             return;
         }
-        readFirst(asked, watching, names.inOrder(listing.names()));
+        readFirst(watching, names.inOrder(listing.names()));
     }
 
-    private void readFirst(int asked, boolean watching, List<String> queue) {
+    private void readFirst(boolean watching, List<String> queue) {
         if (!queue.isEmpty()) {
             watched = ZnodePath.child(path, queue.get(0));
-            async.get(watched, watcher).whenComplete((node, missed) -> onRead(asked, watching, queue, node, missed));
+            search.await(async.get(watched, watcher)).whenComplete((node, missed) -> onRead(watching, queue, node, missed));
         } else if (watching) {
             reports.saw(Optional.empty());
         } else {
             // The directory is only watched while it is empty, because each arrival would otherwise wake all observers.
             watched = path;
-            async.children(path, watcher).whenComplete((again, missed) -> onListed(asked, true, again, missed));
+            search.await(async.children(path, watcher)).whenComplete((again, missed) -> onListed(true, again, missed));
         }
     }
 
-    private void onDirectoryChecked(int asked, @Nullable Optional<Stat> stat, @Nullable Throwable failure) {
-        if (isOver(asked)) {
-            return;
-        }
+    private void onDirectoryChecked(@Nullable Optional<Stat> stat, @Nullable Throwable failure) {
         if (stat == null) {
             reports.failed(failure);
         } else if (stat.isPresent()) {
@@ -91,13 +86,10 @@ final class CurrentLeaderWatcher extends LeaderWatcher {
     }
 
     private void onRead(
-            int asked, boolean watching, List<String> queue, @Nullable Node node, @Nullable Throwable failure) {
-        if (isOver(asked)) {
-            return;
-        }
+            boolean watching, List<String> queue, @Nullable Node node, @Nullable Throwable failure) {
         if (node != null && !node.stat().isEphemeral()) { // left by a copy of the tree; no candidate has it
             async.removeWatcher(node.path(), watcher);
-            readFirst(asked, watching, queue.subList(1, queue.size()));
+            readFirst(watching, queue.subList(1, queue.size()));
         } else if (node != null) {
             reports.saw(Optional.of(ObservedLeader.leader(node)));
         } else if (failure instanceof NoNodeException) {
@@ -105,9 +97,5 @@ final class CurrentLeaderWatcher extends LeaderWatcher {
         } else {
             reports.failed(failure);
         }
-    }
-
-    private boolean isOver(int asked) {
-        return asked != round || closed;
     }
 }

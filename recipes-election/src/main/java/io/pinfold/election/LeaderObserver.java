@@ -19,9 +19,8 @@ import io.pinfold.framework.PendingAcquire;
 import io.pinfold.framework.Place;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.SharedFuture;
-import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Attempts;
 import io.pinfold.internal.Listeners;
-import io.pinfold.internal.Timers;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.RecipeLifetime;
 import java.time.Duration;
@@ -58,6 +57,7 @@ public final class LeaderObserver implements AutoCloseable {
     private final AsyncClient async;
     private final RecipeLifetime lifetime;
     private final BackgroundWork work;
+    private final Attempts attempts;
     private final LeaderWatcher watcher;
     private final ElectionLayout layout;
     private final SharedFuture<Void> end = new SharedFuture<>();
@@ -77,10 +77,6 @@ public final class LeaderObserver implements AutoCloseable {
     private boolean closed;
     /** Why no more changes will be reported, if the client was closed. */
     private @Nullable ClientClosedException ended;
-    /** The number of reads so far; a scheduled read is skipped if there was another one in the meantime. */
-    private int searches;
-
-    private final Backoff backoff = Backoff.of(Duration.ofMillis(50), Duration.ofMillis(3200));
     /** Whether the server refuses the read, which is logged once. */
     private boolean refused;
 
@@ -99,12 +95,13 @@ public final class LeaderObserver implements AutoCloseable {
         this.listeners =
                 new Listeners<>(executor, new SerialExecutor(client.runtime().callbackExecutor()));
         this.async = client.async(executor);
+        this.attempts = new Attempts(client.runtime(), executor);
         this.work = new BackgroundWork(client, path, executor);
         this.lifetime = LeaseRunner.newLifetime(client.runtime());
         this.age = new CopyAge(client);
         this.watcher = everyTerm
                 ? new AllTermsWatcher(async, path, layout.names(), new Reports())
-                : new CurrentLeaderWatcher(async, path, layout.names(), new Reports());
+                : new CurrentLeaderWatcher(async, attempts, path, layout.names(), new Reports());
     }
 
     /**
@@ -241,7 +238,7 @@ public final class LeaderObserver implements AutoCloseable {
 
     private void findLeader() {
         if (!closed) {
-            searches++;
+            attempts.cancel();
             watcher.findLeader();
         }
     }
@@ -254,11 +251,11 @@ public final class LeaderObserver implements AutoCloseable {
         long session = client.session().id();
         boolean anew = session != lastTermSession && session == upToDateSession;
         if (now.isPresent() && now.get().term() < lastTerm && !anew) {
-            findLeaderLater(); // the server lags behind and will catch up
+            attempts.retrySoon(this::findLeader); // the server lags behind and will catch up
             bringUpToDate(session);
             return;
         }
-        backoff.reset();
+        attempts.succeeded();
         refused = false;
         work.succeeded();
         lastTermSession = now.isPresent() ? session : lastTermSession;
@@ -324,16 +321,7 @@ public final class LeaderObserver implements AutoCloseable {
             awaiting.forEach(caller -> caller.fail(cause));
             awaiting.clear();
         }
-        findLeaderLater(); // also after a refusal, because the permissions may change
-    }
-
-    private void findLeaderLater() {
-        int before = searches;
-        Timers.schedule(client.runtime(), backoff.next(), executor, () -> {
-            if (before == searches) {
-                findLeader();
-            }
-        });
+        attempts.retrySoon(this::findLeader); // also after a refusal, because the permissions may change
     }
 
     private void onSession(Session session, SessionState state) {
@@ -354,6 +342,7 @@ public final class LeaderObserver implements AutoCloseable {
         closed = true;
         age.outdated();
         work.close();
+        attempts.close();
         awaiting.forEach(PendingAcquire::refuse);
         awaiting.clear();
 

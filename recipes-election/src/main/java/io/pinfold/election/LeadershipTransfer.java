@@ -9,6 +9,7 @@ import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Watcher;
 import io.pinfold.framework.Lease;
+import io.pinfold.internal.Attempts;
 import io.pinfold.internal.Futures;
 import io.pinfold.internal.Timers;
 import java.time.Duration;
@@ -29,11 +30,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to {@code executor}; completing the result from outside stops the transfer.
  */
 final class LeadershipTransfer {
-    private static final Duration PAUSE = Duration.ofSeconds(5);
-
     private final AsyncClient async;
     private final ClientRuntime runtime;
     private final Executor executor;
+    private final Attempts attempts;
     private final ElectionLayout layout;
     private final String directory;
     private final Lease lease;
@@ -47,7 +47,6 @@ final class LeadershipTransfer {
     private final Set<String> noPlaces = new HashSet<>();
 
     private boolean asked;
-    private int round;
 
     LeadershipTransfer(
             RecipeClient client,
@@ -59,6 +58,7 @@ final class LeadershipTransfer {
         this.async = client.async(executor);
         this.runtime = client.runtime();
         this.executor = executor;
+        this.attempts = new Attempts(runtime, executor);
         this.layout = settings.layout();
         this.directory = settings.path();
         this.lease = lease;
@@ -78,7 +78,7 @@ final class LeadershipTransfer {
     }
 
     private void cleanUp(boolean prepared) {
-        round++;
+        attempts.cancel();
         async.removeWatcher(directory, watcher);
         if (asked && !prepared) {
             takeBack();
@@ -91,24 +91,23 @@ final class LeadershipTransfer {
      */
     private void takeBack() {
         znode.change(said -> said.successor().equals(successor) ? said.withSuccessor("") : said)
-                .whenComplete((written, failure) -> {
+                .whenComplete((written, failure) -> executor.execute(() -> {
                     if (failure != null && !lease.isOver()) {
-                        runtime.schedule(PAUSE, this::takeBack);
+                        attempts.retry(failure, this::takeBack);
                     }
-                });
+                }));
     }
 
     private void listQueue() {
         if (ready.isDone()) {
             return;
         }
-        round++;
-        int mine = round;
-        async.children(directory, watcher).whenComplete((listing, failure) -> onListed(mine, listing, failure));
+        attempts.cancel();
+        attempts.await(async.children(directory, watcher)).whenComplete(this::onListed);
     }
 
-    private void onListed(int mine, @Nullable Children listing, @Nullable Throwable failure) {
-        if (mine != round || ready.isDone()) {
+    private void onListed(@Nullable Children listing, @Nullable Throwable failure) {
+        if (ready.isDone()) {
             return;
         }
         if (listing == null) {
@@ -124,11 +123,11 @@ final class LeadershipTransfer {
         List<String> behind = queue.subList(at + 1, queue.size());
         List<String> unknown =
                 behind.stream().filter(name -> !idsByName.containsKey(name)).toList();
-        Futures.map(
-                        unknown,
-                        name -> async.get(ZnodePath.child(directory, name), null)
-                                .handle((node, missed) -> remember(name, node, missed)))
-                .whenComplete((nothing, missed) -> executor.execute(() -> onRead(mine, List.copyOf(behind))));
+        CompletableFuture<?> reads = Futures.map(
+                unknown,
+                name -> async.get(ZnodePath.child(directory, name), null)
+                        .handle((node, missed) -> remember(name, node, missed)));
+        attempts.await(reads).whenComplete((nothing, missed) -> onRead(behind));
     }
 
     private @Nullable Void remember(String name, @Nullable Node node, @Nullable Throwable failure) {
@@ -144,8 +143,8 @@ final class LeadershipTransfer {
         return null;
     }
 
-    private void onRead(int mine, List<String> behind) {
-        if (mine != round || ready.isDone()) {
+    private void onRead(List<String> behind) {
+        if (ready.isDone()) {
             return;
         }
         // A candidate that has left has no name; its departure leads to another check.
