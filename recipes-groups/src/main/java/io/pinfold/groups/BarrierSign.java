@@ -8,6 +8,7 @@ import io.pinfold.client.AsyncClient;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
+import io.pinfold.internal.Attempts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,8 +32,8 @@ record BarrierSign(ClientRuntime runtime, AsyncClient async, String barrier) {
         List<Op> ops = new ArrayList<>();
         members.forEach(name -> ops.add(Op.check(ZnodePath.child(barrier, name))));
         ops.add(Op.create(path(), new byte[0]));
-        CompletableFuture<Boolean> created = RetryingCalls.throughOutages(
-                runtime, () -> IdempotentWrite.repeat(() -> async.multi(ops).thenApply(done -> true)));
+        CompletableFuture<Boolean> created = Attempts.repeat( // also while the server is full
+                runtime, failure -> Failures.mayPass(Failures.causeOf(failure)), () -> IdempotentWrite.repeat(() -> async.multi(ops).thenApply(done -> true)));
         return Failures.ifRefused(Failures.ifRefused(created, ErrorCode.NODE_EXISTS, true), ErrorCode.NO_NODE, false);
     }
 
@@ -41,7 +42,7 @@ record BarrierSign(ClientRuntime runtime, AsyncClient async, String barrier) {
     }
 
     private CompletableFuture<Optional<Stat>> stat(String znode) {
-        return RetryingCalls.throughOutages(runtime, () -> async.exists(znode, null));
+        return Attempts.repeat(runtime, () -> async.exists(znode, null));
     }
 
     /** {@return whether one of these processes was there before the sign, so that its round is not over} */
@@ -59,7 +60,7 @@ record BarrierSign(ClientRuntime runtime, AsyncClient async, String barrier) {
      * new signs are equal.
      */
     CompletableFuture<Boolean> delete(long czxid) {
-        return RetryingCalls.throughOutages(runtime, () -> deleteMarked(czxid))
+        return Attempts.repeat(runtime, () -> deleteMarked(czxid))
                 .thenCompose(gone -> gone ? CompletableFuture.completedFuture(true) : delete(czxid));
     }
 

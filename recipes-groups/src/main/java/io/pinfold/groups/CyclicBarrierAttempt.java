@@ -19,8 +19,9 @@ import io.pinfold.client.Subscription;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.groups.CyclicBarrierView.Party;
+import io.pinfold.internal.Attempts;
+import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.SyncedRead;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -38,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to {@code executor}; any thread may complete the future.
  */
 final class CyclicBarrierAttempt {
-    private static final Duration PAUSE = Duration.ofMillis(100);
     private static final byte[] PASSED = {RoundState.TRIPPED};
     private static final byte[] BROKEN = {RoundState.BROKEN};
     /** The mark of a process that was not needed in a round that has passed. */
@@ -53,6 +53,7 @@ final class CyclicBarrierAttempt {
     private final Runnable othersMissing;
     private final SerialExecutor executor;
     private final AsyncClient async;
+    private final Attempts attempts;
     private String guid;
     private final CompletableFuture<Arrival> passed = new CompletableFuture<>();
     private final Set<String> seen = new HashSet<>();
@@ -87,6 +88,7 @@ final class CyclicBarrierAttempt {
         this.othersMissing = othersMissing;
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
         this.async = client.async(executor);
+        this.attempts = new Attempts(client.runtime(), executor);
         this.view = new CyclicBarrierView(client, path, executor, this::checkState, this::viewFailed);
         this.guid = client.runtime().newGuid();
     }
@@ -94,7 +96,7 @@ final class CyclicBarrierAttempt {
     CompletableFuture<Arrival> begin() {
         passed.whenComplete((arrival, failure) -> executor.execute(this::finish));
         sessions = client.addSessionListener(this::onSession, executor);
-        create();
+        executor.executeInline(this::create);
         return passed;
     }
 
@@ -104,11 +106,10 @@ final class CyclicBarrierAttempt {
         }
         RetryingCalls.create(async, path, RoundState.FIRST.bytes(), CreateOptions.PERSISTENT.withParents())
                 .whenComplete((made, failure) -> {
-                    PinfoldException cause = failure == null ? null : Failures.causeOf(failure);
-                    if (cause != null && Failures.mayPass(cause)) {
-                        client.runtime().schedule(PAUSE, () -> executor.execute(this::create));
-                    } else if (cause != null) {
-                        fail(cause);
+                    if (FailureKind.of(failure).isOutage()) {
+                        attempts.retry(failure, this::create);
+                    } else if (failure != null) {
+                        fail(Failures.causeOf(failure));
                     } else if (!passed.isDone()) {
                         view.start();
                     }
@@ -190,8 +191,8 @@ final class CyclicBarrierAttempt {
     private void resolveArrival(String name, long inRound) {
         busy = true;
         SyncedRead.exists(async, name).whenComplete((found, failure) -> {
-            if (failure != null && Failures.mayPass(Failures.causeOf(failure))) {
-                client.runtime().schedule(PAUSE, () -> executor.execute(() -> resolveArrival(name, inRound)));
+            if (FailureKind.of(failure).isOutage()) {
+                attempts.retry(failure, () -> resolveArrival(name, inRound));
                 return;
             }
             busy = false;
@@ -316,13 +317,14 @@ final class CyclicBarrierAttempt {
         boolean isRefused = cause instanceof TransactionFailedException;
         if (cause == null
                 || isRefused && (cause.code() == ErrorCode.BAD_VERSION || cause.code() == ErrorCode.NO_NODE)) {
+            attempts.succeeded();
             if (changed) { // otherwise the events are still on their way
                 checkState();
             }
-        } else if (!isRefused && Failures.mayPass(cause)) {
-            client.runtime().schedule(PAUSE, () -> executor.execute(this::checkState));
+        } else if (FailureKind.of(cause).isOutage()) {
+            attempts.retry(cause, this::checkState);
         } else {
-            fail(cause);
+            fail(cause); // also if the server is full
         }
     }
 

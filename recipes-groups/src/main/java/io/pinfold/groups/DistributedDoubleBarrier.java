@@ -17,6 +17,7 @@ import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.TreeSnapshot;
 import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
+import io.pinfold.internal.Attempts;
 import io.pinfold.internal.SyncedRead;
 import java.time.Duration;
 import java.util.List;
@@ -247,7 +248,7 @@ public final class DistributedDoubleBarrier {
 
         /** {@return the processes without persistent znodes, such as those of a tree that was copied by hand} */
         private CompletableFuture<Present> living(Present now) {
-            return RetryingCalls.throughOutages(
+            return Attempts.repeat(
                             client.runtime(), () -> LivePlaces.of(client).among(async, path, now.members()))
                     .thenApply(members -> new Present(members, now.open()));
         }
@@ -313,7 +314,7 @@ public final class DistributedDoubleBarrier {
                 }
             });
             // A process may have used the sign that a lagging server does not yet know of.
-            RetryingCalls.throughOutages(client.runtime(), () -> SyncedRead.of(async, path, this::others))
+            Attempts.repeat(client.runtime(), () -> SyncedRead.of(async, path, this::others))
                     .thenCompose(now -> goOut(now, othersStay))
                     .whenComplete((done, failure) -> complete(left, failure));
             return left;
