@@ -8,7 +8,9 @@ import java.time.Duration;
  * Confined to the queue's executor.
  */
 final class CapacityAllowance {
-    private static final long SIGHT_NANOS = Duration.ofSeconds(1).toNanos();
+    /** How long a check is valid. */
+    static final long SIGHT_NANOS = Duration.ofSeconds(1).toNanos();
+
     private static final int SHARE = 4;
 
     private final long limit;
@@ -35,6 +37,10 @@ final class CapacityAllowance {
     boolean isFor(long size, long nowNanos) {
         long share = left(nowNanos);
         return share > 0 && (size <= share || size <= free);
+    }
+
+    long free() {
+        return free;
     }
 
     void seen(long size, long nowNanos) {

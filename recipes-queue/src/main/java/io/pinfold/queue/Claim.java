@@ -287,9 +287,11 @@ final class Claim {
      * Moves the item to another queue.
      *
      * @param waits whether to wait while that queue is full
-     * @return a future of whether the item was moved; false if the queue is full. Cancelling it withdraws the move
+     * @param expired completes when the move must no longer be sent
+     * @return a future of whether the item was moved; false if the queue is full or the move has expired. Cancelling it
+     *     withdraws the move
      */
-    CompletableFuture<Boolean> move(ItemProducer target, Envelope envelope, PutOptions options, boolean waits) {
+    CompletableFuture<Boolean> move(ItemProducer target, Envelope envelope, PutOptions options, boolean waits, CompletableFuture<?> expired) {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         context.step(() -> {
             if (begin(answer)) {
@@ -301,24 +303,27 @@ final class Claim {
                         target,
                         () -> new PendingPut(
                                 target.layout(), id, envelope, List.of(), options, removal(), waits, context.now()),
+                        expired,
                         answer);
             }
         });
         return answer;
     }
 
-    private void send(ItemProducer target, Supplier<PendingPut> put, CompletableFuture<Boolean> answer) {
+    private void send(ItemProducer target, Supplier<PendingPut> put, CompletableFuture<?> expired, CompletableFuture<Boolean> answer) {
         PendingPut pending = put.get();
         pending.done.whenComplete((receipt, failure) -> context.step(() -> {
-            if (failure == null || answer.isCancelled() && failure instanceof CancellationException) {
+            boolean isWithdrawn = failure instanceof CancellationException && (answer.isCancelled() || expired.isDone());
+            if (failure == null || isWithdrawn) {
                 settled(receipt == null ? Result.REFUSED : Result.REMOVED);
                 answer.complete(receipt != null);
             } else if (lacks(pending.along, Failures.causeOf(failure))) {
-                send(target, put, answer);
+                send(target, put, expired, answer);
             } else {
                 notMoved(failure, answer);
             }
         }));
+        expired.thenRun(pending::abandon);
         target.submit(pending);
         answer.whenComplete((isMoved, failure) -> pending.abandon());
         SharedFuture.beforeCallers(node.lease().lost(), why -> pending.abandon()); // the other queue may be full

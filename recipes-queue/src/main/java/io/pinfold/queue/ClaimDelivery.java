@@ -177,7 +177,7 @@ final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
 
     @Override
     public void moveTo(WorkQueue<T> other, Duration timeout) {
-        Waiting.forChange(() -> other.take(claim, true), path(), timeout);
+        other.take(claim, timeout);
     }
 
     @Override

@@ -90,12 +90,12 @@ public interface Delivery<T> extends Lease {
     /**
      * Like {@link #ackWith}, with a timeout.
      *
-     * @param timeout the maximum time to wait
+     * @param timeout the maximum time to wait; the server's answer may take one more second
      * @param effects the other changes, if there are any
      * @throws io.pinfold.OutcomeUnknownException after the timeout; the acknowledgement may still take effect
      */
     default void ack(Duration timeout, Op... effects) {
-        Waiting.forChange(() -> ackAsync(effects), path(), timeout);
+        Waiting.forChange(() -> ackAsync(effects), path(), PutSubmitter.withAllowance(timeout));
     }
 
     /**
@@ -136,11 +136,11 @@ public interface Delivery<T> extends Lease {
      * Like {@link #reject(String)}, with a timeout.
      *
      * @param reason why the item cannot be handled
-     * @param timeout the maximum time to wait
+     * @param timeout the maximum time to wait; the server's answer may take one more second
      * @throws io.pinfold.OutcomeUnknownException after the timeout; the rejection may still take effect
      */
     default void reject(String reason, Duration timeout) {
-        Waiting.forChange(() -> rejectAsync(reason), path(), timeout);
+        Waiting.forChange(() -> rejectAsync(reason), path(), PutSubmitter.withAllowance(timeout));
     }
 
     /**
@@ -164,15 +164,17 @@ public interface Delivery<T> extends Lease {
     void moveTo(WorkQueue<T> other);
 
     /**
-     * Like {@link #moveTo(WorkQueue)}, with a timeout.
+     * Like {@link #moveTo(WorkQueue)}, but gives up like {@link WorkQueue#put(Object, PutOptions, Duration)}.
      *
      * @param other the queue, on the same ensemble
      * @param timeout the maximum time to wait for the server and for free capacity
-     * @throws io.pinfold.OutcomeUnknownException after the timeout. A move that was sent may still take effect; any other
-     *     is withdrawn, so close the delivery
+     * @throws io.pinfold.OperationTimeoutException if the item was not moved in time, and never will be; the claim
+     *     continues
+     * @throws io.pinfold.OutcomeUnknownException if the move was sent, but no answer arrived in time; it may still take
+     *     effect, so close the delivery
      */
     default void moveTo(WorkQueue<T> other, Duration timeout) {
-        Waiting.forChange(() -> moveAsync(other), path(), timeout);
+        Waiting.forChange(() -> moveAsync(other), path(), PutSubmitter.withAllowance(timeout));
     }
 
     /**

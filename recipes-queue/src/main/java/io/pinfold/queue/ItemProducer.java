@@ -78,7 +78,8 @@ final class ItemProducer {
     private boolean closing;
 
     private boolean closed;
-    private volatile boolean full;
+    /** When a check last found less capacity than the waiting puts need; null if none has. */
+    private volatile @Nullable Long fullNanos;
 
     ItemProducer(QueueContext context, QueueOptions<?> options) {
         this.context = context;
@@ -94,9 +95,10 @@ final class ItemProducer {
         return context.layout();
     }
 
-    /** {@return whether the queue was full at the last check; any thread} */
-    boolean wasFull() {
-        return full;
+    /** {@return whether a check that was valid at or after this time found no room for all waiting puts; any thread} */
+    boolean wasFullSince(long nanos) {
+        Long checked = fullNanos;
+        return checked != null && nanos - checked < CapacityAllowance.SIGHT_NANOS;
     }
 
     /** Queues a put; any thread. */
@@ -221,14 +223,15 @@ final class ItemProducer {
         }
         bound.seen(size.longValue(), context.now());
         waiting.removeIf(PendingPut::isOver);
+        if (waiting.stream().mapToLong(pending -> wanted(bound, pending)).sum() > bound.free()) {
+            fullNanos = context.now();
+        }
         if (waiting.isEmpty() || bound.isFor(wanted(bound, waiting.element()), context.now())) {
             crowded.reset();
-            full = !bound.isFor(1, context.now());
             proceed();
             return;
         }
         waiting.removeIf(pending -> !pending.waits && pending.done.complete(null));
-        full = true;
         endUnsent();
         context.later(crowded.next(), this::proceed);
     }

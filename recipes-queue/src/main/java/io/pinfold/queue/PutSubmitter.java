@@ -2,6 +2,10 @@ package io.pinfold.queue;
 
 import static java.util.Objects.requireNonNull;
 
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CancellationException;
+import io.pinfold.framework.Waiting;
+import io.pinfold.client.ClientRuntime;
 import io.pinfold.BadArgumentsException;
 import io.pinfold.Op;
 import io.pinfold.OperationTimeoutException;
@@ -23,6 +27,9 @@ import java.util.function.BiFunction;
 final class PutSubmitter<T> {
     static final Duration NO_TIMEOUT = ChronoUnit.FOREVER.getDuration();
 
+    /** How long a write that was sent before its timeout may still wait for its answer. */
+    private static final Duration ANSWER_ALLOWANCE = Duration.ofSeconds(1);
+
     /** The size limit of a server's request, less the queue's own part. */
     private static final int MAX_BYTES = 1_000_000;
     /**
@@ -43,6 +50,11 @@ final class PutSubmitter<T> {
         this.queue = queue;
     }
 
+    /** {@return how long a write with this timeout may take} */
+    static Duration withAllowance(Duration timeout) {
+        return ANSWER_ALLOWANCE.plusNanos(Blocking.toNanos(timeout));
+    }
+
     /** Puts one item together with other changes. */
     Receipt put(T item, PutOptions options, Duration timeout, Op... along) throws InterruptedException {
         return offer(item, options, timeout, along).orElseThrow(() -> notPut(timeout, "the queue is full"));
@@ -51,6 +63,37 @@ final class PutSubmitter<T> {
     /** {@return the receipt, or empty if the queue is still full after the timeout} */
     Optional<Receipt> offer(T item, PutOptions options, Duration timeout, Op... along) throws InterruptedException {
         return await(submitOne(item, options, waits(timeout), along), timeout);
+    }
+
+    /** Moves a claimed item into this queue, with the timeout of a put. */
+    void move(Claim claim, Duration timeout) {
+        long since = context.now();
+        Duration limit = limit(timeout);
+        CompletableFuture<Void> expired = new CompletableFuture<>();
+        ClientRuntime.Cancellable timer = context.runtime().schedule(limit, () -> expired.complete(null));
+        try {
+            if (!Waiting.forChange(() -> move(claim, waits(timeout), expired), claim.path(), withAllowance(limit))) {
+                ensureWasFull(since, limit);
+                throw notPut(timeout, "the queue is full");
+            }
+        } finally {
+            timer.cancel();
+        }
+    }
+
+    /** Moves a claimed item into this queue, with its priority and its key; see {@link Claim#move}. */
+    CompletableFuture<Boolean> move(Claim claim, boolean waits, CompletableFuture<?> expired) {
+        Envelope envelope = claim.content().envelope();
+        PutOptions options = PutOptions.DEFAULT.withPriority(claim.priority()).withKey(envelope.key());
+        context.layout().check(options);
+        Envelope moved = Envelope.of(options, envelope.payload());
+        int bytes = context.layout().write(moved).length;
+        long maxBytes = queue.maxBytes();
+        if (maxBytes > 0 && bytes > maxBytes) { // it would wait for ever, and all later puts behind it
+            return CompletableFuture.failedFuture(new BadArgumentsException(
+                    root(), "Cannot move " + bytes + " bytes into " + root() + ": its maxBytes is " + maxBytes));
+        }
+        return claim.move(producer, moved, options, waits, expired);
     }
 
     /** {@return the receipt, or empty if the queue is full} Waits through outages. */
@@ -150,15 +193,22 @@ final class PutSubmitter<T> {
         return pending;
     }
 
+    private Duration limit(Duration timeout) {
+        return waits(timeout) ? timeout : context.runtime().operationTimeout();
+    }
+
     private Optional<Receipt> await(PendingPut pending, Duration timeout) throws InterruptedException {
-        Duration limit = waits(timeout) ? timeout : context.runtime().operationTimeout();
+        Duration limit = limit(timeout);
         try {
-            return Optional.ofNullable(
-                    limit.equals(NO_TIMEOUT)
-                            ? Blocking.get(pending.done)
-                            : Blocking.get(pending.done, Blocking.toNanos(limit)));
+            return Optional.ofNullable(limit.equals(NO_TIMEOUT) ? Blocking.get(pending.done) : answer(pending, limit));
+        } catch (CancellationException withdrawn) {
+            ensureWasFull(pending.since, limit);
+            return Optional.empty();
         } catch (TimeoutException e) {
-            return giveUp(pending, limit);
+            throw new OutcomeUnknownException(
+                    root(),
+                    "Item " + pending.id + " was sent to " + root() + ", but no server answered within "
+                            + withAllowance(limit).toMillis() + " ms: it may or may not be in the queue");
         } catch (ExecutionException e) {
             throw Failures.causeOf(e.getCause());
         } catch (InterruptedException e) {
@@ -173,18 +223,25 @@ final class PutSubmitter<T> {
         }
     }
 
-    private Optional<Receipt> giveUp(PendingPut pending, Duration waited) {
-        pending.abandon();
-        if (!pending.withdraw()) {
-            throw new OutcomeUnknownException(
-                    root(),
-                    "Item " + pending.id + " was sent to " + root() + ", but no server answered within "
-                            + waited.toMillis() + " ms: it may or may not be in the queue");
+    /** Nothing is sent after the timeout, but a put that is under way gets the allowance for its answer. */
+    private static @Nullable Receipt answer(PendingPut pending, Duration timeout)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        try {
+            return Blocking.get(pending.done, Blocking.toNanos(timeout));
+        } catch (TimeoutException e) {
+            pending.abandon();
+            return Blocking.get(pending.done, ANSWER_ALLOWANCE.toNanos());
         }
-        if (context.isOffline() || !producer.wasFull()) {
+    }
+
+    /** Throws an exception with the reason why a put was not sent in time, unless that reason is a full queue. */
+    private void ensureWasFull(long sinceNanos, Duration waited) {
+        if (context.isOffline()) {
             throw notPut(waited, "no server has answered");
         }
-        return Optional.empty();
+        if (!producer.wasFullSince(sinceNanos)) {
+            throw notPut(waited, "earlier requests to the server were still in flight");
+        }
     }
 
     private OperationTimeoutException notPut(Duration waited, String reason) {
@@ -198,11 +255,11 @@ final class PutSubmitter<T> {
         context.layout().check(options);
         return UserCode.call(() -> submit(items, options, true, List.of()))
                 .handle((pending, failure) ->
-                        failure == null ? answer(pending, convert) : CompletableFuture.<R>failedFuture(failure))
+                        failure == null ? toFuture(pending, convert) : CompletableFuture.<R>failedFuture(failure))
                 .join();
     }
 
-    private <R> CompletableFuture<R> answer(PendingPut pending, BiFunction<PendingPut, Receipt, R> convert) {
+    private <R> CompletableFuture<R> toFuture(PendingPut pending, BiFunction<PendingPut, Receipt, R> convert) {
         CompletableFuture<R> answer = new CompletableFuture<>();
         pending.done.whenComplete((receipt, failure) -> context.tell(() -> {
             if (receipt != null) {

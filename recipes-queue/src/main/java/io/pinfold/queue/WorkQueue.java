@@ -2,7 +2,6 @@ package io.pinfold.queue;
 
 import static java.util.Objects.requireNonNull;
 
-import io.pinfold.BadArgumentsException;
 import io.pinfold.Op;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.RecipeClient;
@@ -133,7 +132,8 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /**
-     * Puts an item, and gives up after a timeout.
+     * Puts an item, and gives up after a timeout. Nothing is sent after the timeout, but an item that was sent before it
+     * waits up to one more second for the server's answer.
      *
      * @param item the item
      * @param options the priority, the delay and the keys
@@ -481,22 +481,17 @@ public final class WorkQueue<T> implements AutoCloseable {
 
     /** Takes over a claimed item of another queue, see {@link Claim#move}. */
     CompletableFuture<Boolean> take(Claim claim, boolean waits) {
-        Envelope envelope = claim.content().envelope();
-        PutOptions options = PutOptions.DEFAULT.withPriority(claim.priority()).withKey(envelope.key());
-        context.layout().check(options);
-        Envelope moved = Envelope.of(options, envelope.payload());
-        int bytes = context.layout().write(moved).length;
-        long maxBytes = queueOptions.maxBytes();
-        if (maxBytes > 0 && bytes > maxBytes) { // it would wait for ever, and all later puts behind it
-            return CompletableFuture.failedFuture(new BadArgumentsException(
-                    path(), "Cannot move " + bytes + " bytes into " + path() + ": its maxBytes is " + maxBytes));
-        }
-        return claim.move(producer, moved, options, waits);
+        return submitter.move(claim, waits, new CompletableFuture<>());
+    }
+
+    /** Takes over a claimed item of another queue, see {@link Delivery#moveTo(WorkQueue, Duration)}. */
+    void take(Claim claim, Duration timeout) {
+        submitter.move(claim, timeout);
     }
 
     /** Takes over a claimed item as a dead letter, even if this queue is closed. */
     CompletableFuture<?> moveToDeadLetters(Claim claim, Envelope envelope) {
-        return claim.move(producer, envelope, PutOptions.DEFAULT.withPriority(claim.priority()), true);
+        return claim.move(producer, envelope, PutOptions.DEFAULT.withPriority(claim.priority()), true, new CompletableFuture<>());
     }
 
     // ---- from outside ----------------------------------------------------------------------------------------------

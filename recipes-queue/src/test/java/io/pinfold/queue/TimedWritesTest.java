@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
+import java.util.Random;
+import java.util.ArrayList;
+import io.pinfold.testing.kit.Body;
 import io.pinfold.OperationTimeoutException;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.PinfoldClient;
@@ -57,6 +61,82 @@ class TimedWritesTest {
     }
 
     @SimulatedTest(members = 1)
+    void writeThatWasSentInTimeGetsItsAnswer(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = WorkQueue.at(client, "/queue", Codec.TEXT);
+        WorkQueue<String> other = WorkQueue.at(client, "/other", Codec.TEXT);
+        other.put("first");
+        queue.putAll(List.of("a", "b", "c"));
+        List<Delivery<String>> taken = queue.take(3, TIMEOUT);
+        Duration timeout = Duration.ofMillis(100);
+        List<Body> writes = List.of(
+                () -> queue.put("d", PutOptions.DEFAULT, timeout),
+                () -> taken.get(0).moveTo(other, timeout),
+                () -> taken.get(1).ack(timeout),
+                () -> taken.get(2).reject("broken", timeout));
+
+        for (Body write : writes) {
+            ensemble.faults().pause(1);
+            ensemble.start("operator", () -> {
+                ensemble.advance(timeout.multipliedBy(2));
+                ensemble.faults().resume(1);
+            });
+            write.run();
+        }
+
+        assertEquals(1, queue.size());
+        assertEquals(2, other.size());
+        assertEquals(1, queue.deadLetters().size());
+    }
+
+    @SimulatedTest(members = 1)
+    void queueThatWasFullLongAgoDoesNotHideAnOutage(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue =
+                WorkQueue.builder(client, "/queue", Codec.TEXT).maxItems(1).build();
+        queue.put("first");
+        assertEquals(Optional.empty(), queue.offer("second"));
+        queue.take().ack();
+        ensemble.advance(Duration.ofMinutes(1));
+        ensemble.faults().pause(1);
+
+        assertThrows(OperationTimeoutException.class, () -> queue.offer("third", PutOptions.DEFAULT, TIMEOUT));
+    }
+
+    @SimulatedTest
+    @Tag("slow")
+    void everyOfferToAnOverloadedQueueIsAddedOrFindsItFull(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> queue =
+                WorkQueue.builder(client, "/queue", Codec.TEXT).maxItems(20).build();
+        PinfoldClient worker = ensemble.client("worker");
+        Random random = new Random(ensemble.seed());
+        List<String> handled = new ArrayList<>();
+        WorkQueue.at(worker, "/queue", Codec.TEXT)
+                .consume(
+                        4,
+                        task -> worker.runtime().schedule(Duration.ofMillis(50 + random.nextInt(100)), task),
+                        delivery -> handled.add(delivery.id()));
+        queue.put("first");
+        List<Optional<Receipt>> results = new ArrayList<>();
+        for (int thread = 0; thread < 40; thread++) {
+            Duration timeout = Duration.ofMillis(100L << thread % 4);
+            ensemble.start(client, "request-" + thread, () -> {
+                for (int i = 0; i < 10; i++) {
+                    ensemble.advance(Duration.ofMillis(random.nextInt(200)));
+                    results.add(queue.offer("order", PutOptions.DEFAULT, timeout));
+                }
+            });
+        }
+
+        ensemble.until(() -> results.size() == 400);
+        ensemble.until(() -> queue.size() == 0);
+
+        assertTrue(results.contains(Optional.<Receipt>empty()));
+        assertEquals(
+                results.stream().flatMap(Optional::stream).map(Receipt::id).sorted().toList(),
+                handled.stream().skip(1).sorted().toList());
+    }
+
+    @SimulatedTest(members = 1)
     void timeoutLimitsTheWaitForCapacity(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         WorkQueue<String> full =
                 WorkQueue.builder(client, "/full", Codec.TEXT).maxItems(1).build();
@@ -68,7 +148,12 @@ class TimedWritesTest {
         assertEquals(Optional.empty(), full.offer("b", PutOptions.DEFAULT, Duration.ZERO));
         assertThrows(OperationTimeoutException.class, () -> full.put("c", PutOptions.DEFAULT, TIMEOUT));
         try (Delivery<String> delivery = source.take()) {
-            assertThrows(OutcomeUnknownException.class, () -> delivery.moveTo(full, TIMEOUT));
+            for (Duration timeout : List.of(TIMEOUT, Duration.ZERO)) {
+                String message = assertThrows(OperationTimeoutException.class, () -> delivery.moveTo(full, timeout))
+                        .getMessage();
+                assertTrue(message.endsWith("the queue is full"), message);
+                assertTrue(delivery.isHeld());
+            }
         }
 
         full.take().ack(TIMEOUT);
