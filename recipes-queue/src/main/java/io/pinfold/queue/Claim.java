@@ -257,9 +257,7 @@ final class Claim {
 
     private void remove(List<Op> effects, CompletableFuture<Void> answer) {
         List<Op> own = removal();
-        List<Op> all = new ArrayList<>(own.subList(1, own.size()));
-        all.addAll(effects);
-        Settlement settlement = new Settlement(context, znodes, itemPath(), all);
+        Settlement settlement = new Settlement(context, znodes, itemPath(), own, effects);
         SharedFuture.beforeCallers(node.lease().lost(), why -> context.step(settlement::giveUp));
         settlement.start().thenAccept(outcome -> {
             if (lacks(own, outcome.cause())) {
@@ -291,7 +289,8 @@ final class Claim {
      * @return a future of whether the item was moved; false if the queue is full or the move has expired. Cancelling it
      *     withdraws the move
      */
-    CompletableFuture<Boolean> move(ItemProducer target, Envelope envelope, PutOptions options, boolean waits, CompletableFuture<?> expired) {
+    CompletableFuture<Boolean> move(
+            ItemProducer target, Envelope envelope, PutOptions options, boolean waits, CompletableFuture<?> expired) {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         context.step(() -> {
             if (begin(answer)) {
@@ -310,10 +309,15 @@ final class Claim {
         return answer;
     }
 
-    private void send(ItemProducer target, Supplier<PendingPut> put, CompletableFuture<?> expired, CompletableFuture<Boolean> answer) {
+    private void send(
+            ItemProducer target,
+            Supplier<PendingPut> put,
+            CompletableFuture<?> expired,
+            CompletableFuture<Boolean> answer) {
         PendingPut pending = put.get();
         pending.done.whenComplete((receipt, failure) -> context.step(() -> {
-            boolean isWithdrawn = failure instanceof CancellationException && (answer.isCancelled() || expired.isDone());
+            boolean isWithdrawn =
+                    failure instanceof CancellationException && (answer.isCancelled() || expired.isDone());
             if (failure == null || isWithdrawn) {
                 settled(receipt == null ? Result.REFUSED : Result.REMOVED);
                 answer.complete(receipt != null);
@@ -415,8 +419,8 @@ final class Claim {
     private OutcomeUnknownException unknown() {
         return new OutcomeUnknownException(
                 path(),
-                "The claim " + path() + " was lost before the server answered: the item "
-                        + content.item().id() + " was removed, or it is delivered again");
+                "The claim " + path() + " was lost before the server answered: the acknowledgement of item "
+                        + content.item().id() + " may or may not have taken effect");
     }
 
     /** Carries out the decisions of the lifecycle. */

@@ -54,6 +54,12 @@ record CuratorLayout(CuratorQueueKind kind, String root, String claims) implemen
         return ZnodePath.child(claims, CLAIM + guid);
     }
 
+    /** The directory of the producers is missing if only Curator puts items. */
+    @Override
+    public String receipt(String guid) {
+        return ZnodePath.child(claims, CLAIM + guid);
+    }
+
     @Override
     public boolean isMarker(String name) {
         return !name.startsWith(CLAIM);

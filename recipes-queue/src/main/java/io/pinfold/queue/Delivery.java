@@ -72,8 +72,7 @@ public interface Delivery<T> extends Lease {
 
     /**
      * Removes the item from the queue and changes other znodes in one transaction. So the results of the handling are
-     * stored exactly once. This may return without the changes if the request is lost, both znodes of the claim are
-     * deleted by hand meanwhile, and the item leaves the queue; for example if the whole queue is deleted.
+     * stored exactly once.
      *
      * <p>Changes that create more than one znode under the queue's quota may use up the space that claims need. If that
      * quota is full, no item can be taken until something is deleted.
@@ -82,8 +81,8 @@ public interface Delivery<T> extends Lease {
      * @throws io.pinfold.LeaseLostException if the claim was lost or has ended; nothing is changed
      * @throws io.pinfold.TransactionFailedException if the server refused one of these operations; the exception has
      *     its index. Nothing is changed, and the claim continues
-     * @throws io.pinfold.OutcomeUnknownException if the session ended, or the thread was interrupted, before the
-     *     outcome was known
+     * @throws io.pinfold.OutcomeUnknownException if the session ended, the thread was interrupted, or somebody deleted
+     *     the queue's znodes before the outcome was known
      */
     void ackWith(Op... effects);
 

@@ -37,6 +37,9 @@ interface Layout {
     /** {@return the path of the znode for one claim} */
     String claim(Item item, String guid);
 
+    /** {@return the path of the short-lived znode that proves an acknowledgement, see {@link Settlement}} */
+    String receipt(String guid);
+
     /** {@return whether a child of the claims' directory is a marker} */
     boolean isMarker(String name);
 

@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
  * ├── dedup
  * │   └── =order-42                                  the dedup keys of all items in the queue
  * ├── producers
- * │   └── 5cd0…                                      its version counts the transactions of one producer
+ * │   ├── 5cd0…                                      its version counts the transactions of one producer
+ * │   └── 7a41…                                      ephemeral: the receipt of an acknowledgement with other changes
  * ├── clock                                          written to learn the leader's time
  * ├── reserve-1, reserve-2                           free capacity for a claim while the quota is full
  * └── dead                                           the dead letters, a queue of the same shape
@@ -72,6 +73,11 @@ record OwnLayout(String root) implements Layout {
     @Override
     public String claim(Item item, String guid) {
         return item(item) + "/c-" + guid;
+    }
+
+    @Override
+    public String receipt(String guid) {
+        return ZnodePath.child(producers(), guid);
     }
 
     @Override

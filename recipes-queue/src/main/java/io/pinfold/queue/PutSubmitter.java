@@ -2,26 +2,26 @@ package io.pinfold.queue;
 
 import static java.util.Objects.requireNonNull;
 
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.CancellationException;
-import io.pinfold.framework.Waiting;
-import io.pinfold.client.ClientRuntime;
 import io.pinfold.BadArgumentsException;
 import io.pinfold.Op;
 import io.pinfold.OperationTimeoutException;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.Blocking;
+import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Failures;
+import io.pinfold.framework.Waiting;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Passes the items of callers to the {@link ItemProducer}, and its answers back. Thread-safe: it has no state. */
 final class PutSubmitter<T> {

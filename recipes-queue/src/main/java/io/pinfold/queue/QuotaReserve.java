@@ -69,10 +69,23 @@ final class QuotaReserve {
 
     /** Runs the transaction that ends a claim. It restores a used reserve before another writer can take the room. */
     CompletableFuture<List<OpResult>> endClaim(AsyncClient async, List<Op> ops) {
-        List<Op> restore = uses > 0
+        return withSuffix(async, ops, restoration(), refusal -> async.multi(ops));
+    }
+
+    /** Like {@link #endClaim(AsyncClient, List)}, and also creates a znode if that does not take the reserve's room. */
+    CompletableFuture<List<OpResult>> endClaim(AsyncClient async, List<Op> ops, Op creation, Runnable ifOmitted) {
+        List<Op> suffix = new ArrayList<>(restoration());
+        suffix.add(creation);
+        return withSuffix(async, ops, suffix, refusal -> {
+            ifOmitted.run();
+            return endClaim(async, ops);
+        });
+    }
+
+    private List<Op> restoration() {
+        return uses > 0
                 ? context.layout().reserve().stream().map(this::creation).toList()
                 : List.of();
-        return withSuffix(async, ops, restore, refusal -> async.multi(ops));
     }
 
     /** A claim has ended. Its last transaction may not have restored the reserve, for example if it was a move. */

@@ -1,5 +1,6 @@
 package io.pinfold.queue;
 
+import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
 import io.pinfold.OutcomeUnknownException;
@@ -19,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A transaction that ends a claim with its item, repeated until its outcome is known. Its first operation deletes the claim's own
  * znode, so it takes effect at most once, and only while the claim exists. The name of that znode is never used again.
- * So after a lost reply its absence shows that the transaction took effect, as long as the owning session is the same.
+ * So after a lost reply, a claim that still exists shows that the transaction had no effect.
+ *
+ * <p>A missing claim and item prove less, because an operator may have deleted them. That is enough for a plain
+ * acknowledgement. A transaction with the application's changes also creates an ephemeral <i>receipt</i>, which is
+ * deleted when the outcome is known.
  *
  * <p>Confined to the queue's executor.
  */
@@ -28,7 +33,7 @@ final class Settlement {
     enum Verdict {
         /** It took effect. */
         COMMITTED,
-        /** Its reply was lost, and the claim, its marker and the item are gone. */
+        /** It has no other changes, its reply was lost, and the claim, its marker and the item are gone. */
         ITEM_GONE,
         /** It had no effect, because the claim had ended before. */
         TOO_LATE,
@@ -55,15 +60,27 @@ final class Settlement {
     private final List<Op> ops = new ArrayList<>();
     private final Backoff backoff = QueueContext.newBackoff();
     private final CompletableFuture<Outcome> done = new CompletableFuture<>();
+    private final boolean hasEffects;
+    /** The path of the receipt; null without effects, or if the server refuses it, for example under a full quota. */
+    private @Nullable String receipt;
+
     private boolean sent;
 
-    Settlement(QueueContext context, ClaimZnodes claim, String item, List<Op> others) {
+    /**
+     * Prepares the transaction.
+     *
+     * @param removal deletes the claim's own znode, and then the item and what belongs to it
+     * @param effects the application's changes
+     */
+    Settlement(QueueContext context, ClaimZnodes claim, String item, List<Op> removal, List<Op> effects) {
         this.context = context;
         this.async = context.async();
         this.claim = claim;
         this.item = item;
-        this.ops.add(Op.delete(claim.path()));
-        this.ops.addAll(others);
+        this.hasEffects = !effects.isEmpty();
+        ops.addAll(removal);
+        ops.addAll(effects);
+        receipt = hasEffects ? context.layout().receipt(context.runtime().newGuid()) : null;
     }
 
     CompletableFuture<Outcome> start() {
@@ -81,13 +98,21 @@ final class Settlement {
             return;
         }
         sent = true;
-        context.reserve().endClaim(async, ops).whenComplete((results, failure) -> {
+        send().whenComplete((results, failure) -> {
             if (failure == null) {
                 decide(Verdict.COMMITTED, null);
             } else {
                 failed(Failures.causeOf(failure));
             }
         });
+    }
+
+    private CompletableFuture<?> send() {
+        if (receipt == null) {
+            return context.reserve().endClaim(async, ops);
+        }
+        Op creation = context.create(receipt, QueueContext.NOTHING, CreateMode.EPHEMERAL);
+        return context.reserve().endClaim(async, ops, creation, () -> receipt = null);
     }
 
     private void failed(PinfoldException cause) {
@@ -139,6 +164,15 @@ final class Settlement {
     }
 
     private CompletableFuture<Verdict> claimIsGone() {
+        return receipt == null
+                ? withoutReceipt()
+                : async.exists(receipt, null)
+                        .thenCompose(stat -> stat.isPresent()
+                                ? CompletableFuture.completedFuture(Verdict.COMMITTED)
+                                : withoutReceipt());
+    }
+
+    private CompletableFuture<Verdict> withoutReceipt() {
         return async.exists(item, null).thenCombine(async.exists(claim.marker(), null), (stat, left) -> {
             // If the marker is left, somebody else deleted the item and the claim.
             if (stat.isPresent()
@@ -148,11 +182,14 @@ final class Settlement {
             Session session = claim.session();
             boolean sameSession =
                     context.client().session().id() == session.id() && session.state() != SessionState.EXPIRED;
-            return sameSession ? Verdict.ITEM_GONE : Verdict.UNKNOWN;
+            return sameSession && !hasEffects ? Verdict.ITEM_GONE : Verdict.UNKNOWN;
         });
     }
 
     private void decide(Verdict verdict, @Nullable PinfoldException cause) {
+        if (sent && receipt != null && !done.isDone()) {
+            async.deleteGuaranteed(receipt);
+        }
         done.complete(new Outcome(verdict, cause));
     }
 }

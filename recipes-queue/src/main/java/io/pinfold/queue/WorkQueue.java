@@ -491,7 +491,8 @@ public final class WorkQueue<T> implements AutoCloseable {
 
     /** Takes over a claimed item as a dead letter, even if this queue is closed. */
     CompletableFuture<?> moveToDeadLetters(Claim claim, Envelope envelope) {
-        return claim.move(producer, envelope, PutOptions.DEFAULT.withPriority(claim.priority()), true, new CompletableFuture<>());
+        return claim.move(
+                producer, envelope, PutOptions.DEFAULT.withPriority(claim.priority()), true, new CompletableFuture<>());
     }
 
     // ---- from outside ----------------------------------------------------------------------------------------------

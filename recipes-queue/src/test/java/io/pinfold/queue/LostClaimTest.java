@@ -2,7 +2,9 @@ package io.pinfold.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.Op;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
@@ -31,6 +33,50 @@ class LostClaimTest {
         ensemble.faults().restore(client);
 
         assertThrows(OutcomeUnknownException.class, () -> ensemble.await(ack));
+    }
+
+    @SimulatedTest(members = 1)
+    void lostAcknowledgementWithChangesIsUnknownIfTheQueueWasDeleted(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        Delivery<String> delivery = withOneItem(client).take();
+        var dropped = ensemble.faults().dropRequestOf(client, OpType.MULTI).once();
+        var unused = dropped.thenRun(() -> ensemble.faults().isolate(client));
+        CompletableFuture<Void> ack = delivery.ackAsync(Op.create("/result", new byte[0]));
+        ensemble.await(dropped);
+
+        ensemble.client("operator").deleteRecursively("/queue");
+        ensemble.faults().restore(client);
+
+        assertThrows(OutcomeUnknownException.class, () -> ensemble.await(ack));
+        assertTrue(ensemble.read("/result").isEmpty());
+    }
+
+    @SimulatedTest(members = 1)
+    void acknowledgementWithChangesLeavesNoReceiptBehind(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> queue = withOneItem(client);
+        queue.put("second");
+        List<String> before = client.children("/queue/producers");
+
+        queue.take().ackWith(Op.create("/first", new byte[0]));
+        Delivery<String> second = queue.take();
+        var dropped = ensemble.faults().dropReplyOf(client, OpType.MULTI).once();
+        second.ackWith(Op.create("/second", new byte[0]));
+
+        assertTrue(dropped.isDone());
+        assertEquals(before, client.children("/queue/producers"));
+    }
+
+    @SimulatedTest(members = 1)
+    void acknowledgementWithChangesSucceedsIfItsReceiptIsRefused(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> queue = withOneItem(client);
+        client.deleteRecursively("/queue/producers");
+
+        queue.take().ackWith(Op.create("/result", new byte[0]));
+
+        assertTrue(ensemble.read("/result").isPresent());
+        assertEquals(0, queue.size());
     }
 
     @SimulatedTest(members = 1)

@@ -4,19 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Tag;
-import java.util.Random;
-import java.util.ArrayList;
-import io.pinfold.testing.kit.Body;
 import io.pinfold.OperationTimeoutException;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.testing.junit.SimulatedTest;
+import io.pinfold.testing.kit.Body;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
 
 /** Producers and consumers can give up, and learn whether their write may have happened. */
 class TimedWritesTest {
@@ -43,7 +43,8 @@ class TimedWritesTest {
     }
 
     @SimulatedTest(members = 1)
-    void writeWithoutAnAnswerHasAnUnknownOutcome(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+    void writeWithoutAnAnswerHasAnUnknownOutcome(SimulatedEnsemble ensemble) throws Exception {
+        PinfoldClient client = ensemble.client("patient", builder -> builder.sessionTimeout(Duration.ofSeconds(30)));
         WorkQueue<String> queue = WorkQueue.at(client, "/queue", Codec.TEXT);
         queue.putAll(List.of("a", "b"));
         List<Delivery<String>> taken = queue.take(2, TIMEOUT);
@@ -132,7 +133,11 @@ class TimedWritesTest {
 
         assertTrue(results.contains(Optional.<Receipt>empty()));
         assertEquals(
-                results.stream().flatMap(Optional::stream).map(Receipt::id).sorted().toList(),
+                results.stream()
+                        .flatMap(Optional::stream)
+                        .map(Receipt::id)
+                        .sorted()
+                        .toList(),
                 handled.stream().skip(1).sorted().toList());
     }
 
