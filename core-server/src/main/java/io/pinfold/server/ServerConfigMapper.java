@@ -169,13 +169,14 @@ final class ServerConfigMapper {
     static SharedMemory sharedMemory(ServerConfig config) {
         HeapBudget budget = budget(config);
         return new SharedMemory(
-                budget.sharedBytes(),
+                budget.dataBytes(),
+                budget.lendableBytes(),
+                budget.sessions(),
+                budget.watches(),
+                budget.watches() / 2,
                 budget.connections(),
                 clients(config).maxConnections(),
-                config.maxConnections() > 0,
-                budget.sessionsBesideData(),
-                budget.maxSessions(),
-                budget.maxWatches());
+                config.maxConnections() > 0);
     }
 
     static EngineOptions engine(ServerConfig config, byte[] sessionKey) {

@@ -30,14 +30,16 @@ import java.net.SocketException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * At each {@link Limit}, every client keeps its session, its ephemeral znode and its watch. Where the limit applies to requests, the
- * client gets an error. Where it applies to other connections, the client is still served.
+ * client gets an error. Where it applies to other connections, the client is still served. Curator's caches stay up to date throughout.
  *
  * <p>Each client program logs in with a long name, creates {@code /held/NAME} and watches {@code /signal}. It then executes lines of the
  * form {@code STEP VERB PATH SIZE}: {@code create} an ephemeral sequential znode of that size, {@code watch} the path, {@code protect}
@@ -63,35 +65,74 @@ class RefusalsTest {
 
     private final Map<String, ForeignProgram> clients = new LinkedHashMap<>();
     private final List<Socket> sockets = new ArrayList<>();
+    private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private final int adminPort = ServerProcess.freePort();
     private ServerProcess server;
     private PinfoldClient own;
+    private CuratorCaches caches;
     private int steps;
 
     @TempDir
     private Path dir;
 
-    @BeforeEach
-    void startServer() {
+    private void startServer() throws Exception {
         server = ServerProcess.start(
                 List.of("-Xmx96m", "-XX:MaxDirectMemorySize=256m"),
                 LimitedServer.class.getName(),
                 dir.resolve("data").toString(),
                 dir.resolve("full").toString(),
                 Integer.toString(adminPort));
-        own = PinfoldClient.connect(server.connectString());
+        started.push(server);
+        own = keep(PinfoldClient.connect(server.connectString()));
+        caches = keep(new CuratorCaches(server.connectString(), own));
+    }
+
+    private <T extends AutoCloseable> T keep(T resource) {
+        started.push(resource);
+        return resource;
     }
 
     @AfterEach
-    void stop() throws IOException {
+    void stop() throws Exception {
         clients.values().forEach(ForeignProgram::close);
         closeSockets();
-        own.close();
-        server.close();
+        for (AutoCloseable resource : started) {
+            resource.close();
+        }
+    }
+
+    @Test
+    void cachesStayUpToDateAtTheLimitsOfAnEnsembleAndAfterAFailover() throws Exception {
+        MemberProcesses members = keep(MemberProcesses.start(dir, 3, List.of("-Xmx96m"), "forceSync=no\n"));
+        caches = keep(new CuratorCaches(members.connectString(), keep(PinfoldClient.connect(members.connectString()))));
+        int home = 1;
+        while (!caches.isConnectedTo(members.port(home))) {
+            home = home % 3 + 1;
+        }
+        for (int member = 1; member <= 3; member++) {
+            watchUntilRefused(keep(connect(members.port(member))));
+        }
+        own = keep(connect(members.port(home % 3 + 1)));
+        caches.assertFollowChanges(own);
+
+        repeatUntilRefused(() -> own.create("/backlog-", new byte[50_000], CreateMode.PERSISTENT_SEQUENTIAL));
+        caches.assertFollowChanges(own);
+        assertEquals(0, caches.disconnections());
+
+        members.kill(home);
+        await().ignoreExceptions().untilAsserted(() -> own.sync("/"));
+        caches.assertFollowChanges(own);
+    }
+
+    private static PinfoldClient connect(int port) {
+        return PinfoldClient.builder("127.0.0.1:" + port)
+                .sessionTimeout(Duration.ofMinutes(1))
+                .build();
     }
 
     @Test
     void everyClientGetsAnErrorAndKeepsWhatItHas() throws Throwable {
+        startServer();
         List.of("/held", "/written", "/exhausted", "/filler", "/limited", LONG_PATH)
                 .forEach(path -> own.create(path, null));
         startClients(server.connectString());
@@ -103,7 +144,9 @@ class RefusalsTest {
             long before = rejections(limit);
             row(limit).execute();
             await(limit.label()).until(() -> rejections(limit) > before);
+            caches.assertFollowChanges(own);
         }
+        assertEquals(0, caches.disconnections());
 
         own.create("/signal", null);
         // kazoo itself drops its watches with a connection, after it has called them.
@@ -122,7 +165,7 @@ class RefusalsTest {
             case REPLY_SIZE -> this::exceedReplySize;
             case TRANSACTION_SIZE -> () -> assertEveryClient("protect /written 20000", REFUSED);
             case REQUEST_SIZE -> () -> assertEveryClient("create /written/n 1100000", "refused");
-            case SESSIONS -> this::fillSessions;
+            case SESSIONS -> () -> assertServedAt(limit, this::abandonSessions);
             case CONNECTIONS -> () -> assertServedAt(limit, () -> openSessions(List.of("127.0.0.2", "127.0.0.3")));
             case CONNECTIONS_PER_ADDRESS -> () -> assertServedAt(limit, () -> openSessions(List.of("127.0.0.4")));
             case CONNECTION_MEMORY -> () -> leaveEventsUnread(limit, 10);
@@ -133,6 +176,7 @@ class RefusalsTest {
     private void fillData() {
         repeatUntilRefused(() -> own.create("/filler/n", new byte[15_000], CreateMode.PERSISTENT_SEQUENTIAL));
         assertEveryClient("create /written/n 20000", REFUSED);
+        caches.assertFollowChanges(own);
         own.deleteRecursively("/filler");
     }
 
@@ -148,6 +192,7 @@ class RefusalsTest {
         try (PinfoldClient greedy = PinfoldClient.connect(server.connectString())) {
             watchUntilRefused(greedy);
             assertEveryClient("watch /" + "x".repeat(2_000) + " 0", REFUSED);
+            caches.assertFollowChanges(own);
         }
     }
 
@@ -156,11 +201,6 @@ class RefusalsTest {
         for (int length : List.of(100_000, 1_500)) {
             repeatUntilRefused(() -> client.exists("/" + watches[0]++ + "w".repeat(length), event -> {}));
         }
-    }
-
-    private void fillSessions() throws Throwable {
-        watchUntilRefused(own); // leaves no memory to borrow, so that fewer sessions are needed
-        assertServedAt(Limit.SESSIONS, this::abandonSessions);
     }
 
     private void fillEphemerals() {
@@ -209,7 +249,7 @@ class RefusalsTest {
         }
         assertEveryClient("create /written/n 100", ACCEPTED);
         closeSockets();
-        await().until(() -> metric("pinfold_limit_used", Limit.CONNECTIONS) == clients.size() + 1);
+        await().until(() -> metric("pinfold_limit_used", Limit.CONNECTIONS) == clients.size() + 2);
     }
 
     private void abandonSessions() throws IOException {

@@ -200,15 +200,17 @@ final class ClientRequestProcessor {
         } else if (request.readOnly() && leaderChannel.isReadOnly() && isReadable(request)) {
             handshakes.welcomeToReadsOnly(connection, request.sessionId());
         } else if (request.sessionId() == 0
-                && tree.sessions().size() >= memory.maxSessions()
+                && tree.sessions().size() >= memory.capacity().sessions()
                 && !connection.link.isOperator()) {
             limits.reject(Limit.SESSIONS);
             latencies.increment(Latencies.Event.CONNECTION_REJECTED);
-            replies.close(connection, "the session limit of " + memory.maxSessions() + " is reached");
+            replies.close(
+                    connection, "the session limit of " + memory.capacity().sessions() + " is reached");
         } else if (request.sessionId() == 0) {
             return new PendingRequest(Kind.CREATE_SESSION, connection, 0, null, heapBytes());
         } else if (handshakes.isKnown(request)) {
             latencies.increment(Latencies.Event.SESSION_CONTINUED);
+            connection.movingUntilNanos = servedNanos + connection.timeoutMillis * NANOS_PER_MILLI;
             PendingRequest pending = new PendingRequest(Kind.ATTACH, connection, 0, null, heapBytes());
             pending.sessionId = request.sessionId();
             return pending;
@@ -318,7 +320,7 @@ final class ClientRequestProcessor {
 
     /** Hands everything to the sockets. */
     void endOfTurn() {
-        memory.endOfTurn(now);
+        memory.publish();
         commits.endOfTurn();
         if (watches.endOfTurn()) {
             effects.turnAgain();
@@ -327,6 +329,7 @@ final class ClientRequestProcessor {
 
     @Override
     public String toString() {
-        return outstanding + " " + connections + " watches=" + watches.index().count() + " of=" + memory.maxWatches();
+        return outstanding + " " + connections + " watches=" + watches.index().count() + " of="
+                + memory.capacity().newWatches();
     }
 }

@@ -82,8 +82,8 @@ public final class Connection {
     String closing;
     /** Whether that reason is no error. */
     boolean orderly;
-    /** The most paths that it has watched at once, here or before it reconnected. */
-    int admittedWatches;
+    /** Until when its watches may use the reserve for failover, because it continues a session; see {@link WatchManager}. */
+    long movingUntilNanos = Long.MIN_VALUE;
 
     /** Replies show no later zxid than this; see {@link RefusedWatches}. */
     long maxReplyZxid = Long.MAX_VALUE;

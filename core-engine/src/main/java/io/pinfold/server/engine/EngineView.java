@@ -278,21 +278,37 @@ public final class EngineView {
 
     /** {@return how close this member is to one limit} */
     public LimitUse use(Limit limit) {
+        return use(limit, processor.memory().capacity());
+    }
+
+    /** {@return how close this member would be to one limit as a voter, which may borrow memory from the data} */
+    public LimitUse useAsVoter(Limit limit) {
+        return use(limit, processor.memory().capacityAsVoter());
+    }
+
+    private LimitUse use(Limit limit, Capacity capacity) {
         Limits limits = engine.limits();
         ClientMemory memory = processor.memory();
+        MemoryUse use = memory.use();
         return switch (limit) {
-            case DATA -> limits.use(limit, dataSize(), dataLimit(), true);
-            case SESSIONS -> limits.use(limit, sessions().size(), memory.maxSessions(), true);
-            case WATCHES ->
-                limits.use(
-                        limit,
-                        processor.watches().index().weight(),
-                        memory.maxWatches(),
-                        memory.watchesSurviveFailover());
+            case DATA -> limits.use(limit, use.dataBytes(), dataLimit(), true);
+            case SESSIONS -> limits.use(limit, use.sessions(), capacity.sessions(), true);
+            case WATCHES -> limits.use(limit, use.watches(), capacity.newWatches(), memory.watchesSurviveFailover());
             case CONNECTIONS ->
-                limits.use(limit, connections().size(), limits.maxConnections(), memory.connectionsSurviveFailover());
+                limits.use(limit, use.connections(), capacity.connections(), memory.connectionsSurviveFailover());
             default -> limits.use(limit, 0, 0, true);
         };
+    }
+
+    /** {@return by how many bytes the clients of a member lower its data limit; 0 for a member that is not linked} */
+    public long loanOf(int member) {
+        return engine.limits().loanOf(member);
+    }
+
+    /** {@return the session that uses the largest part of the limit for watches; 0 if there is none} Looks at every watcher. */
+    public long largestWatcher() {
+        Connection largest = processor.watches().index().heaviest();
+        return largest == null ? 0 : largest.sessionId;
     }
 
     /** {@return the sessions of the whole cluster} */

@@ -27,10 +27,11 @@ import org.jspecify.annotations.Nullable;
  * 36 session moved long session, connection, string reason
  * 37 probe         nothing
  * 38 probe answer  long typicalFsyncNanos, reportedFsyncNanos
+ * 39 loan          long dataLimit, lentBytes
  * </pre>
  *
  * Requests of kind 6 (the client is alive) and 7 (end the session) get no decision. Probes go only to members that have announced
- * flow control; see {@code MeteredLink}.
+ * flow control; see {@code MeteredLink}. Loans go only to members that have announced that they read them; see {@code ClientMemory}.
  */
 public final class ForwardingCodec {
     public static final int REQUESTS = 32;
@@ -40,6 +41,7 @@ public final class ForwardingCodec {
     static final int SESSION_MOVED = 36;
     static final int PROBE = 37;
     static final int PROBE_ANSWER = 38;
+    static final int LOAN = 39;
 
     private ForwardingCodec() {}
 
@@ -121,6 +123,12 @@ public final class ForwardingCodec {
         out.writeLong(sessionId);
         out.writeLong(connection);
         out.writeString(reason);
+    }
+
+    static void writeLoan(JuteWriter out, long dataLimit, long lentBytes) {
+        out.writeByte(LOAN);
+        out.writeLong(dataLimit);
+        out.writeLong(lentBytes);
     }
 
     public static void writeDecision(JuteWriter out, long seq, Decision decision) {

@@ -182,6 +182,7 @@ final class LeaderConnector {
         switch (in.readByte()) {
             case ForwardingCodec.PROBE -> link.onProbe();
             case ForwardingCodec.PROBE_ANSWER -> link.onAnswer(in);
+            case ForwardingCodec.LOAN -> onLoan(peer, in);
             case ForwardingCodec.REQUESTS -> {
                 // Requests for an earlier leadership are ignored: their member sends them again when it has caught up.
                 if (in.readLong() == replica.epoch() && leader != null) {
@@ -203,6 +204,16 @@ final class LeaderConnector {
             }
             default -> throw new MalformedFrameException("no frame between members has this type");
         }
+    }
+
+    private void onLoan(int peer, JuteReader in) throws MalformedFrameException {
+        long dataLimit = in.readLong();
+        long lentBytes = in.readLong();
+        if (lentBytes < 0 || lentBytes >= dataLimit) {
+            throw new MalformedFrameException("a loan of " + lentBytes + " bytes from a data limit of " + dataLimit);
+        }
+        context.limits().setDataLimit(peer, dataLimit);
+        context.limits().setLoan(peer, lentBytes);
     }
 
     private static void onRequests(LocalLeader leader, int peer, JuteReader in) throws MalformedFrameException {

@@ -20,6 +20,8 @@ public final class Limits {
     private final Map<Limit, Rejections> rejections = new EnumMap<>(Limit.class);
     /** By server ID. A member that is down keeps its entry, because it has to load the data when it returns. */
     private final Map<Integer, Long> dataLimits = new TreeMap<>();
+    /** By server ID, how much of its data limit this member or a linked one has lent to its clients. */
+    private final Map<Integer, Long> loans = new TreeMap<>();
 
     /** The members of earlier versions, which keep a copy of an access control list for each znode. */
     private final Set<Integer> withUnsharedAcls = new TreeSet<>();
@@ -27,7 +29,6 @@ public final class Limits {
     private @Nullable ClusterMembership voters;
 
     private long dataLimit;
-    private long dataRoom = UNLIMITED;
     private volatile int maxConnections;
     private long now;
 
@@ -80,14 +81,21 @@ public final class Limits {
         voters = null;
     }
 
-    /** Records what the sessions leave of this member's data limit. */
-    void setDataRoom(long bytes) {
-        dataRoom = bytes;
+    void setLoan(int member, long bytes) {
+        loans.put(member, bytes);
+        voters = null;
     }
 
-    /** {@return how much data this member can hold now} */
-    public long ownDataLimit(int self) {
-        return Math.min(dataLimitOf(self), dataRoom);
+    long loanOf(int member) {
+        return loans.getOrDefault(member, 0L);
+    }
+
+    long largestLoanOfPeers(ClusterMembership membership, int self) {
+        long largest = 0;
+        for (int voter : membership.voters()) {
+            largest = Math.max(largest, voter == self ? 0 : loanOf(voter));
+        }
+        return largest;
     }
 
     /** Records whether a peer stores equal access control lists once. */
@@ -106,12 +114,12 @@ public final class Limits {
                         .noneMatch(member -> membership.find(member) != null && dataLimitOf(member) != UNLIMITED);
     }
 
-    /** {@return the data limit that a member has announced} */
+    /** {@return the data limit that a member has announced, less what it has lent to its clients} */
     public long dataLimitOf(int member) {
-        return dataLimits.getOrDefault(member, UNLIMITED);
+        return dataLimits.getOrDefault(member, UNLIMITED) - loanOf(member);
     }
 
-    /** {@return the smallest data limit of the voters, or what the sessions leave if that is less} */
+    /** {@return the smallest data limit of the voters} */
     @SuppressWarnings("ReferenceEquality") // called in each turn; a membership is immutable
     long dataLimit(ClusterMembership membership) {
         if (membership != voters) {
@@ -121,6 +129,6 @@ public final class Limits {
                     .min()
                     .orElse(UNLIMITED);
         }
-        return Math.min(dataLimit, dataRoom);
+        return dataLimit;
     }
 }

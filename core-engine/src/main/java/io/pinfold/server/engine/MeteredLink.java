@@ -65,6 +65,10 @@ final class MeteredLink {
         return link.hasFlowControl();
     }
 
+    boolean readsLoans() {
+        return link.readsLoans();
+    }
+
     void close(String reason) {
         link.close(reason);
     }

@@ -10,6 +10,11 @@ public interface PeerLink {
         return false;
     }
 
+    /** {@return whether the peer has announced that it reads the reports of what this member has lent to its clients} */
+    default boolean readsLoans() {
+        return false;
+    }
+
     /** Closes the link; another one may follow. */
     void close(String reason);
 }

@@ -90,40 +90,46 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     }
 
     /**
-     * {@return whether the limit does not allow these watches} A client that reconnects may need the share of its old connection. Watches
-     * that it brings along, or sets again after they fired, may use the capacity that is kept free for a failover.
+     * {@return whether the limit does not allow a new watch} A watch that has fired has kept its room. After a move, the client may
+     * also set watches that fired at the former member, so it can use the reserve for failover for one session timeout.
      */
-    private boolean isBeyondLimit(Connection connection, List<String> paths, boolean isRestored) {
-        if (!index.isBeyond(memory.baseWatches(), paths)) {
+    private boolean isBeyondLimit(Connection connection, String path) {
+        long growth = index.growth(path, connection);
+        return growth > 0 && isBeyondLimit(connection, List.of(path), growth, now < connection.movingUntilNanos);
+    }
+
+    /** Before it refuses, this frees the room of closed connections: a client that reconnects may need that of its old one. */
+    private boolean isBeyondLimit(Connection connection, List<String> paths, long growth, boolean isMoving) {
+        if (index.weight() + growth <= memory.baseWatches()) {
             return false;
         }
-        int wanted = index.sizeOf(connection) + paths.size();
-        boolean isModest = wanted <= FEW_WATCHES && paths.stream().allMatch(path -> path.length() <= MAX_RESERVED_PATH);
-        long allowed = isRestored ? memory.watchCapacity() : memory.maxWatches();
-        if (isModest) {
-            allowed = memory.watchCeiling() + memory.baseWatches() / 16;
-        } else if (!isRestored && wanted <= connection.admittedWatches) {
-            allowed = memory.watchCeiling();
-        }
-        boolean beyond = index.isBeyond(allowed, paths);
-        while (beyond && index.isSweeping()) {
+        boolean isModest = index.sizeOf(connection) + paths.size() <= FEW_WATCHES
+                && paths.stream().allMatch(path -> path.length() <= MAX_RESERVED_PATH);
+        while (index.weight() + growth > limit(isModest, isMoving)) {
+            if (!index.isSweeping()) {
+                limits.reject(Limit.WATCHES);
+                return true;
+            }
             index.sweep(SWEPT_AT_ONCE);
-            beyond = index.isBeyond(allowed, paths);
         }
-        if (beyond) {
-            limits.reject(Limit.WATCHES);
+        return false;
+    }
+
+    private long limit(boolean isModest, boolean isMoving) {
+        Capacity capacity = memory.capacity();
+        if (isModest) {
+            return capacity.allWatches() + memory.baseWatches() / 16;
         }
-        return beyond;
+        return isMoving ? capacity.allWatches() : capacity.newWatches();
     }
 
     /** Sets a one-shot watch for a read, or refuses the read at the limit. {@return whether the read may be answered} */
     boolean watch(Connection connection, int xid, String path, int kind) {
-        if (isBeyondLimit(connection, List.of(path), false)) {
+        if (isBeyondLimit(connection, path)) {
             replies.reply(connection, xid, ErrorCode.NO_ROOM);
             return false;
         }
         index.add(path, connection, kind);
-        connection.admittedWatches = Math.max(connection.admittedWatches, index.sizeOf(connection));
         return true;
     }
 
@@ -226,7 +232,7 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     // ---- requests ----
 
     void add(Connection connection, int xid, Request.AddWatch request) {
-        if (isBeyondLimit(connection, List.of(request.path()), false)) {
+        if (isBeyondLimit(connection, request.path())) {
             replies.reply(connection, xid, ErrorCode.NO_ROOM);
         } else if (request.mode() == PERSISTENT || request.mode() == PERSISTENT_RECURSIVE) {
             index.add(request.path(), connection, request.mode() == PERSISTENT ? Watch.PERSISTENT : Watch.RECURSIVE);
@@ -250,8 +256,8 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     }
 
     /**
-     * Restores the watches of a client that reconnected, and sends the events that it missed. Sets all watches or none. Each path counts
-     * as a new watch, although a few may already exist or fire at once.
+     * Restores the watches of a client that reconnected, and sends the events that it missed. Sets all watches or none. Those that fire at
+     * once keep their room, like any other watch that has fired.
      */
     void restore(Connection connection, int xid, Request.SetWatches request) {
         List<String> all = Stream.of(
@@ -262,13 +268,18 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
                         request.persistentRecursive())
                 .flatMap(List::stream)
                 .toList();
-        if (isBeyondLimit(connection, all, true)) {
+        long growth = all.stream()
+                .distinct()
+                .mapToLong(path -> index.cost(path, connection))
+                .sum();
+        if (growth > 0 && isBeyondLimit(connection, all, growth, true)) {
             refused.refused(connection, request, now);
             // Every client gets this code: only Pinfold's reads it, and it then tries again.
             int mark = replies.beginFrame(connection, xid, tree.lastZxid(), ErrorCode.NO_ROOM.number());
             connection.out.endFrame(mark);
             return;
         }
+        index.reserve(connection, growth);
         long seen = request.relativeZxid();
         applying(UNKNOWN_ZXID);
         restore(
@@ -288,7 +299,6 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
         boolean mayContinue = all.stream().mapToLong(String::length).sum() >= MIN_FULL_BATCH_CHARACTERS;
         replies.reply(connection, xid, mayContinue ? Math.min(seen, tree.lastZxid()) : tree.lastZxid(), ErrorCode.OK);
         refused.restored(connection, request);
-        connection.admittedWatches += all.size(); // including those that have just fired
     }
 
     /** Sends the event that each one-shot watch missed, or else sets the watch again. */

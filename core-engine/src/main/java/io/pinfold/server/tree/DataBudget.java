@@ -34,7 +34,9 @@ final class DataBudget {
     }
 
     void setLimit(long bytes, boolean doAllShareAcls) {
-        if (bytes != limit || doAllShareAcls != areAclsShared) {
+        if (bytes > limit && doAllShareAcls == areAclsShared) {
+            limit = bytes; // grants no further reserve, because it happens whenever clients return memory
+        } else if (bytes != limit || doAllShareAcls != areAclsShared) {
             limit = bytes;
             areAclsShared = doAllShareAcls;
             long size = tree.dataSize() + surcharge();

@@ -5,6 +5,7 @@ import io.pinfold.ZnodePath;
 import io.pinfold.wire.Ancestors;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * path and of its watcher and into one table, so a path with a hundred thousand watchers costs no more per watch than a
  * hundred thousand paths with one, and taking away a watcher costs what the watcher had. Events reach the watchers of a
  * path in the order in which they came.
+ *
+ * <p>The limit for watches applies to their <i>weight</i>. Each of these objects weighs one, and more if its path is long. When an event
+ * ends it, the weight stays reserved for its watcher, so that setting the watch again adds nothing.
  *
  * <p>Confined to the node loop.
  *
@@ -43,7 +47,7 @@ public final class WatchIndex<W> {
     private @Nullable WatchedPath<W> newestPath;
     private int count;
     private int nextNumber;
-    private long longPaths;
+    private long weight;
     private long change;
 
     /** Sets a watch of one of the kinds in {@link Watch}. */
@@ -53,19 +57,17 @@ public final class WatchIndex<W> {
             watched = new WatchedPath<>(path, nextNumber++, newestPath);
             newestPath = watched;
             paths.put(path, watched);
-            longPaths += path.length() / CHARACTERS;
         }
-        WatcherEntry<W> entry = watchers.get(watcher);
-        if (entry == null) {
-            entry = new WatcherEntry<>(watcher, nextNumber++);
-            watchers.put(watcher, entry);
-        }
+        WatcherEntry<W> entry = entryOf(watcher);
         Watch<W> watch = table.find(watched, entry);
         if (watch == null) {
             watch = new Watch<>(watched, entry);
             watched.append(watch);
             entry.add(watch);
             table.add(watch);
+            long reused = Math.min(entry.reserved, weightOf(path));
+            entry.reserved -= reused;
+            addWeight(entry, weightOf(path) - reused);
         }
         if ((watch.kinds & kind) == 0) {
             watch.kinds |= kind;
@@ -75,6 +77,33 @@ public final class WatchIndex<W> {
                 recursive.merge(path, 1, Integer::sum);
             }
         }
+    }
+
+    /** Keeps room for the next watches of a watcher. */
+    public void reserve(W watcher, long room) {
+        if (room > 0) {
+            WatcherEntry<W> entry = entryOf(watcher);
+            entry.reserved += room;
+            addWeight(entry, room);
+        }
+    }
+
+    private WatcherEntry<W> entryOf(W watcher) {
+        WatcherEntry<W> entry = watchers.get(watcher);
+        if (entry == null) {
+            entry = new WatcherEntry<>(watcher, nextNumber++);
+            watchers.put(watcher, entry);
+        }
+        return entry;
+    }
+
+    private void addWeight(WatcherEntry<W> entry, long more) {
+        entry.weight += more;
+        weight += more;
+    }
+
+    private static int weightOf(String path) {
+        return 1 + path.length() / CHARACTERS;
     }
 
     /** A znode was created. */
@@ -131,7 +160,9 @@ public final class WatchIndex<W> {
             Watch<W> next = watch.nextOfPath;
             WatcherEntry<W> entry = watch.watcher;
             if ((watch.kinds & (consumed | lasting)) != 0 && !entry.gone && sink.mayHear(entry.watcher, type)) {
-                drop(watch, consumed);
+                if (drop(watch, consumed)) {
+                    entry.reserved += weightOf(watchedPath);
+                }
                 if (entry.toldOf != change) {
                     entry.toldOf = change;
                     sink.deliver(entry.watcher, type, path);
@@ -146,6 +177,7 @@ public final class WatchIndex<W> {
         WatcherEntry<W> entry = watchers.remove(watcher);
         if (entry != null) {
             entry.gone = true;
+            addWeight(entry, -entry.reserved);
             gone.add(entry);
         }
     }
@@ -158,7 +190,7 @@ public final class WatchIndex<W> {
             if (watch == null) {
                 gone.remove();
             } else {
-                drop(watch, Watch.ALL);
+                release(watch, Watch.ALL);
                 swept++;
             }
         }
@@ -182,7 +214,7 @@ public final class WatchIndex<W> {
         if (watch == null || kinds == 0) {
             return false;
         }
-        drop(watch, kinds);
+        release(watch, kinds);
         return true;
     }
 
@@ -217,23 +249,21 @@ public final class WatchIndex<W> {
         return count;
     }
 
-    /**
-     * {@return whether there would be more watches than a limit with some more} A long path counts for as many watches as take
-     * the same memory.
-     *
-     * @param more the paths of the watches to come; those that are there already count again
-     */
-    public boolean isBeyond(long limit, List<String> more) {
-        long wanted = weight() + more.size();
-        for (int i = 0; i < more.size() && wanted <= limit; i++) {
-            wanted += more.get(i).length() / CHARACTERS;
-        }
-        return wanted > limit;
+    /** {@return the weight of all watches, including what is reserved} */
+    public long weight() {
+        return weight;
     }
 
-    /** {@return the number of watches as their limit counts them, with long paths as several} */
-    public long weight() {
-        return count() + longPaths;
+    /** {@return the weight of a new watch; 0 if the watcher already has one of any kind on the path} */
+    public long cost(String path, W watcher) {
+        return find(path, watcher) == null ? weightOf(path) : 0;
+    }
+
+    /** {@return by how much a new watch would increase the weight, after it has used up what is reserved for its watcher} */
+    public long growth(String path, W watcher) {
+        WatcherEntry<W> entry = watchers.get(watcher);
+        long uncovered = weightOf(path) - (entry == null ? 0 : entry.reserved);
+        return uncovered > 0 && find(path, watcher) == null ? uncovered : 0;
     }
 
     /** {@return the number of paths that are watched} */
@@ -241,7 +271,7 @@ public final class WatchIndex<W> {
         return paths.size();
     }
 
-    /** {@return the number of those who watch} */
+    /** {@return the number of those who watch, or for whom weight is reserved} */
     public int watcherCount() {
         return watchers.size();
     }
@@ -286,14 +316,12 @@ public final class WatchIndex<W> {
         return entry == null ? 0 : entry.size;
     }
 
-    /** {@return the {@linkplain #weight() weight} of one watcher's watches, if nobody else watches its paths} */
-    public long weightOf(W watcher) {
-        WatcherEntry<W> entry = watchers.get(watcher);
-        long weight = 0;
-        for (Watch<W> watch = entry == null ? null : entry.first; watch != null; watch = watch.nextOfWatcher) {
-            weight += Integer.bitCount(watch.kinds) + watch.path.path.length() / CHARACTERS;
-        }
-        return weight;
+    /** {@return the watcher with the largest weight, or null if there is none} */
+    public @Nullable W heaviest() {
+        return watchers.values().stream()
+                .max(Comparator.comparingLong(entry -> entry.weight))
+                .map(entry -> entry.watcher)
+                .orElse(null);
     }
 
     /** {@return how many watches operators see of a watcher} */
@@ -322,8 +350,18 @@ public final class WatchIndex<W> {
         return watched == null || entry == null ? null : table.find(watched, entry);
     }
 
-    /** Ends some kinds of a watch, and forgets the watch, its path and its watcher once they have nothing left. */
-    private void drop(Watch<W> watch, int kinds) {
+    /** Ends some kinds of a watch without reserving its weight, and forgets its watcher once that has nothing left. */
+    private void release(Watch<W> watch, int kinds) {
+        if (drop(watch, kinds)) {
+            addWeight(watch.watcher, -weightOf(watch.path.path));
+            if (watch.watcher.weight == 0) {
+                watchers.remove(watch.watcher.watcher, watch.watcher);
+            }
+        }
+    }
+
+    /** Ends some kinds of a watch, and forgets the watch and its path once they have nothing left. {@return whether the watch is gone} */
+    private boolean drop(Watch<W> watch, int kinds) {
         if ((watch.kinds & kinds & Watch.RECURSIVE) != 0) {
             recursive.computeIfPresent(watch.path.path, (path, left) -> left == 1 ? null : left - 1);
         }
@@ -332,7 +370,7 @@ public final class WatchIndex<W> {
         watch.kinds &= ~kinds;
         counts.changed(watch, before);
         if (watch.kinds != 0) {
-            return;
+            return false;
         }
         table.remove(watch);
         watch.path.remove(watch);
@@ -340,11 +378,8 @@ public final class WatchIndex<W> {
             paths.remove(watch.path.path);
             newestPath = watch.path == newestPath ? watch.path.older : newestPath;
             watch.path.unlink();
-            longPaths -= watch.path.path.length() / CHARACTERS;
         }
         watch.watcher.remove(watch);
-        if (watch.watcher.first == null) {
-            watchers.remove(watch.watcher.watcher, watch.watcher);
-        }
+        return true;
     }
 }

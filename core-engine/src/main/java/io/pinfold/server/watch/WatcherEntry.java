@@ -11,6 +11,10 @@ final class WatcherEntry<W> {
     long toldOf;
 
     int size;
+    /** The weight of its watches, including {@link #reserved}. */
+    long weight;
+    /** The weight of its watches that have fired, which its next ones use up. */
+    long reserved;
     /** How many of its watches operators see. */
     int listed;
     /** Whether the watcher is gone, so that it is told of nothing while its watches are removed. */

@@ -147,6 +147,9 @@ class EngineTeam extends FaultyEnsemble<EngineTeam.Mate> {
     /** One life of a member. */
     final class Mate extends EngineMember {
         boolean auditsEverything;
+        /** Whether its next links announce that it reads no loans. */
+        boolean isOfEarlierVersion;
+
         final Storage storage;
         final DataTree tree;
         final Engine engine;
@@ -204,6 +207,11 @@ class EngineTeam extends FaultyEnsemble<EngineTeam.Mate> {
         @Override
         protected Engine engine() {
             return engine;
+        }
+
+        @Override
+        protected boolean readsLoans() {
+            return !isOfEarlierVersion;
         }
 
         @Override

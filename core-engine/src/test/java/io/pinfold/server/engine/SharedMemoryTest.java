@@ -17,10 +17,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Watches and connections borrow the memory that the data leaves free, and give it back. The base limit is 100 watches. */
+/** Sessions, watches and connections borrow memory that the data leaves free, and keep it. The base limit is 100 watches. */
 class SharedMemoryTest {
-    private static final int BUDGET = 1 << 20;
+    private static final int DATA_LIMIT = 4 << 20;
+    private static final int LENDABLE = 2_900 * SharedMemory.WATCH_BYTES;
     private static final int BASE_CONNECTIONS = 10;
 
     private final EngineHarness harness = new EngineHarness(new DataTree(), 1, EngineHarness.options(40));
@@ -28,23 +31,23 @@ class SharedMemoryTest {
 
     @BeforeEach
     void share() {
-        harness.engine.share(new SharedMemory(BUDGET, BASE_CONNECTIONS, 300, false, 300, 400, 3_000));
+        harness.engine.limits().setDataLimit(1, DATA_LIMIT);
+        harness.engine.share(new SharedMemory(DATA_LIMIT, LENDABLE, 300, 100, 600, BASE_CONNECTIONS, 300, false));
     }
 
     @Test
     void sessionsThatBorrowMuchLowerTheDataLimitUntilTheyEnd() {
-        harness.engine.limits().setDataLimit(1, BUDGET / 2);
         while (harness.tree.sessions().size() < 400) {
             harness.session(EngineHarness.MIN_SESSION).disconnect();
         }
         assertEquals(
-                BUDGET / 2 - 100 * SharedMemory.SESSION_BYTES,
+                DATA_LIMIT - 100 * SharedMemory.SESSION_BYTES,
                 harness.engine.inspect().dataLimit());
 
         harness.at(2 * EngineHarness.MIN_SESSION);
         harness.settle();
 
-        assertEquals(BUDGET / 2, harness.engine.inspect().dataLimit());
+        assertEquals(DATA_LIMIT, harness.engine.inspect().dataLimit());
     }
 
     @Test
@@ -54,54 +57,123 @@ class SharedMemoryTest {
 
     @Test
     void baseLimitsHoldWhenTheDataHasUsedTheBudget() {
-        store(BUDGET);
+        fillData();
 
         assertEquals(100, watchUntilRefused(harness.session()));
         assertEquals(BASE_CONNECTIONS, harness.engine.limits().maxConnections());
     }
 
     @Test
-    void growingDataTakesTheMemoryBackFromTheLargestWatcher() {
-        Client modest = harness.session();
-        modest.send(new Request.Exists("/lock", true));
+    void dataIsRefusedUntilTheWatchesReturnWhatTheyHaveBorrowed() {
         Client greedy = harness.session();
         watchUntilRefused(greedy);
 
-        store(BUDGET / 4);
-        assertEquals("", greedy.closedBecause);
-        store(BUDGET / 2);
+        fillData();
 
-        assertTrue(greedy.closedBecause.contains("borrowed"), greedy.closedBecause);
-        writer.create("/lock");
+        assertTrue(harness.tree.dataSize() <= DATA_LIMIT - LENDABLE);
+        writer.create("/watched-2999", CreateMode.EPHEMERAL);
         harness.settle();
-        assertEquals(List.of("1 -101", "event NODE_CREATED /lock"), modest.received());
+        assertEquals(List.of("event NODE_CREATED /watched-2999"), greedy.received());
+        greedy.disconnect();
+        harness.settle();
+        fillData();
+        assertTrue(harness.tree.dataSize() > DATA_LIMIT - 1_000);
     }
 
     @Test
-    void lockWaiterCanSetItsWatchHoweverTheDataGrowsIntoBorrowedMemory() {
-        for (int cache = 0; cache < 10; cache++) {
-            Client client = harness.session();
-            client.send(-8, restoring(0, 350));
-        }
-        for (int step = 0; step < 16; step++) {
-            store(BUDGET / 16);
-            Client waiter = harness.session();
-            waiter.send(new Request.Exists("/predecessor", true));
+    void lockWaiterCanSetItsWatchWhenDataAndWatchesAreAtTheirLimits() {
+        harness.session().send(-8, restoring(0, 3_600));
+        fillData();
+        Client waiter = harness.session();
+
+        waiter.send(new Request.Exists("/predecessor", true));
+        harness.settle();
+
+        assertEquals(3_601, harness.engine.inspect().use(Limit.WATCHES).used());
+        assertEquals(List.of("1 -101"), waiter.received());
+    }
+
+    @Test
+    void connectionsKeepWhatTheyHaveBorrowed() {
+        List<Client> clients = Stream.generate(harness::session).limit(200).toList();
+
+        fillData();
+
+        assertTrue(clients.stream().allMatch(client -> client.closedBecause.isEmpty()));
+        assertEquals(201, harness.engine.limits().maxConnections());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 250})
+    void firedWatchesKeepTheirRoomFromOtherClientsAndTheData(int pathLength) {
+        List<String> paths = IntStream.range(0, 200)
+                .mapToObj(i -> "/" + "x".repeat(pathLength) + i)
+                .toList();
+        Client cache = harness.session();
+        for (String path : paths) {
+            cache.send(new Request.Exists(path, true));
+            writer.create(path);
             harness.settle();
-            assertEquals(List.of("1 -101"), waiter.received(), "step " + step);
-            waiter.disconnect();
+            cache.send(new Request.GetData(path, true));
+            cache.send(new Request.GetChildren(path, true));
         }
+        for (String path : paths) {
+            writer.send(new Request.Delete(path, -1));
+            harness.settle();
+        }
+        watchUntilRefused(harness.session());
+        fillData();
+        cache.received();
+
+        paths.forEach(path -> cache.send(new Request.Exists(path, true)));
+        cache.send(new Request.Exists("/another", true));
+        harness.settle();
+
+        assertEquals(List.of("801 -7"), refusals(cache));
     }
 
     @Test
-    void growingDataTakesTheMemoryBackFromTheNewestConnections() {
-        List<Client> clients = Stream.generate(harness::session).limit(250).toList();
-        assertEquals(300, harness.engine.limits().maxConnections());
+    void dataAndChildWatchesCanBeSetAgainAboveTheLimitForNewOnes() {
+        Client cache = harness.session();
+        for (int i = 0; i < 100; i++) {
+            writer.create("/" + i);
+            harness.settle();
+            cache.send(new Request.GetData("/" + i, true));
+            cache.send(new Request.GetChildren("/" + i, true));
+        }
+        harness.session().send(-8, restoring(0, 3_400));
+        writer.send(new Request.SetData("/7", new byte[0], -1));
+        harness.settle();
+        cache.received();
 
-        store(BUDGET / 2);
+        cache.send(new Request.GetData("/7", true));
+        cache.send(new Request.GetChildren("/7", true));
+        cache.send(new Request.GetData("/", true));
+        harness.settle();
 
-        assertEquals("", clients.get(150).closedBecause);
-        assertTrue(clients.get(249).closedBecause.contains("borrowed"));
+        assertEquals(List.of("201 0", "202 0", "203 -7"), cache.received());
+    }
+
+    @Test
+    void clientThatContinuesItsSessionMayUseTheReserveForOneSessionTimeout() {
+        watchUntilRefused(harness.session());
+        Client before = harness.session(EngineHarness.MIN_SESSION);
+        before.disconnect();
+        Client moved = harness.connect();
+        moved.greet(0, before.sessionId, before.password, EngineHarness.MIN_SESSION);
+        harness.settle();
+        moved.welcome();
+
+        for (int i = 0; i < 100; i++) {
+            moved.send(new Request.Exists("/fired-" + i, true));
+        }
+        for (int half = 0; half < 2; half++) {
+            harness.at(harness.nowMillis + EngineHarness.MIN_SESSION / 2);
+            moved.send(new Request.Exists("/later-" + half, true));
+            harness.settle();
+        }
+
+        assertEquals(List.of("102 -7"), refusals(moved));
     }
 
     @Test
@@ -202,14 +274,23 @@ class SharedMemoryTest {
                 .count();
     }
 
-    private void store(int bytes) {
-        for (int stored = 0; stored < bytes; stored += 1 << 16) {
-            writer.send(new Request.Create(
-                    OpCode.CREATE, "/data-", new byte[1 << 16], Acl.OPEN, CreateMode.PERSISTENT_SEQUENTIAL.flag(), -1));
-            harness.settle();
+    private static List<String> refusals(Client client) {
+        return client.received().stream().filter(reply -> reply.endsWith(" -7")).toList();
+    }
+
+    /** Fills the data to less than 200 bytes below its limit. */
+    private void fillData() {
+        for (int bytes = 1 << 16; bytes > 0; bytes /= 16) {
+            do {
+                writer.send(new Request.Create(
+                        OpCode.CREATE,
+                        "/data-",
+                        new byte[bytes],
+                        Acl.OPEN,
+                        CreateMode.PERSISTENT_SEQUENTIAL.flag(),
+                        -1));
+                harness.settle();
+            } while (refusals(writer).isEmpty());
         }
-        harness.at(harness.nowMillis + 200);
-        harness.settle();
-        assertFalse(writer.received().stream().anyMatch(reply -> !reply.endsWith(" 0")));
     }
 }

@@ -175,6 +175,18 @@ class DataBudgetTest {
     }
 
     @Test
+    void aLimitThatRisesGrantsNoFurtherReserve() {
+        fill();
+        preparer.dataLimit(LIMIT / 2);
+        for (int step = 0; step < 1_000; step++) {
+            preparer.dataLimit(LIMIT / 2 + step);
+            write(create("/queue/" + step, 1_000, CreateMode.EPHEMERAL));
+        }
+
+        assertTrue(tree.dataSize() <= LIMIT + RESERVE, tree.dataSize() + " bytes");
+    }
+
+    @Test
     void theHolderOfALeaseMayUpdatePersistentZnodesButNotAddAny() {
         fill();
         assertTrue(write(create("/queue/claim", 0, CreateMode.EPHEMERAL)));

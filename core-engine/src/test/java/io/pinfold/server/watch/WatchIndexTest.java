@@ -158,7 +158,7 @@ class WatchIndexTest {
         assertEquals("w1 NODE_DATA_CHANGED /n", told.get(0));
         assertEquals("w51 NODE_DATA_CHANGED /n", told.get(49));
         assertEquals("w50 NODE_DATA_CHANGED /n", told.get(97));
-        assertEquals(0, index.watcherCount());
+        assertEquals(0, index.count() + index.pathCount());
     }
 
     @Test

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.WatchEvent;
 import io.pinfold.ZnodePath;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,11 +19,12 @@ import org.junit.jupiter.api.Test;
 /** The index beside plain sets that are searched from end to end. */
 @Tag("slow")
 class WatchPropertiesTest {
-    private static final String[] PATHS = {"/", "/a", "/b", "/a/b", "/a/c", "/a/b/c"};
+    private static final String[] PATHS = {"/", "/a", "/b", "/a/b", "/a/c", "/a/b/c", "/a/" + "d".repeat(250)};
 
     private record Entry(int watcher, String path, int kind) {}
 
     private final Set<Entry> naive = new LinkedHashSet<>();
+    private final Map<Integer, Long> reserved = new HashMap<>();
     private final WatchIndex<Integer> index = new WatchIndex<>();
 
     @Test
@@ -33,6 +36,7 @@ class WatchPropertiesTest {
                 assertTrue(naive.size() <= index.count());
                 if (!index.isSweeping()) {
                     assertEquals(naive.size(), index.count());
+                    assertEquals(expectedWeight(), index.weight());
                 }
             }
             for (int watcher = 0; watcher < 40; watcher++) {
@@ -40,7 +44,8 @@ class WatchPropertiesTest {
             }
             sweep();
             naive.clear();
-            assertEquals(0, index.pathCount() + index.watcherCount() + index.count());
+            reserved.clear();
+            assertEquals(0, index.pathCount() + index.watcherCount() + index.count() + index.weight());
         }
     }
 
@@ -62,6 +67,7 @@ class WatchPropertiesTest {
                 sweep();
             }
             naive.removeIf(entry -> entry.watcher == watcher);
+            reserved.remove(watcher);
         } else if (choice == 13) {
             int type = 1 + random.nextInt(5);
             boolean there = naive.removeIf(
@@ -84,11 +90,39 @@ class WatchPropertiesTest {
         }
     }
 
+    private static long weightOf(String path) {
+        return 1 + path.length() / 100;
+    }
+
+    private boolean isWatching(int watcher, String path) {
+        return naive.stream().anyMatch(entry -> entry.watcher == watcher && entry.path.equals(path));
+    }
+
+    private void fire(Entry entry) {
+        naive.remove(entry);
+        if (!isWatching(entry.watcher, entry.path)) {
+            reserved.merge(entry.watcher, weightOf(entry.path), Long::sum);
+        }
+    }
+
+    private long expectedWeight() {
+        long watched = naive.stream()
+                .map(entry -> new Entry(entry.watcher, entry.path, 0))
+                .distinct()
+                .mapToLong(entry -> weightOf(entry.path))
+                .sum();
+        return watched + reserved.values().stream().mapToLong(Long::longValue).sum();
+    }
+
     private static boolean matches(int kind, int type) {
         return type == 3 || kind == new int[] {-1, 1, 0, -1, 2, 3}[type];
     }
 
     private void add(int watcher, String path, int kind) {
+        long cost = isWatching(watcher, path) ? 0 : weightOf(path);
+        long reused = Math.min(cost, reserved.getOrDefault(watcher, 0L));
+        assertEquals(cost - reused, index.growth(path, watcher));
+        reserved.merge(watcher, -reused, Long::sum);
         naive.add(new Entry(watcher, path, kind));
         switch (kind) {
             case 0 -> index.add(path, watcher, Watch.DATA);
@@ -110,7 +144,7 @@ class WatchPropertiesTest {
                 told.add(type.number() + " " + path + " to " + entry.watcher);
             }
             if (onNode && oneShot) {
-                naive.remove(entry);
+                fire(entry);
             }
         }
         String parent = ZnodePath.parent(path);
@@ -118,7 +152,7 @@ class WatchPropertiesTest {
             if (change != 2 && entry.path.equals(parent) && (entry.kind == 1 || entry.kind == 2)) {
                 told.add("4 " + parent + " to " + entry.watcher);
                 if (entry.kind == 1) {
-                    naive.remove(entry);
+                    fire(entry);
                 }
             }
         }

@@ -85,7 +85,7 @@ final class Preflight {
     /** Runs on the node loop. */
     private List<String> obstacles(Engine engine) {
         List<String> obstacles = new ArrayList<>();
-        long dataLimit = engine.limits().ownDataLimit(settings.memberId());
+        long dataLimit = engine.limits().dataLimitOf(settings.memberId());
         if (tree.dataSize() > dataLimit / 100 * MAX_PERCENT_USED) {
             obstacles.add(String.format(
                     Locale.ROOT,
@@ -94,11 +94,11 @@ final class Preflight {
                     dataLimit / MEGABYTE));
         }
         long sessions = tree.sessions().size();
-        require(sessions, engine.inspect().use(Limit.SESSIONS), "give it a larger heap", obstacles);
-        require(expectedWatches, engine.inspect().use(Limit.WATCHES), "give it a larger heap", obstacles);
+        require(sessions, engine.inspect().useAsVoter(Limit.SESSIONS), "give it a larger heap", obstacles);
+        require(expectedWatches, engine.inspect().useAsVoter(Limit.WATCHES), "give it a larger heap", obstacles);
         require(
                 shareOf(sessions),
-                engine.inspect().use(Limit.CONNECTIONS),
+                engine.inspect().useAsVoter(Limit.CONNECTIONS),
                 "raise maxCnxns, the heap or the limit of open files",
                 obstacles);
         if (tree.ttlCount() > 0 && !engine.inspect().allowsTtl()) {

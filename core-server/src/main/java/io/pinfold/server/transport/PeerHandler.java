@@ -335,6 +335,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
                 node.nowNanos(),
                 true,
                 connections.view(),
+                true,
                 true));
     }
 
@@ -435,6 +436,11 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
     @Override
     public boolean hasFlowControl() {
         return greeting != null && greeting.hasFlowControl();
+    }
+
+    @Override
+    public boolean readsLoans() {
+        return greeting != null && greeting.readsLoans();
     }
 
     private void write(byte[] bytes, int length) {

@@ -35,6 +35,7 @@ sealed interface PeerHandshakeFrame {
      * @param reportsHealth whether it answers the question for its health, which earlier versions do not
      * @param view what it knows about its ensemble
      * @param hasFlowControl whether it answers probes and takes several snapshot blocks at a time, which earlier versions do not
+     * @param readsLoans whether it understands a frame with the memory that is lent to clients, which earlier versions do not
      */
     record Hello(
             int from,
@@ -45,12 +46,13 @@ sealed interface PeerHandshakeFrame {
             long ageNanos,
             boolean reportsHealth,
             PeerView view,
-            boolean hasFlowControl)
+            boolean hasFlowControl,
+            boolean readsLoans)
             implements PeerHandshakeFrame {
 
         /** Creates the greeting of an earlier version. */
         Hello(int from, int to, PeerHello state, boolean readsMembers) {
-            this(from, to, state, readsMembers, 0, 0, false, PeerView.UNKNOWN, false);
+            this(from, to, state, readsMembers, 0, 0, false, PeerView.UNKNOWN, false, false);
         }
 
         /** {@return what the rules of admission need of it} */
@@ -91,6 +93,7 @@ sealed interface PeerHandshakeFrame {
                     out.writeBool(true);
                     view.write(out);
                     out.writeBool(hasFlowControl);
+                    out.writeBool(readsLoans);
                 }
             }
         }
@@ -185,7 +188,9 @@ sealed interface PeerHandshakeFrame {
         boolean reportsHealth = in.remaining() > 0 && in.readBool();
         PeerView view = in.remaining() > 0 ? PeerView.read(in) : PeerView.UNKNOWN;
         boolean hasFlowControl = in.remaining() > 0 && in.readBool();
-        return new Hello(from, to, reachable, readsMembers, process, ageNanos, reportsHealth, view, hasFlowControl);
+        boolean readsLoans = in.remaining() > 0 && in.readBool();
+        return new Hello(
+                from, to, reachable, readsMembers, process, ageNanos, reportsHealth, view, hasFlowControl, readsLoans);
     }
 
     private static PeerHello readConfigured(PeerHello state, JuteReader in) throws MalformedFrameException {

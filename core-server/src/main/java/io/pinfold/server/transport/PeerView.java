@@ -23,7 +23,7 @@ import java.util.List;
  * @param addresses the peer addresses that the sender knows, including its own
  * @param host the sender's host
  * @param signature a MAC of the sender's server ID and host, which only a member of the cluster can compute
- * @param dataLimit the data limit of the sender in bytes
+ * @param dataLimit the data limit of the sender in bytes, less what it has lent to its clients
  */
 record PeerView(long lastZxid, PeerAddresses addresses, String host, String signature, long dataLimit) {
     /** The view of an earlier version, which sends none. */

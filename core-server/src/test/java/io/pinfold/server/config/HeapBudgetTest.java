@@ -3,6 +3,11 @@ package io.pinfold.server.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,11 +17,32 @@ class HeapBudgetTest {
     private static final long MIB = 1 << 20;
 
     @Test
-    void sessionsMayUseTheShareOfTheDataUnlessAnOperatorHasSetItsLimit() {
-        HeapBudget explicit = HeapBudget.of(256 * MIB, 0, 0, 128 * MIB);
+    void clientsMayBorrowAQuarterOfTheDataLimitUnlessAnOperatorHasSetIt() {
+        assertEquals(32 * MIB, HeapBudget.of(256 * MIB, 0, 0, 0).lendableBytes());
+        assertEquals(0, HeapBudget.of(256 * MIB, 0, 0, 128 * MIB).lendableBytes());
+    }
 
-        assertEquals(327_680, HeapBudget.of(256 * MIB, 0, 0, 0).maxSessions());
-        assertEquals(explicit.sessionsBesideData(), explicit.maxSessions());
+    /** Connections raise the earliest alarm at two thirds of their limit, watches at three quarters, and the others at 80 %. */
+    @Test
+    void rowsOfTheSizingTableRaiseNoAlarm() throws IOException {
+        List<String> rows = Files.readAllLines(Path.of("../docs/operations/limits.md")).stream()
+                .filter(line -> line.matches("\\| \\d+ [MG]B .*"))
+                .toList();
+        assertEquals(4, rows.size());
+        for (String row : rows) {
+            long[] cells = Pattern.compile("\\d+")
+                    .matcher(row.replace(",", ""))
+                    .results()
+                    .mapToLong(number -> Long.parseLong(number.group()))
+                    .toArray();
+            HeapBudget budget = HeapBudget.of(cells[0] * (row.matches("\\| \\d+ GB .*") ? 1024 * MIB : MIB), 0, 0, 0);
+            long znodeBytes = 120 + 100 + 30; // with a name of 30 characters
+
+            assertTrue(cells[2] * znodeBytes < budget.dataBytes() * 0.8, row);
+            assertTrue(cells[3] < budget.sessions() * 0.8, row);
+            assertTrue(cells[4] < budget.connections() * 2 / 3, row);
+            assertTrue(cells[5] < budget.watches() * 3 / 4, row);
+        }
     }
 
     @Test

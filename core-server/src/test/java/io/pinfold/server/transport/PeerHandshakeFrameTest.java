@@ -57,7 +57,8 @@ class PeerHandshakeFrameTest {
                 FORMER + "030102fe" + "0109" + "0100" + "01" + "0000000000000005" + "0000000000000006" + "0000000131"
                         + "00000000",
                 HexFormat.of()
-                        .formatHex(bytes(new Hello(3, 1, reachable, true, 5, 6, false, PeerView.UNKNOWN, false))));
+                        .formatHex(
+                                bytes(new Hello(3, 1, reachable, true, 5, 6, false, PeerView.UNKNOWN, false, false))));
     }
 
     @Test
@@ -67,7 +68,7 @@ class PeerHandshakeFrameTest {
         String withHealth = FORMER + "0000" + "0001" + "01" + "0000000000000005" + "0000000000000006" + "00000000"
                 + "00000000" + "01";
         assertEquals(
-                new Hello(3, 1, HELLO.state(), true, 5, 6, true, PeerView.UNKNOWN, false),
+                new Hello(3, 1, HELLO.state(), true, 5, 6, true, PeerView.UNKNOWN, false, false),
                 read(HexFormat.of().parseHex(withHealth)));
         assertEquals(
                 new PeerHandshakeFrame.Refusal("a", false, true, 0),
@@ -78,14 +79,16 @@ class PeerHandshakeFrameTest {
     void whatIsSaidIsUnderstood() throws MalformedFrameException {
         assertEquals(HELLO, read(bytes(HELLO)));
         PeerHello reachable = HELLO.state().withClients(new ClientAddresses("[::1]:2181", "2281"));
-        Hello whole = new Hello(3, 1, reachable, true, 5, 6, false, PeerView.UNKNOWN, false);
+        Hello whole = new Hello(3, 1, reachable, true, 5, 6, false, PeerView.UNKNOWN, false, false);
         assertEquals(whole, read(bytes(whole)));
         PeerView view =
                 new PeerView(9, new PeerAddresses(List.of(new PeerAddresses.Address(254, -1))), "host", "0a", 1 << 20);
-        Hello withAlarms = new Hello(3, 1, reachable, true, 5, 6, true, view, true);
+        Hello withAlarms = new Hello(3, 1, reachable, true, 5, 6, true, view, true, true);
         assertEquals(withAlarms, read(bytes(withAlarms)));
-        byte[] released = Arrays.copyOf(bytes(withAlarms), bytes(withAlarms).length - 1);
-        assertEquals(new Hello(3, 1, reachable, true, 5, 6, true, view, false), read(released));
+        byte[] released = Arrays.copyOf(bytes(withAlarms), bytes(withAlarms).length - 2);
+        assertEquals(new Hello(3, 1, reachable, true, 5, 6, true, view, false, false), read(released));
+        byte[] withoutLoans = Arrays.copyOf(bytes(withAlarms), bytes(withAlarms).length - 1);
+        assertEquals(new Hello(3, 1, reachable, true, 5, 6, true, view, true, false), read(withoutLoans));
         PeerHandshakeFrame.Refusal refusal = new PeerHandshakeFrame.Refusal("why", true, true, 5);
         assertEquals(refusal, read(bytes(refusal)));
         PeerHandshakeFrame.Key key =

@@ -1,0 +1,68 @@
+package io.pinfold.server.engine;
+
+import static io.pinfold.server.engine.SharedMemory.CONNECTION_BYTES;
+import static io.pinfold.server.engine.SharedMemory.MAX_COUNT;
+import static io.pinfold.server.engine.SharedMemory.SESSION_BYTES;
+import static io.pinfold.server.engine.SharedMemory.WATCH_BYTES;
+
+/**
+ * The current limits of one member. They follow one rule: growth beyond the budget is refused, and nothing is taken back. Whatever
+ * sessions, watches and connections need beyond their base shares is a loan from the data's share, and lowers the data limit. Immutable.
+ *
+ * @param lentBytes by how much the clients lower the data limit
+ * @param sessions the limit for sessions
+ * @param connections the limit for connections; 0 for none
+ * @param newWatches the limit for additional watches
+ * @param allWatches the limit for the watches of clients that have reconnected, which includes the reserve for failover
+ */
+record Capacity(long lentBytes, long sessions, long connections, long newWatches, long allWatches) {
+    /** The capacity before the first calculation. */
+    static final Capacity NONE = new Capacity(0, 0, 0, 0, 0);
+
+    /**
+     * How the other members affect the limits.
+     *
+     * @param hasPeers whether there are other members, whose clients may move to this one
+     * @param mayBorrow whether every leader would respect a lower data limit of this member
+     * @param largestLoanBytes the largest loan of another voter, which has to hold each new session too
+     */
+    record Ensemble(boolean hasPeers, boolean mayBorrow, long largestLoanBytes) {}
+
+    /** {@return the limits for this use, given the result of the previous calculation} A pure function. */
+    static Capacity of(SharedMemory budget, MemoryUse use, Ensemble ensemble, Capacity before) {
+        // In an ensemble, each borrowed watch holds room for half a watch of a failed member.
+        long bytesPerWatch = ensemble.hasPeers ? WATCH_BYTES * 3 / 2 : WATCH_BYTES;
+        long forSessions = excess(use.sessions(), budget.baseSessions()) * SESSION_BYTES;
+        long forConnections = excess(use.connections(), budget.baseConnections()) * CONNECTION_BYTES;
+        long forWatches = excess(use.watches(), budget.baseWatches()) * bytesPerWatch;
+
+        // A loan grows only into memory that the data leaves free, and it stays when the data grows into its reserve.
+        long free = Math.min(budget.lendableBytes(), excess(budget.dataBytes(), use.dataBytes()));
+        long lent = Math.min(Math.max(before.lentBytes, free), forSessions + forConnections + forWatches);
+
+        long room = ensemble.mayBorrow ? Math.max(lent, free) : 0;
+        long besideSessions = Math.max(forConnections + forWatches, ensemble.largestLoanBytes - forSessions);
+        long sessions = count(budget.baseSessions(), excess(room, besideSessions) / SESSION_BYTES);
+        long connections = count(budget.baseConnections(), excess(room, forSessions + forWatches) / CONNECTION_BYTES);
+        long watchRoom = excess(room, forSessions + forConnections);
+        long allWatches = (long) budget.baseWatches() + budget.failoverWatches() + watchRoom / WATCH_BYTES;
+        return new Capacity(
+                lent,
+                sessions,
+                budget.isConnectionLimitFixed()
+                        ? budget.maxConnections()
+                        : Math.min(budget.maxConnections(), connections),
+                count(budget.baseWatches(), watchRoom / bytesPerWatch),
+                // The reserve for locks begins at this limit, so it must not fall below the watches that it has
+                // admitted.
+                Math.max(allWatches, Math.min(before.allWatches, use.watches())));
+    }
+
+    private static long excess(long amount, long threshold) {
+        return Math.max(0, amount - threshold);
+    }
+
+    private static long count(long base, long borrowed) {
+        return Math.max(base, Math.min(MAX_COUNT, base + borrowed));
+    }
+}
