@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The conditions of the members, as one of them finds them in one round. Confined to the thread of the monitor. */
 final class MemberChecks {
     private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(21);
     private static final long CLOCK_TOLERANCE_MILLIS = 2_000;
     private static final int MEGABYTE_BITS = 20;
-    private static final int DATA_NOTICE_PERCENT = 80;
+    private static final int NOTICE_PERCENT = 80;
     /** Longer than the pause between two rounds, so that no rejection is missed. */
     private static final Duration MIN_REJECTION_NOTICE = Duration.ofSeconds(10);
 
@@ -44,6 +45,7 @@ final class MemberChecks {
             List<ClusterMember> members,
             List<Integer> linked,
             List<LimitUse> limits,
+            MemoryConsumers memory,
             Speeds speeds,
             long nowNanos,
             Map<String, String> figures) {
@@ -65,6 +67,7 @@ final class MemberChecks {
                             .filter(view::isLinked)
                             .toList(),
                     view.limits(),
+                    MemoryConsumers.of(view),
                     view.speeds(),
                     nowNanos,
                     Map.of(
@@ -181,7 +184,7 @@ final class MemberChecks {
     }
 
     /**
-     * Checks the size of the data, and all limits at which this member rejects requests or clients.
+     * Checks the size of the data, and all limits at which this member rejects requests or clients, or soon will.
      *
      * @param notice for how long a rejection keeps the alarm raised
      * @param isQuotaIgnored whether a subtree that raises no alarms explains the rejections at quotas
@@ -190,23 +193,27 @@ final class MemberChecks {
         long noticeNanos = Math.max(notice.toNanos(), MIN_REJECTION_NOTICE.toNanos());
         List<String> reached = new ArrayList<>();
         List<String> atRisk = new ArrayList<>();
-        List<String> advice = new ArrayList<>();
+        List<String> near = new ArrayList<>();
+        List<Limit> affected = new ArrayList<>();
         for (LimitUse use : local.limits) {
-            if (use.limit() == Limit.DATA
-                    && use.maximum() > 0
-                    && use.used() >= use.maximum() / 100 * DATA_NOTICE_PERCENT) {
-                conditions.add(dataNearlyFull(use));
+            boolean isNear = use.maximum() > 0 && use.used() * 100.0 / use.maximum() >= NOTICE_PERCENT;
+            if (use.limit() == Limit.DATA && isNear) {
+                conditions.add(dataNearlyFull(use, local.memory));
             }
             boolean rejects = use.rejections() > 0 && local.nowNanos - use.lastRejectionNanos() < noticeNanos;
             boolean isFull = use.limit() != Limit.DATA && use.maximum() > 0 && use.used() >= use.maximum();
+            String share = use.used() + " of " + use.maximum();
             if (isFull || rejects && !(use.limit() == Limit.QUOTA && isQuotaIgnored)) {
-                reached.add(use.limit().label() + " (" + (isFull ? use.used() + " of " + use.maximum() + ", " : "")
-                        + use.rejections() + " rejected since the start)");
-                advice.add(use.limit().advice());
+                reached.add(use.limit().label() + " (" + (isFull ? share + ", " : "") + use.rejections()
+                        + " rejected since the start)");
             } else if (!use.survivesFailover()) {
-                atRisk.add(use.limit().label() + " (" + use.used() + " of " + use.maximum() + ")");
-                advice.add(use.limit().advice());
+                atRisk.add(use.limit().label() + " (" + share + ")");
+            } else if (use.limit() != Limit.DATA && isNear) {
+                near.add(use.limit().label() + " (" + share + ")");
+            } else {
+                continue;
             }
+            affected.add(use.limit());
         }
         List<String> findings = new ArrayList<>();
         if (!reached.isEmpty()) {
@@ -215,8 +222,16 @@ final class MemberChecks {
         if (!atRisk.isEmpty()) {
             findings.add("could not take the clients of a failed member, because of " + theLimits(atRisk));
         }
+        if (!near.isEmpty()) {
+            findings.add("is close to " + theLimits(near));
+        }
         if (!findings.isEmpty()) {
-            add(AlarmKind.LIMIT_REACHED, self, String.join(", and ", findings), String.join(" ", advice));
+            boolean lacksMemory = affected.stream().anyMatch(MemoryConsumers.LIMITS::contains);
+            add(
+                    AlarmKind.LIMIT_REACHED,
+                    self,
+                    String.join(", and ", findings) + (lacksMemory ? local.memory.describe(self) : ""),
+                    affected.stream().map(Limit::advice).collect(Collectors.joining(" ")));
         }
     }
 
@@ -225,16 +240,15 @@ final class MemberChecks {
     }
 
     /** All members have the same data and the same limit, so they raise one alarm together. */
-    private Alarm dataNearlyFull(LimitUse use) {
+    private Alarm dataNearlyFull(LimitUse use, MemoryConsumers memory) {
         return Alarm.of(
                 AlarmKind.DATA_NEARLY_FULL,
                 "ensemble",
                 now,
-                String.format(
-                        Locale.ROOT,
-                        "the data use %d %% of the data limit of %.1f MB; at the limit, writes that grow the data are rejected",
-                        use.used() * 100 / use.maximum(),
-                        (double) use.maximum() / (1 << MEGABYTE_BITS)),
+                "the data use " + use.used() * 100 / use.maximum() + " % of the data limit of "
+                        + MemoryConsumers.megabytes(use.maximum())
+                        + "; at the limit, writes that grow the data are rejected"
+                        + (memory.loans().isEmpty() ? "" : memory.describe(self)),
                 use.limit().advice());
     }
 

@@ -4,14 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.server.engine.LimitUse;
 import io.pinfold.server.engine.Speeds;
+import io.pinfold.server.tree.Limit;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class MemberChecksTest {
     private static final long MILLI = 1_000_000;
+    private static final long MIB = 1 << 20;
+    private static final MemoryConsumers NO_MEMORY = new MemoryConsumers(0, 0, 0, 0, 0, new TreeMap<>());
 
     /** {@return the conditions of member 2, which is linked to all others} */
     private static List<Alarm> check(int leader, String obstacle, Map<Integer, Long> disks, Map<Integer, Long> links) {
@@ -27,6 +35,7 @@ class MemberChecksTest {
                         List.of(),
                         List.of(),
                         List.of(),
+                        NO_MEMORY,
                         speeds,
                         0,
                         Map.of()),
@@ -36,6 +45,41 @@ class MemberChecksTest {
 
     private static List<String> causes(List<Alarm> alarms) {
         return alarms.stream().map(alarm -> alarm.kind() + ": " + alarm.cause()).toList();
+    }
+
+    /** {@return the conditions of member 2, which has not rejected anything} */
+    private static List<String> checkLimit(Limit limit, long used, long maximum) {
+        MemberChecks checks = new MemberChecks(2, Instant.EPOCH);
+        List<LimitUse> limits = List.of(new LimitUse(limit, used, maximum, true, 0, 0));
+        MemoryConsumers memory =
+                new MemoryConsumers(40 * MIB, 81_920, 1_024, 2_048, 0xab, new TreeMap<>(Map.of(3, 14 * MIB)));
+        Speeds speeds = new Speeds(2, Map.of(), Map.of());
+        checks.checkLimits(
+                new MemberChecks.Local(
+                        1, true, "", false, 0, List.of(), List.of(), limits, memory, speeds, 0, Map.of()),
+                Duration.ZERO,
+                false);
+        return causes(checks.conditions);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DATA", "WATCHES", "CONNECTIONS", "SESSIONS"})
+    void alarmPrecedesTheFirstRefusalAndNamesWhatUsesTheMemory(Limit limit) {
+        assertEquals(List.of(), checkLimit(limit, 79, 100));
+
+        List<String> alarms = checkLimit(limit, 80, 100);
+
+        assertEquals(1, alarms.size());
+        String start = limit == Limit.DATA
+                ? "data-nearly-full: The data use 80 %"
+                : "limit-reached: Member 2 is close to the limit " + limit.label() + " (80 of 100)";
+        assertTrue(alarms.get(0).startsWith(start), alarms::toString);
+        assertTrue(
+                alarms.get(0)
+                        .endsWith("; member 2 uses 40.0 MB for data, 20.0 MB for watches (session 0xab has the most),"
+                                + " 3.0 MB for connections and 0.5 MB for sessions;"
+                                + " the clients of member 3 lower its data limit by 14.0 MB."),
+                alarms::toString);
     }
 
     @Test
