@@ -244,6 +244,22 @@ class ArchitectureTest {
     }
 
     @Test
+    void theClientKnowsNothingOfLeasedWork() {
+        noClasses()
+                .that()
+                .resideInAPackage(CLIENT)
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(SHUTDOWN, MISTAKES)
+                        .and(DescribedPredicate.not(isOneOf(Set.of(
+                                SHUTDOWN + ".Shutdown",
+                                SHUTDOWN + ".Shutdown$Client",
+                                SHUTDOWN + ".ShutdownHook",
+                                MISTAKES + ".MistakeLog")))))
+                .because("the client only ends its session, and Shutdown decides when")
+                .check(classes);
+    }
+
+    @Test
     void everyPackageBelongsToALayer() {
         classes()
                 .should()

@@ -10,23 +10,17 @@ import io.pinfold.client.session.ServerAddress;
 import io.pinfold.client.session.SessionEffects;
 import io.pinfold.client.session.SessionOptions;
 import io.pinfold.internal.core.InlineBudget;
-import io.pinfold.internal.shutdown.ActiveWork;
-import io.pinfold.internal.shutdown.BoundedWait;
+import io.pinfold.internal.shutdown.Shutdown;
 import io.pinfold.internal.shutdown.ShutdownHook;
 import io.pinfold.mistakes.MistakeLog;
 import io.pinfold.wire.Request;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,13 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientCore {
     private static final MistakeLog LOG = new MistakeLog(PinfoldClient.class);
-    /** How long running code may finish with valid leases when the client is closed. */
-    private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(10);
-    /** How long closing waits for running code in total. */
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
-
-    private static final Duration LONGEST_CLOSE = Duration.ofSeconds(2);
-    private static final Duration CLOSE_GRACE = Duration.ofMillis(500);
     /** After this many tasks the loop handles its connections, so that busy callers cannot starve them. */
     private static final int TASKS_PER_TURN = 4096;
     /** The same limit as a duration, because the loop also sends the heartbeats of other clients. */
@@ -57,6 +44,7 @@ final class ClientCore {
     private final ClientEnvironment environment;
     private final Chroot chroot;
     private final SerialCallbackExecutor serialCallbackExecutor;
+    private final Shutdown shutdown = new Shutdown(new SessionCloser(this));
     private final ObserverNotifier observers;
     private final SessionNotifier sessionNotifier;
     private final ClientSession session;
@@ -92,11 +80,15 @@ final class ClientCore {
         this.environment = environment;
         this.chroot = new Chroot(settings.servers().chroot());
         this.serialCallbackExecutor = new SerialCallbackExecutor(environment.callbacks());
-        this.observers = new ObserverNotifier(settings.name(), settings.observers());
+        this.observers = new ObserverNotifier(settings.name(), settings.observers(), shutdown);
         this.sessionNotifier = new SessionNotifier(settings, environment, observers, this::confirmSession);
         this.failures = new CallFailures(settings, environment, sessionNotifier);
         this.rules = new ChangeRules(settings.rule(), settings.acl());
         this.runtime = new DefaultClientRuntime(environment, settings.operationTimeout(), observers);
+        runtime.shared(Shutdown.class, () -> shutdown);
+        if (settings.shutdownGrace() != null) {
+            shutdown.extendRecipeGrace(settings.shutdownGrace());
+        }
         this.inlineSteps = runtime.shared(InlineBudget.class, () -> new InlineBudget(this::submit));
         this.login = settings.login() == null ? null : settings.login().get();
         SessionOptions options = new SessionOptions(
@@ -215,99 +207,25 @@ final class ClientCore {
     }
 
     void close() {
-        close(FINISH_TIMEOUT);
-    }
-
-    /**
-     * First lets running code finish. Then the client is closed as far as this process can tell, so that the remaining
-     * code learns that its leases are lost. The session ends, and other processes get the leases, when it has stopped.
-     */
-    private void close(Duration finishTimeout) {
-        ActiveWork active = runtime.activeWork();
-        active.refuseNewWork();
-        long startNanos = environment.nanoTime();
-        if (awaitWork(ActiveWork.Work::isFinishing, startNanos + finishTimeout.toNanos())) {
-            active.stopOpenEndedWork();
-            awaitWork(ActiveWork.Work::isFinishing, startNanos + FINISH_TIMEOUT.toNanos());
-        }
-        active.removeRequests();
-
-        Duration timeout = sessionNotifier.current().timeout();
-        Duration limit = timeout.compareTo(LONGEST_CLOSE) < 0 ? timeout : LONGEST_CLOSE;
-        Runnable endSession = () -> session.close(environment.nanoTime(), environment.nanoTime() + limit.toNanos());
-        submit(() -> {
-            sessionNotifier.closing(); // no code starts after this, because it checks its lease first
-            CompletableFuture<Void> stopped = active.ended(work -> true);
-            if (stopped.isDone()) {
-                endSession.run();
-            } else {
-                session.refuseCalls();
-                stopped.thenRun(() -> submit(endSession));
-                environment.schedule(STOP_TIMEOUT.toNanos(), () -> submit(endSession));
-            }
-        });
-        if (!awaitWork(work -> true, startNanos + STOP_TIMEOUT.toNanos())) {
-            active.giveUp(work -> true, "the session is ending, so another process may get the lease");
-            active.remove(work -> true);
-        }
-        try {
-            Blocking.get(ended, limit.plus(CLOSE_GRACE).toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the loop goes on closing
-        } catch (TimeoutException e) {
-            LOG.warn("close-incomplete client={}", settings.name());
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("The end of the client was reported as a failure", e);
-        }
-    }
-
-    /** {@return whether the work has ended in time} Work may still begin, or call {@code System.exit}, during the wait. */
-    private boolean awaitWork(Predicate<ActiveWork.Work> which, long deadlineNanos) {
-        ActiveWork active = runtime.activeWork();
-        while (true) {
-            active.remove(active.ofCallingThread());
-            if (sessionNotifier.current().remaining().isZero()) {
-                active.removeRequests(); // closing does not wait for the end of a long outage
-            }
-            long left = deadlineNanos - environment.nanoTime();
-            boolean hasEnded = !active.has(which);
-            if (hasEnded || left <= 0) {
-                return hasEnded;
-            }
-            long nanos = Math.min(left, CLOSE_GRACE.toNanos());
-            BoundedWait.until(environment::nanoTime, Blocking::get, active.ended(which), nanos);
-        }
+        shutdown.close();
     }
 
     /** Like {@link #close()}, but within the grace period it also waits for leases that the application manages itself. */
     void closeAfterLeases(Duration grace) {
-        long deadlineNanos = environment.nanoTime() + Blocking.toNanos(grace);
-        ActiveWork active = runtime.activeWork();
-        Set<String> held = observers.leases();
-        List<String> unmanaged = held.stream()
-                .filter(path -> !active.hasFinishingWorkUnder(path))
-                .toList();
-        active.refuseNewWorkUnless(
-                () -> unmanaged.stream().anyMatch(path -> held.contains(path) && !active.hasFinishingWorkUnder(path)));
-        try {
-            Blocking.get(CompletableFuture.anyOf(observers.withoutLeases(), ended), Blocking.toNanos(grace));
-        } catch (TimeoutException e) {
-            LOG.warn(
-                    "leases-held-at-shutdown client={} grace={} reason=its leases are lost, and the client closes."
-                            + " Close them in a shutdown hook, or give closeAtShutdown more time",
-                    settings.name(),
-                    grace);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("The end of the leases was reported as a failure", e);
-        }
-        awaitWork(ActiveWork.Work::isFinishing, deadlineNanos);
-        // Work that was admitted until now has not had its time yet.
-        close(active.refusesCallers() ? Duration.ZERO : Collections.min(List.of(grace, FINISH_TIMEOUT)));
+        shutdown.closeAfterGrace(Blocking.toNanos(grace));
+    }
+
+    /** {@return a future that completes when the loop has finished} */
+    CompletableFuture<Void> ended() {
+        return ended;
     }
 
     // ---- the loop ------------------------------------------------------------------------------------------------
+
+    /** Reports the session as closed, although it still exists on the servers. */
+    void announceClosed() {
+        sessionNotifier.closing();
+    }
 
     ClientSession session() {
         return session;
@@ -390,7 +308,7 @@ final class ClientCore {
         timer = () -> {};
         guarded(() -> session.tick(environment.nanoTime()));
         reportBlockedCallback();
-        runtime.leaseTracker().report(environment.nanoTime());
+        shutdown.tick(environment.nanoTime());
         runDroppedCallbacks();
         endTurn();
     }

@@ -3,8 +3,7 @@ package io.pinfold.client;
 import io.pinfold.client.net.ClientEnvironment;
 import io.pinfold.internal.core.InlineBudget;
 import io.pinfold.internal.core.Namespace;
-import io.pinfold.internal.shutdown.ActiveWork;
-import io.pinfold.mistakes.LeaseTracker;
+import io.pinfold.internal.shutdown.Shutdown;
 import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
@@ -22,7 +21,7 @@ import java.util.function.Supplier;
 record DefaultClientRuntime(
         ClientEnvironment environment, Duration operationTimeout, ClientObserver observer, Namespace namespace)
         implements ClientRuntime {
-    private static final Set<Class<?>> CLIENT_WIDE = Set.of(LeaseTracker.class, ActiveWork.class, InlineBudget.class);
+    private static final Set<Class<?>> CLIENT_WIDE = Set.of(Shutdown.class, InlineBudget.class);
     private static final long VERSION_BITS = 0xf000L;
     private static final long VERSION_OWN = 0x8000L;
     private static final long VARIANT_BITS = 0xc000_0000_0000_0000L;
@@ -35,16 +34,6 @@ record DefaultClientRuntime(
     /** {@return the runtime of a namespace below this one} */
     DefaultClientRuntime below(String path) {
         return new DefaultClientRuntime(environment, operationTimeout, observer, namespace.below(path));
-    }
-
-    /** {@return the tracker of the client and all its namespaces} */
-    LeaseTracker leaseTracker() {
-        return shared(LeaseTracker.class, LeaseTracker::new);
-    }
-
-    /** {@return the work under the leases of the client and all its namespaces} */
-    ActiveWork activeWork() {
-        return shared(ActiveWork.class, ActiveWork::new);
     }
 
     @Override

@@ -1,42 +1,20 @@
 package io.pinfold.client;
 
 import io.pinfold.internal.jfr.FlightRecording;
-import java.util.Collections;
+import io.pinfold.internal.shutdown.Shutdown;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Notifies the JVM's flight recorder and the user's observers, and logs the observers' exceptions. Thread-safe. */
 final class ObserverNotifier implements ClientObserver {
     private final ClientObserver recorder;
     private final List<ClientObserver> observers;
-    /** The number of leases for each path, which can be the same in several namespaces. */
-    private final Map<String, Integer> leases = new ConcurrentHashMap<>();
-    /** Completes when the client holds no leases; created by the first request for it. */
-    private volatile @Nullable CompletableFuture<Void> withoutLeases;
+    private final Shutdown shutdown;
 
-    ObserverNotifier(String client, List<ClientObserver> observers) {
+    ObserverNotifier(String client, List<ClientObserver> observers, Shutdown shutdown) {
         this.recorder = new FlightRecorderObserver(client);
         this.observers = observers;
-    }
-
-    /** {@return a live view of the znodes of the client's leases} */
-    Set<String> leases() {
-        return Collections.unmodifiableSet(leases.keySet());
-    }
-
-    /** {@return completes as soon as the client holds no lease} */
-    CompletableFuture<Void> withoutLeases() {
-        CompletableFuture<Void> none = new CompletableFuture<>();
-        withoutLeases = none;
-        if (leases.isEmpty()) {
-            none.complete(null);
-        }
-        return none;
+        this.shutdown = shutdown;
     }
 
     /** {@return whether there are observers besides the flight recorder} */
@@ -76,17 +54,13 @@ final class ObserverNotifier implements ClientObserver {
 
     @Override
     public void leaseBegan(String path, long fencingToken) {
-        leases.merge(path, 1, Integer::sum);
+        shutdown.leaseBegan(path);
         notifyObservers(observer -> observer.leaseBegan(path, fencingToken));
     }
 
     @Override
     public void leaseEnded(Hold hold) {
-        leases.computeIfPresent(hold.path(), (path, count) -> count == 1 ? null : count - 1);
-        CompletableFuture<Void> none = leases.isEmpty() ? withoutLeases : null;
-        if (none != null) {
-            none.complete(null);
-        }
+        shutdown.leaseEnded(hold.path());
         notifyObservers(observer -> observer.leaseEnded(hold));
     }
 

@@ -284,7 +284,8 @@ final class EphemeralNodeMaintainer {
             return;
         }
         if (session.state() != SessionState.CONNECTED) {
-            attempts.retrySoon(() -> readAndWatch(true)); // by the end of the outage, another client's znode may have the path
+            attempts.retrySoon(
+                    () -> readAndWatch(true)); // by the end of the outage, another client's znode may have the path
             return;
         }
         byte[] sent = data.wanted();

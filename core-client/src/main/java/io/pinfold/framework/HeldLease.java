@@ -8,7 +8,7 @@ import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.LeaseLost.Reason;
-import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.internal.shutdown.Shutdown;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -137,7 +137,7 @@ final class HeldLease implements Lease {
             runtime.schedule(session.timeout().dividedBy(2), this::endUnlessAskedAgain);
         }
         if (inDoubt) {
-            runtime.shared(ActiveWork.class, ActiveWork::new).lossReported(path);
+            runtime.shared(Shutdown.class, Shutdown::new).work().lossReported(path);
         }
         toldLostInDoubt = inDoubt;
         return state;
@@ -217,7 +217,7 @@ final class HeldLease implements Lease {
         boolean wasHeld = end(HoldEnd.RELEASED);
         giveBack();
         if (wasHeld && reportsRelease) {
-            runtime.shared(ActiveWork.class, ActiveWork::new).hooks().released(path);
+            runtime.shared(Shutdown.class, Shutdown::new).work().hooks().released(path);
         }
     }
 

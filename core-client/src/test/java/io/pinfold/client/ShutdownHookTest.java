@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.client.ClientObserver.Hold;
 import io.pinfold.client.ClientObserver.HoldEnd;
 import io.pinfold.client.net.NettyEnvironment;
-import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.internal.shutdown.Admission;
+import io.pinfold.internal.shutdown.Admission.Operation;
+import io.pinfold.internal.shutdown.Phase;
+import io.pinfold.internal.shutdown.Shutdown;
 import io.pinfold.internal.shutdown.ShutdownHook;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,8 +18,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -106,23 +111,27 @@ class ShutdownHookTest {
     }
 
     @Test
-    void hookStopsRecipesAtOnceAndCallersAfterTheApplicationsOwnLeases() throws Exception {
-        ActiveWork active = core.runtime().activeWork();
-        CompletableFuture<Void> closing = new CompletableFuture<>();
-        active.closing().listen(() -> closing.complete(null));
-        ActiveWork.Entry managed = active.addRequests("/managed");
-        core.runtime().observer().leaseBegan("/managed", 1);
-        core.runtime().observer().leaseBegan("/own", 2);
+    void hookStopsRecipesAtOnceAndCallersAfterTheEarlierWorkAndLeases() throws Exception {
+        Shutdown shutdown = core.runtime().shared(Shutdown.class, Shutdown::new);
+        BlockingQueue<Phase> phases = new LinkedBlockingQueue<>();
+        shutdown.listen(phases::add);
+        Admission caller = shutdown.admission(Operation.LOCKED_WORK);
+        core.runtime().observer().leaseBegan("/first", 1);
+        core.runtime().observer().leaseBegan("/second", 2);
         Thread hook = new Thread(() -> core.closeAfterLeases(FOR_EVER));
         hook.start();
 
-        closing.get(1, TimeUnit.MINUTES);
-        assertFalse(active.refusesCallers());
-        end("/own");
-        assertTrue(active.refusesCallers());
+        assertEquals(Phase.GRACE, phases.take());
+        assertFalse(shutdown.admission(Operation.HAND_OUT).isGranted());
+        core.runtime().observer().leaseBegan("/later", 3);
+        end("/first");
+        assertTrue(caller.isGranted());
+        end("/second");
+        assertEquals(Phase.DRAINING, phases.take());
+        assertFalse(caller.isGranted());
 
-        end("/managed");
-        managed.remove();
+        end("/later");
         hook.join();
+        assertEquals(List.of(Phase.FINISHING, Phase.ENDING_TERMS, Phase.STOPPING, Phase.CLOSED), List.copyOf(phases));
     }
 }

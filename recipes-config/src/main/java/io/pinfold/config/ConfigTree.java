@@ -331,7 +331,7 @@ public final class ConfigTree implements AutoCloseable {
      */
     public <T> Rollout<T> rollout(String key, Codec<T> codec) {
         requireNonNull(codec, "codec");
-        if (lifetime.isReleased()) {
+        if (!lifetime.calls().isGranted()) {
             throw refusal();
         }
         return new Rollout<>(writes, keys, key, codec);
@@ -404,7 +404,9 @@ public final class ConfigTree implements AutoCloseable {
     }
 
     private <R> CompletableFuture<R> ifOpen(Supplier<CompletableFuture<R>> call) {
-        return lifetime.isReleased() ? CompletableFuture.failedFuture(refusal()) : Failures.unwrapped(call.get());
+        return lifetime.calls().isGranted()
+                ? Failures.unwrapped(call.get())
+                : CompletableFuture.failedFuture(refusal());
     }
 
     private ClientClosedException refusal() {

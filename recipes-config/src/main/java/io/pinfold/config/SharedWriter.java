@@ -42,7 +42,7 @@ final class SharedWriter {
      * @param mayTakeLong whether the step calls a function of the user
      */
     <R> CompletableFuture<R> change(PendingUpdate.Step<R> step, boolean mayTakeLong) {
-        return lifetime.isReleased()
+        return isClosed()
                 ? CompletableFuture.failedFuture(refusal())
                 : forWriting().change(step, mayTakeLong);
     }
@@ -55,7 +55,7 @@ final class SharedWriter {
     }
 
     boolean isClosed() {
-        return lifetime.isReleased();
+        return !lifetime.calls().isGranted();
     }
 
     /** {@return the exception for calls of a closed object} */

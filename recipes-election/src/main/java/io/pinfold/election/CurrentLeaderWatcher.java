@@ -37,7 +37,8 @@ final class CurrentLeaderWatcher extends LeaderWatcher {
     void findLeader() {
         if (!closed) {
             search.cancel();
-            search.await(async.children(path, null)).whenComplete((listing, failure) -> onListed(false, listing, failure));
+            search.await(async.children(path, null))
+                    .whenComplete((listing, failure) -> onListed(false, listing, failure));
         }
     }
 
@@ -53,7 +54,8 @@ final class CurrentLeaderWatcher extends LeaderWatcher {
         if (listing == null) {
             if (failure instanceof NoNodeException) {
                 watched = path;
-                search.await(async.exists(path, watcher)).whenComplete((stat, missed) -> onDirectoryChecked(stat, missed));
+                search.await(async.exists(path, watcher))
+                        .whenComplete((stat, missed) -> onDirectoryChecked(stat, missed));
             } else {
                 reports.failed(failure);
             }
@@ -65,7 +67,8 @@ final class CurrentLeaderWatcher extends LeaderWatcher {
     private void readFirst(boolean watching, List<String> queue) {
         if (!queue.isEmpty()) {
             watched = ZnodePath.child(path, queue.get(0));
-            search.await(async.get(watched, watcher)).whenComplete((node, missed) -> onRead(watching, queue, node, missed));
+            search.await(async.get(watched, watcher))
+                    .whenComplete((node, missed) -> onRead(watching, queue, node, missed));
         } else if (watching) {
             reports.saw(Optional.empty());
         } else {
@@ -85,8 +88,7 @@ final class CurrentLeaderWatcher extends LeaderWatcher {
         }
     }
 
-    private void onRead(
-            boolean watching, List<String> queue, @Nullable Node node, @Nullable Throwable failure) {
+    private void onRead(boolean watching, List<String> queue, @Nullable Node node, @Nullable Throwable failure) {
         if (node != null && !node.stat().isEphemeral()) { // left by a copy of the tree; no candidate has it
             async.removeWatcher(node.path(), watcher);
             readFirst(watching, queue.subList(1, queue.size()));

@@ -16,6 +16,7 @@ import io.pinfold.internal.Backoff;
 import io.pinfold.internal.Timers;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
+import io.pinfold.internal.shutdown.Admission.Operation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -183,7 +184,7 @@ final class ElectionRun {
             finish(CompletableFuture.completedFuture(null)); // it was stopped before it started
             return;
         }
-        if (runner.isClientClosing()) {
+        if (!runner.admission(Operation.HAND_OUT).isGranted()) {
             pauseUntilClosed();
             return;
         }
@@ -214,7 +215,7 @@ final class ElectionRun {
                 lease.ifPresent(Lease::close);
             }
             finish(by.gone());
-        } else if (lease != null && runner.isClientClosing()) {
+        } else if (lease != null && !runner.admission(Operation.HAND_OUT).isGranted()) {
             lastTermGone = lease.orElseThrow().closeAsync();
             pauseUntilClosed();
         } else if (lease != null) {

@@ -14,6 +14,7 @@ import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.internal.Futures;
 import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.Shutdown;
 import io.pinfold.internal.shutdown.ShutdownHook;
 import java.time.Duration;
 import java.util.Objects;
@@ -61,8 +62,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Only one run can be active at a time.
  */
 public final class LeaderElection implements AutoCloseable {
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
-
     /** A run, and whether it occupies the thread that started it. */
     private record Running(ElectionRun run, LeaseRunner runner, boolean blocks) {}
 
@@ -401,14 +400,14 @@ public final class LeaderElection implements AutoCloseable {
     public void close() {
         Running now = endAll();
         if (now != null && now.blocks()) {
-            now.runner().await(now.run().over(), CLOSE_TIMEOUT);
+            now.runner().await(now.run().over(), Shutdown.FINISH_TIMEOUT);
         }
     }
 
     /** The JVM halts when its hooks have returned, also while the leader stops or its znode is being deleted. */
     private void closeBeforeExit() {
         Running now = running.get();
-        (now == null ? new LeaseRunner(client.runtime()) : now.runner()).await(closeAsync(), CLOSE_TIMEOUT);
+        (now == null ? new LeaseRunner(client.runtime()) : now.runner()).await(closeAsync(), Shutdown.FINISH_TIMEOUT);
     }
 
     /**

@@ -191,7 +191,7 @@ public final class LeaderObserver implements AutoCloseable {
      * executor}
      */
     public CompletableFuture<List<Candidate>> candidatesAsync() {
-        if (lifetime.isReleased()) {
+        if (!lifetime.calls().isGranted()) {
             return CompletableFuture.failedFuture(
                     new ClientClosedException(path, "The observer of " + path + " is closed"));
         }

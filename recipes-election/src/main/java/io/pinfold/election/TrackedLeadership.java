@@ -3,6 +3,7 @@ package io.pinfold.election;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.ForwardingLease;
 import io.pinfold.framework.SharedFuture;
+import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.mistakes.LeaseTracker;
 import java.lang.ref.Reference;
 import java.time.Duration;
@@ -16,7 +17,7 @@ final class TrackedLeadership extends ForwardingLease implements Leadership {
     /** To be called by the thread that campaigned. */
     TrackedLeadership(Leadership leadership, RecipeClient client, String path) {
         super(leadership);
-        LeaseTracker tracker = client.runtime().shared(LeaseTracker.class, LeaseTracker::new);
+        LeaseTracker tracker = LeaseRunner.shutdown(client.runtime()).tracker();
         LeaseTracker.Entry tracked = tracker.held(this, path, tracker.caller());
         this.leadership = leadership;
         this.entry = tracked;

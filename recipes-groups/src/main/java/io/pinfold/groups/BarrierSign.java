@@ -33,7 +33,9 @@ record BarrierSign(ClientRuntime runtime, AsyncClient async, String barrier) {
         members.forEach(name -> ops.add(Op.check(ZnodePath.child(barrier, name))));
         ops.add(Op.create(path(), new byte[0]));
         CompletableFuture<Boolean> created = Attempts.repeat( // also while the server is full
-                runtime, failure -> Failures.mayPass(Failures.causeOf(failure)), () -> IdempotentWrite.repeat(() -> async.multi(ops).thenApply(done -> true)));
+                runtime,
+                failure -> Failures.mayPass(Failures.causeOf(failure)),
+                () -> IdempotentWrite.repeat(() -> async.multi(ops).thenApply(done -> true)));
         return Failures.ifRefused(Failures.ifRefused(created, ErrorCode.NODE_EXISTS, true), ErrorCode.NO_NODE, false);
     }
 

@@ -248,8 +248,7 @@ public final class DistributedDoubleBarrier {
 
         /** {@return the processes without persistent znodes, such as those of a tree that was copied by hand} */
         private CompletableFuture<Present> living(Present now) {
-            return Attempts.repeat(
-                            client.runtime(), () -> LivePlaces.of(client).among(async, path, now.members()))
+            return Attempts.repeat(client.runtime(), () -> LivePlaces.of(client).among(async, path, now.members()))
                     .thenApply(members -> new Present(members, now.open()));
         }
 

@@ -157,7 +157,7 @@ public final class Group<T> implements AutoCloseable {
      *     or completing the future withdraws the attempt
      */
     public CompletableFuture<Membership<T>> joinAsync(String id, T payload) {
-        if (lifetime.isReleased()) {
+        if (!lifetime.calls().isGranted()) {
             return CompletableFuture.failedFuture(isClosed());
         }
         return joining.toFuture(id, payload, null, joined -> joined);
@@ -174,7 +174,7 @@ public final class Group<T> implements AutoCloseable {
      */
     public CompletableFuture<Membership<T>> joinAsync(String id, T payload, Duration patience) {
         requireNonNull(patience, "patience");
-        if (lifetime.isReleased()) {
+        if (!lifetime.calls().isGranted()) {
             return CompletableFuture.failedFuture(isClosed());
         }
         return joining.toFuture(id, payload, patience, joined -> joined);
@@ -270,7 +270,7 @@ public final class Group<T> implements AutoCloseable {
     }
 
     private void requireOpen() {
-        if (lifetime.isReleased()) {
+        if (!lifetime.calls().isGranted()) {
             throw isClosed();
         }
     }

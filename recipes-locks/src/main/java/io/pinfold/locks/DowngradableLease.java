@@ -80,7 +80,8 @@ final class DowngradableLease extends ForwardingLease implements WriteLease {
                     } else if (isOver()) {
                         answer.completeExceptionally(gone());
                     } else if (!answer.isDone()) { // the transaction had no effect
-                        client.runtime().schedule(Attempts.outageDelay(retries), () -> createReader(answer, retries + 1));
+                        client.runtime()
+                                .schedule(Attempts.outageDelay(retries), () -> createReader(answer, retries + 1));
                     }
                 }));
     }

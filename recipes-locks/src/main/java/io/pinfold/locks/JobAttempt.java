@@ -10,6 +10,8 @@ import io.pinfold.framework.PendingAcquire;
 import io.pinfold.framework.PlaceTerms;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.Admission;
+import io.pinfold.internal.shutdown.Admission.Operation;
 import io.pinfold.mistakes.MistakeLog;
 import java.time.Instant;
 import java.util.Optional;
@@ -35,9 +37,7 @@ final class JobAttempt {
 
     private final RecipeClient client;
     private final JobOptions options;
-    /** Whether running work asks for the job, which it may do while the client closes. */
-    private final boolean nested;
-
+    private final Admission admission;
     private final PlaceTerms place;
     private final JobRecording recording;
     private final SerialExecutor executor;
@@ -51,7 +51,7 @@ final class JobAttempt {
     private JobAttempt(RecipeClient client, JobOptions options, PlaceTerms place) {
         this.client = client;
         this.options = options;
-        this.nested = new LeaseRunner(client.runtime()).isInsideWork();
+        this.admission = LeaseRunner.shutdown(client.runtime()).admission(Operation.LOCKED_WORK);
         this.place = place;
         this.recording = new JobRecording(client, options);
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
@@ -121,7 +121,7 @@ final class JobAttempt {
     }
 
     private void give(Lease lease, long slot) {
-        if (!nested && LeaseRunner.activeWork(client.runtime()).refusesCallers()) { // the run could not finish
+        if (!admission.isGranted()) { // the run could not finish
             lease.close();
             fail(new ClientClosedException(options.path(), "Cannot run " + options.path() + ": its client was closed"));
             return;

@@ -8,6 +8,7 @@ import io.pinfold.framework.Lease;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.framework.Waiting;
 import io.pinfold.internal.Futures;
+import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.mistakes.LeaseTracker;
 import java.time.Duration;
 import java.time.Instant;
@@ -149,7 +150,7 @@ public final class JobRun implements AutoCloseable {
 
     /** {@return a copy of a run that has just begun, with a warning if the calling thread forgets it} */
     JobRun tracked() {
-        LeaseTracker tracker = client.runtime().shared(LeaseTracker.class, LeaseTracker::new);
+        LeaseTracker tracker = LeaseRunner.shutdown(client.runtime()).tracker();
         Lease tracked = new TrackedLease(lease, tracker, options.path(), tracker.caller());
         return new JobRun(client, options, slot, tracked, recording);
     }

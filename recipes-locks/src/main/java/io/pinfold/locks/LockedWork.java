@@ -9,6 +9,8 @@ import io.pinfold.internal.Futures;
 import io.pinfold.internal.lease.CallerContext;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
+import io.pinfold.internal.shutdown.Admission;
+import io.pinfold.internal.shutdown.Admission.Operation;
 import io.pinfold.locks.Acquirable.Computation;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -48,7 +50,7 @@ final class LockedWork {
         List<Lease> leases = leasesOf(granted);
         LeaseRunner runner = new LeaseRunner(runtimeOf(lock)).interruptOnLoss(true);
         try (LeasedWork work = begin(runner, leases)) {
-            runner.ensureClientOpen(leases.get(0).path());
+            runner.admission(Operation.LOCKED_WORK).ensureGranted(leases.get(0).path());
             return work.call(() -> code.call(granted));
         } finally {
             LeaseSet.closeAll(leases);
@@ -61,11 +63,11 @@ final class LockedWork {
         LeaseRunner runner = new LeaseRunner(runtime).inOtherThreads().interruptOnLoss(true);
         Executor callbacks = runtime == null ? Runnable::run : SerialExecutor.forEach(runtime.callbackExecutor());
         CompletableFuture<T> result = new CompletableFuture<>();
-        boolean nested = runner.isInsideWork(); // only the calling thread can tell
+        Admission admission = runner.admission(Operation.LOCKED_WORK);
         CompletableFuture<L> attempt = lock.acquireAsync();
         Callable<CompletionStage<T>> body = CallerContext.capture(runtime, () -> code.call(attempt.join()));
         // The grant may have arrived already, and the code must not block the caller.
-        var unused = attempt.thenComposeAsync(granted -> start(runner, nested, granted, body, result), callbacks)
+        var unused = attempt.thenComposeAsync(granted -> start(runner, admission, granted, body, result), callbacks)
                 .whenComplete((value, failure) -> Futures.complete(result, value, failure));
         var unusedWithdrawal = result.whenComplete((value, failure) -> attempt.cancel(false));
         return result;
@@ -73,16 +75,14 @@ final class LockedWork {
 
     private static <L, T> CompletableFuture<T> start(
             LeaseRunner runner,
-            boolean nested,
+            Admission admission,
             L granted,
             Callable<CompletionStage<T>> code,
             CompletableFuture<T> result) {
         List<Lease> leases = leasesOf(granted);
         LeasedWork work = begin(runner, leases);
         return UserCode.call(() -> {
-                    if (!nested) {
-                        runner.ensureClientOpen(leases.get(0).path());
-                    }
+                    admission.ensureGranted(leases.get(0).path());
                     return true;
                 })
                 .thenCompose(open -> work.<T>callAsync(() -> result.isDone() ? result : code.call()))

@@ -5,6 +5,7 @@ import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Lease;
 import io.pinfold.internal.GrantFuture;
 import io.pinfold.internal.core.Namespace;
+import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.mistakes.LeaseTracker;
 import io.pinfold.mistakes.LeaseTracker.Caller;
 import java.time.Duration;
@@ -47,7 +48,7 @@ final class TrackedAcquirable<L extends AutoCloseable> implements ClientLock<L> 
             Consumer<L> release) {
         this.untracked = untracked;
         this.runtime = client.runtime();
-        this.tracker = runtime.shared(LeaseTracker.class, LeaseTracker::new);
+        this.tracker = LeaseRunner.shutdown(runtime).tracker();
         this.namespace = runtime.shared(Namespace.class, Namespace::new);
         this.locks = locks;
         this.copy = copy;

@@ -10,9 +10,13 @@ import io.pinfold.framework.PendingAcquire;
 import io.pinfold.internal.Backoff;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.internal.shutdown.Admission;
+import io.pinfold.internal.shutdown.Admission.Operation;
+import io.pinfold.internal.shutdown.Admission.RecipeState;
+import io.pinfold.internal.shutdown.Admission.Verdict;
 import io.pinfold.internal.shutdown.RecipeLifetime;
+import io.pinfold.internal.shutdown.Shutdown;
 import io.pinfold.queue.Waiters.Kind;
-import io.pinfold.queue.Waiters.Origin;
 import io.pinfold.queue.Waiters.Waiter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,8 +44,9 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
     private final ClaimableItems claimable;
     private final ItemSource source;
     private final DueTimer dueTimer;
-    private final ActiveWork active;
+    private final Shutdown shutdown;
     private final RecipeLifetime lifetime;
+    private final Admission handOut;
 
     private final byte[] consumer;
     private final QueueOptions<T> options;
@@ -66,8 +71,9 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         this.claimable = new ClaimableItems(context.layout()::parse);
         this.source = new ItemSource(context, claimable, this);
         this.dueTimer = new DueTimer(context, claimable, this::pump, this::timeRefused);
-        this.active = LeaseRunner.activeWork(context.runtime());
+        this.shutdown = LeaseRunner.shutdown(context.runtime());
         this.lifetime = lifetime;
+        this.handOut = lifetime.admission(Operation.HAND_OUT);
         this.work = new BackgroundWork(context.client(), context.layout().root(), context::step);
         this.options = options;
         this.consumer = options.consumer().getBytes(StandardCharsets.UTF_8);
@@ -85,9 +91,9 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         return context.client().session().state() == SessionState.CONNECTED;
     }
 
-    /** {@return whether the queue or its client is being closed, so that no handler may start} */
-    boolean isClosing() {
-        return lifetime.isClosed() || active.isClientClosing();
+    /** {@return whether handlers and subscribers may start} */
+    Admission handOut() {
+        return handOut;
     }
 
     /** {@return a wait for an item; its kind determines what else ends it} */
@@ -97,8 +103,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
                 context.layout().root(),
                 ClaimDelivery::returnUnseen,
                 () -> context.step(this::withdrawn));
-        Waiter<T> waiter =
-                new Waiter<>(turn, kind, kind == Kind.BACKGROUND ? Origin.OTHER : Origin.ofCallingThread(active));
+        Waiter<T> waiter = new Waiter<>(turn, kind, lifetime.admission(kind.operation));
         context.step(() -> enter(waiter));
         return turn;
     }
@@ -113,9 +118,12 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
 
     // ---- closing ---------------------------------------------------------------------------------------------------
 
-    /** Ends the waits for new work, and returns the items that wait for a handler. */
+    /** Applies a new state of the queue or its client to the waits, and returns the items that wait for a handler. */
     void stopTaking() {
-        waiters.fail(this::isShutOut, closed());
+        waiters.review(closed());
+        if (handOut.verdict() == Verdict.REFUSE) {
+            waiters.failParked(closed());
+        }
         heldClaims.forEach(Claim::returnIfQueued);
         pump();
     }
@@ -130,30 +138,21 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         }
     }
 
-    /** Closing the queue is how applications end their own loops of takes, so only a handler's timed take survives it. */
-    private boolean isShutOut(Waiter<T> waiter) {
-        boolean isTimed = waiter.kind() == Kind.BOUNDED_CALLER;
-        if (lifetime.isClosed()) {
-            return lifetime.isReleased() || !isTimed || waiter.origin() != Origin.HANDLER;
-        }
-        return waiter.origin() == Origin.OTHER && active.isClientClosing();
-    }
-
     private ClientClosedException closed() {
         String root = context.layout().root();
-        String what = lifetime.isClosed() ? "this WorkQueue object" : "its client";
+        String what = lifetime.state() == RecipeState.OPEN ? "its client" : "this WorkQueue object";
         return new ClientClosedException(root, "Cannot take from " + root + ": " + what + " was closed");
     }
 
     // ---- who waits for what ----------------------------------------------------------------------------------------
 
     private void enter(Waiter<T> waiter) {
-        if (isShutOut(waiter)) {
-            waiter.turn().fail(closed());
-            return;
+        if (stopListening == null && lifetime.state() != RecipeState.RELEASED) {
+            stopListening = shutdown.listen(phase -> context.step(this::stopTaking));
         }
-        if (stopListening == null) {
-            stopListening = active.closing().listen(() -> context.step(this::stopTaking));
+        if (!waiter.admission().isGranted()) {
+            waiters.turnAway(waiter, closed());
+            return;
         }
         waiters.add(waiter);
         if (waiter.kind() != Kind.BACKGROUND || state != State.REFUSED) { // a caller wants an answer now
@@ -358,7 +357,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
     /** The server counts every claim as a delivery, so a closing client waits until the item is received or returned. */
     private final class Attempt implements ClaimAttempt.Outcome {
         private final ActiveWork.Entry requests =
-                active.addRequests(context.layout().root());
+                shutdown.work().addRequests(context.layout().root());
 
         void start(Item item) {
             attempts++;
@@ -366,8 +365,8 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
             if (!isConnected()) {
                 requests.remove(); // closing does not wait for the end of an outage
             }
-            if (active.isClientClosing()) { // it may have looked for requests before these were added
-                waiters.fail(ClaimDispatcher.this::isShutOut, closed());
+            if (!handOut.isGranted()) { // a closing client may have looked for requests before these were added
+                waiters.review(closed());
             }
             if (attempts > waiters.count()) {
                 abandon(item);

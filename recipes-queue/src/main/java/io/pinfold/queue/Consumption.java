@@ -1,5 +1,6 @@
 package io.pinfold.queue;
 
+import io.pinfold.ClientClosedException;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.UserCode;
@@ -39,8 +40,9 @@ public final class Consumption implements AutoCloseable {
     /** The latest group, which starts when the one before it has ended. */
     private final AtomicReference<WorkerGroup> latest;
 
-    private volatile boolean closed;
-    private volatile @Nullable PinfoldException failure;
+    private final AtomicReference<@Nullable PinfoldException> failure = new AtomicReference<>();
+    /** Completes when this object is closed, or has ended with its queue or its client. */
+    private final CompletableFuture<Void> over = new CompletableFuture<>();
 
     private <T> Consumption(
             ClaimDispatcher<T> queue, int workers, QueueOptions<T> options, Executor handlers, Handler<T> handler) {
@@ -49,7 +51,8 @@ public final class Consumption implements AutoCloseable {
         this.workers = workers;
         this.starter = group -> new Worker<>(group, queue, handler).next();
         this.runtime = options.client().runtime();
-        this.runner = new LeaseRunner(runtime).inOtherThreads().interruptOnLoss(options.interruptOnLoss());
+        this.runner =
+                new LeaseRunner(runtime).inOtherThreads().forHandlers().interruptOnLoss(options.interruptOnLoss());
         this.firstPause = options.redeliveryPause();
         this.handlers = handlers;
         this.latest = new AtomicReference<>(new WorkerGroup(workers));
@@ -61,8 +64,18 @@ public final class Consumption implements AutoCloseable {
             throw new IllegalArgumentException("A consumption needs at least 1 worker, not " + workers);
         }
         Consumption consumption = new Consumption(queue, workers, options, handlers, handler);
+        consumption.closeWithJvm();
         consumption.startWorkers(consumption.latest.get());
         return consumption;
+    }
+
+    /** The end of the JVM is no failure. */
+    private void closeWithJvm() {
+        var unused = over.thenRun(LeaseRunner.shutdown(runtime).listen(phase -> {
+            if (phase.isGracePeriod()) {
+                close();
+            }
+        }));
     }
 
     private void startWorkers(WorkerGroup group) {
@@ -74,10 +87,11 @@ public final class Consumption implements AutoCloseable {
     /**
      * {@return why the workers get no items: the client or the queue was closed, which ends the consumption, or the
      * servers refuse to deliver at present, for example because a quota is full or a permission is missing; otherwise
-     * empty} After a refusal the workers try again until it passes.
+     * empty} After a refusal the workers try again until it passes. {@link io.pinfold.client.ClientBuilder#closeAtShutdown()}
+     * closes the consumption before the client, so it causes no failure.
      */
     public Optional<PinfoldException> failure() {
-        return Optional.ofNullable(failure).or(source::refusal);
+        return Optional.ofNullable(failure.get()).or(source::refusal);
     }
 
     /**
@@ -95,8 +109,8 @@ public final class Consumption implements AutoCloseable {
     public void resume() {
         WorkerGroup previous = latest.get();
         WorkerGroup next = new WorkerGroup(workers);
-        if (!closed && previous.isStopped() && latest.compareAndSet(previous, next)) {
-            if (closed) { // close() may have stopped the previous group instead
+        if (!isClosed() && previous.isStopped() && latest.compareAndSet(previous, next)) {
+            if (isClosed()) { // close() may have stopped the previous group instead
                 next.stop();
             }
             previous.ended().thenRun(() -> startWorkers(next));
@@ -121,7 +135,7 @@ public final class Consumption implements AutoCloseable {
 
     /** {@return whether the consumption was closed, or has ended because its queue or its client was closed} */
     public boolean isClosed() {
-        return closed || failure != null;
+        return over.isDone();
     }
 
     /**
@@ -130,7 +144,7 @@ public final class Consumption implements AutoCloseable {
      */
     @Override
     public void close() {
-        closed = true;
+        over.complete(null);
         pause();
     }
 
@@ -143,6 +157,19 @@ public final class Consumption implements AutoCloseable {
     public CompletableFuture<Void> closeAsync() {
         close();
         return latest.get().ended().copy();
+    }
+
+    /** Every worker reports the end. Closing the queue or the client is an ordinary way to end the workers. */
+    private void endWith(PinfoldException cause) {
+        if (!failure.compareAndSet(null, cause)) {
+            return;
+        }
+        if (cause instanceof ClientClosedException) {
+            LOG.info("queue-consumption-closed path={} reason={}", path, cause.getMessage());
+        } else {
+            LOG.warn("queue-consumption-ended path={}", path, cause);
+        }
+        over.complete(null);
     }
 
     /** {@return the first pause, doubled for each earlier failure} */
@@ -201,8 +228,8 @@ public final class Consumption implements AutoCloseable {
             LeasedWork work = runner.begin(delivery);
             boolean isPipelined = lastAck.isDone();
             group.enter();
-            lastAck = UserCode.call(
-                            () -> !group.isStopped() && !queue.isClosing() && work.tryRun(() -> handle(delivery)))
+            lastAck = UserCode.call(() ->
+                            !group.isStopped() && queue.handOut().isGranted() && work.tryRun(() -> handle(delivery)))
                     .thenCompose(started -> finish(delivery, work))
                     .exceptionallyCompose(trouble -> failed(delivery, Failures.innermost(trouble)))
                     .whenComplete((nothing, trouble) -> {
@@ -266,8 +293,7 @@ public final class Consumption implements AutoCloseable {
 
         private void end(Throwable trouble) {
             if (!group.isStopped()) {
-                failure = Failures.causeOf(trouble);
-                LOG.warn("queue-consumption-ended path={}", path, trouble);
+                endWith(Failures.causeOf(trouble));
             }
             group.leave();
         }

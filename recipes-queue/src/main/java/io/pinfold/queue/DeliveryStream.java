@@ -40,7 +40,8 @@ final class DeliveryStream<T> implements Flow.Subscription {
             ClaimDispatcher<T> queue, QueueOptions<T> options, Flow.Subscriber<? super Delivery<T>> subscriber) {
         this.queue = queue;
         this.path = options.layout().root();
-        this.runner = new LeaseRunner(options.client().runtime()).inOtherThreads();
+        this.runner =
+                new LeaseRunner(options.client().runtime()).inOtherThreads().forHandlers();
         this.serial = new SerialExecutor(options.client().runtime().workerExecutor());
         this.subscriber = subscriber;
     }
@@ -118,7 +119,7 @@ final class DeliveryStream<T> implements Flow.Subscription {
     private void deliver(ClaimDelivery<T> delivery) {
         LeasedWork work = runner.begin(delivery);
         Optional<Throwable> thrown = tell(() -> work.tryRun(() -> {
-            if (!queue.isClosing() && delivery.receive()) {
+            if (queue.handOut().isGranted() && delivery.receive()) {
                 wanted--;
                 subscriber.onNext(delivery);
             }

@@ -13,6 +13,7 @@ import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.Failures;
 import io.pinfold.internal.Backoff;
+import io.pinfold.internal.shutdown.Shutdown;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,7 +45,6 @@ final class ItemProducer {
     private static final int MAX_BYTES = 256 * 1024;
     private static final Duration FIRST_LOOK = Duration.ofMillis(10);
     private static final Duration LAST_LOOK = Duration.ofMillis(320);
-    private static final Duration MAX_WAIT_WHEN_CLOSING = Duration.ofSeconds(10);
 
     private final QueueContext context;
     private final AsyncClient async;
@@ -141,7 +141,7 @@ final class ItemProducer {
         waiting.removeIf(pending -> {
             boolean ends = !pending.isDeadLetter
                     && !pending.isSent()
-                    && (closed || closing && context.now() - pending.since >= MAX_WAIT_WHEN_CLOSING.toNanos());
+                    && (closed || closing && context.now() - pending.since >= Shutdown.FINISH_TIMEOUT.toNanos());
             if (ends) {
                 pending.done.completeExceptionally(closed());
             }

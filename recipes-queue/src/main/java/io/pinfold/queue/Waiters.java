@@ -2,8 +2,9 @@ package io.pinfold.queue;
 
 import io.pinfold.PinfoldException;
 import io.pinfold.framework.PendingAcquire;
-import io.pinfold.internal.lease.LeasedWork;
-import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.internal.shutdown.Admission;
+import io.pinfold.internal.shutdown.Admission.Operation;
+import io.pinfold.internal.shutdown.Admission.Verdict;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -15,37 +16,27 @@ final class Waiters<T> {
     /** What ends a wait, except for an item and the end of the queue. */
     enum Kind {
         /** A caller, who learns of a refusal. */
-        CALLER,
+        CALLER(Operation.TAKE),
         /** A caller with a timeout, which may only end the wait after a server has answered that there is no item. */
-        BOUNDED_CALLER,
+        BOUNDED_CALLER(Operation.TIMED_TAKE),
         /** Work in the background, which waits until a refusal passes. */
-        BACKGROUND
-    }
+        BACKGROUND(Operation.HAND_OUT);
 
-    /** The code that waits, which decides whether a shutdown ends the wait. */
-    enum Origin {
-        /** The running handler or subscriber of any queue. */
-        HANDLER,
-        /** Other running work under a lease. */
-        WORK,
-        OTHER;
+        final Operation operation;
 
-        static Origin ofCallingThread(ActiveWork active) {
-            List<ActiveWork.Work> running = active.current();
-            if (running.stream()
-                    .anyMatch(work -> work instanceof LeasedWork leased && leased.isUnder(Delivery.class))) {
-                return HANDLER;
-            }
-            return running.isEmpty() ? OTHER : WORK;
+        Kind(Operation operation) {
+            this.operation = operation;
         }
     }
 
-    record Waiter<T>(PendingAcquire<ClaimDelivery<T>> turn, Kind kind, Origin origin) {}
+    record Waiter<T>(PendingAcquire<ClaimDelivery<T>> turn, Kind kind, Admission admission) {}
 
     /** In the order of arrival. */
     private final Set<Waiter<T>> all = new LinkedHashSet<>();
     /** Those that have not been told yet that there is no item. */
     private final Set<Waiter<T>> untold = new LinkedHashSet<>();
+    /** Those that get no item because the client is closing. They are not among the others. */
+    private final Set<Waiter<T>> parked = new LinkedHashSet<>();
 
     void add(Waiter<T> waiter) {
         all.add(waiter);
@@ -56,6 +47,31 @@ final class Waiters<T> {
     void removeWithdrawn() {
         all.removeIf(waiter -> waiter.turn().isDone());
         untold.retainAll(all);
+        parked.removeIf(waiter -> waiter.turn().isDone());
+    }
+
+    /** Parks or fails those that may no longer get an item. */
+    void review(PinfoldException refusal) {
+        for (Waiter<T> waiter : select(all, waiter -> !waiter.admission().isGranted())) {
+            remove(waiter);
+            turnAway(waiter, refusal);
+        }
+    }
+
+    /** Parks or fails one that may not get an item. A parked caller's timeout ends as if the queue were empty. */
+    void turnAway(Waiter<T> waiter, PinfoldException refusal) {
+        if (waiter.admission().verdict() == Verdict.WAIT) {
+            parked.add(waiter);
+            waiter.turn().queued();
+        } else {
+            waiter.turn().fail(refusal);
+        }
+    }
+
+    void failParked(PinfoldException cause) {
+        List<Waiter<T>> failed = List.copyOf(parked);
+        parked.clear();
+        failed.forEach(waiter -> waiter.turn().fail(cause));
     }
 
     int count() {

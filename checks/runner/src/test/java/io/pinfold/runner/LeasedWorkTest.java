@@ -14,6 +14,9 @@ import io.pinfold.internal.lease.CallerContext;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.internal.shutdown.Admission.Operation;
+import io.pinfold.internal.shutdown.Phase;
+import io.pinfold.internal.shutdown.Shutdown;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
@@ -64,11 +67,11 @@ class LeasedWorkTest {
         LeasedWork work = runner.begin(lease);
         assertThat(work.tryRun(() -> assertThat(runner.enclosingLeases()).containsExactly(lease.path())))
                 .isTrue();
-        assertThat(runner.isInsideWork()).isFalse();
+        assertThat(LeaseRunner.activeWork(client.runtime()).current()).isEmpty();
 
         LeasedWork.Call call = work.enter(false);
         work.close();
-        assertThat(runner.isInsideWork()).isTrue();
+        assertThat(LeaseRunner.activeWork(client.runtime()).current()).containsExactly(work);
         assertThat(runner.enclosingLeases()).isEmpty();
         assertThat(work.ended()).isNotDone();
         call.close();
@@ -77,7 +80,7 @@ class LeasedWorkTest {
         LeasedWork idle = runner.begin(lease);
         idle.close();
         assertThat(idle.ended()).isDone();
-        assertThat(LeaseRunner.activeWork(client.runtime()).hasFinishingWorkUnder(lease.path()))
+        assertThat(LeaseRunner.activeWork(client.runtime()).has(ActiveWork.Work::isFinishing))
                 .isFalse();
     }
 
@@ -158,21 +161,23 @@ class LeasedWorkTest {
 
     @SimulatedTest
     void closingClientAdmitsOnlyNestedWorkAndStopsOpenRecipes(PinfoldClient client) throws Exception {
-        ActiveWork active = LeaseRunner.activeWork(client.runtime());
+        Shutdown shutdown = LeaseRunner.shutdown(client.runtime());
         LeaseRunner runner = new LeaseRunner(client.runtime()).untilClosed();
         List<String> events = new ArrayList<>();
         try (LeasedWork work = runner.begin(lease(client, "/lock"))) {
             runner.stopWithClient(() -> work.runCleanup(() -> events.add("stopped")), work.ended());
             runner.stopWithClient(() -> events.add("ended before"), completedFuture(null));
-            assertThat(runner.isClientClosing()).isFalse();
+            assertThat(runner.admission(Operation.HAND_OUT).isGranted()).isTrue();
 
-            active.refuseNewWork();
-            assertThat(runner.isClientClosing()).isTrue();
-            assertThatThrownBy(() -> runner.ensureClientOpen("/next")).isInstanceOf(ClientClosedException.class);
-            assertThat(work.call(runner::refusesCaller)).isFalse();
+            shutdown.advanceTo(Phase.FINISHING);
+            assertThat(runner.admission(Operation.HAND_OUT).isGranted()).isFalse();
+            assertThatThrownBy(() -> runner.admission(Operation.LOCKED_WORK).ensureGranted("/next"))
+                    .isInstanceOf(ClientClosedException.class);
+            assertThat(work.call(() -> runner.admission(Operation.LOCKED_WORK).isGranted()))
+                    .isTrue();
             assertThat(work.isFinishing()).isFalse();
 
-            active.stopOpenEndedWork();
+            shutdown.advanceTo(Phase.ENDING_TERMS);
             assertThat(work.isFinishing()).isTrue();
             assertThat(events).containsExactly("stopped");
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.Phase;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.locks.JobGuard;
 import java.io.IOException;
@@ -237,7 +238,7 @@ public abstract class RunnerContractTest extends RunnerFixture {
             nested.withLockAsync(CompletableFuture::completedFuture).get();
         });
         CompletableFuture<?> closing = inThread(client::close);
-        await().atMost(LIMIT).until(LeaseRunner.activeWork(client.runtime())::isClientClosing);
+        await().atMost(LIMIT).until(() -> LeaseRunner.shutdown(client.runtime()).phase() != Phase.OPEN);
 
         Run late = new Run(user, () -> {});
 

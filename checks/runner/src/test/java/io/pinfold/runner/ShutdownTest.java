@@ -16,7 +16,9 @@ import io.pinfold.framework.Codec;
 import io.pinfold.groups.Group;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.internal.shutdown.Phase;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.queue.WorkQueue;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
@@ -60,6 +62,52 @@ class ShutdownTest {
         assertThat(other.children("/counter")).as("markers of writers").isEmpty();
     }
 
+    @SimulatedTest(members = 1)
+    void closedQueueEndsAProducerUnderALockAfterTheGracePeriod(SimulatedEnsemble ensemble) throws Exception {
+        for (int grace : List.of(2, 30)) {
+            PinfoldClient client =
+                    ensemble.client("service-" + grace, builder -> builder.closeAtShutdown(Duration.ofSeconds(grace)));
+            WorkQueue<String> rows = WorkQueue.at(client, "/rows", Codec.TEXT);
+            CompletableFuture<Duration> ended = new CompletableFuture<>();
+            ensemble.start("relay", () -> {
+                assertThatThrownBy(() -> DistributedLock.at(client, "/relay").withLock(lease -> {
+                            while (true) {
+                                rows.put("row");
+                                ensemble.advance(SECOND);
+                            }
+                        }))
+                        .isInstanceOf(ClientClosedException.class);
+                ended.complete(ensemble.elapsed());
+            });
+            ensemble.advance(SECOND);
+            Duration limit = ensemble.elapsed().plusSeconds(Math.max(10, grace));
+
+            rows.close();
+
+            assertThat(ensemble.await(ended)).isBetween(limit, limit.plusSeconds(2));
+        }
+    }
+
+    @SimulatedTest(members = 1)
+    void queueHandlerCanUseAClosedRecipeWithoutALimit(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        DistributedCounter counter = DistributedCounter.at(client, "/counter");
+        WorkQueue<String> orders = WorkQueue.at(client, "/orders", Codec.TEXT);
+        CompletableFuture<Long> counted = new CompletableFuture<>();
+        orders.put("42");
+        orders.consume(1, task -> ensemble.start(client, "handler", task::run), order -> {
+            ensemble.advance(Duration.ofMinutes(1));
+            counted.complete(counter.incrementAndGet());
+        });
+        ensemble.advance(SECOND);
+
+        counter.close();
+
+        assertThat(ensemble.await(counted)).isEqualTo(1);
+        ensemble.advance(SECOND);
+        assertThatThrownBy(counter::incrementAndGet).isInstanceOf(ClientClosedException.class);
+    }
+
     @SimulatedTest
     void leaderStopsAfterTheRunningWorkAndSavesItsState(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {
@@ -96,7 +144,7 @@ class ShutdownTest {
         CompletableFuture<Void> run = election.start();
         ensemble.advance(SECOND);
 
-        LeaseRunner.activeWork(client.runtime()).refuseNewWork();
+        LeaseRunner.shutdown(client.runtime()).advanceTo(Phase.FINISHING);
         first.close();
 
         assertThat(other.tryCampaign(SECOND.multipliedBy(5))).isPresent();

@@ -1,14 +1,17 @@
 package io.pinfold.internal.lease;
 
-import io.pinfold.ClientClosedException;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.internal.core.Namespace;
 import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.internal.shutdown.Admission;
+import io.pinfold.internal.shutdown.Admission.Operation;
 import io.pinfold.internal.shutdown.BoundedWait;
+import io.pinfold.internal.shutdown.Phase;
 import io.pinfold.internal.shutdown.RecipeLifetime;
+import io.pinfold.internal.shutdown.Shutdown;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * #begin begins} a {@link LeasedWork} for each lease. Thread-safe once it is configured.
  */
 public final class LeaseRunner {
-    private static final Duration CLOSED_RECIPE_GRACE = Duration.ofSeconds(10);
-
     private final @Nullable ClientRuntime runtime;
+    private final Shutdown shutdown;
     private final ActiveWork active;
     private @Nullable ClassLoader classLoader;
     private boolean interruptOnLoss;
     private boolean serial;
+    private boolean handlers;
     private volatile boolean finishing = true;
 
     /**
@@ -37,7 +40,17 @@ public final class LeaseRunner {
      */
     public LeaseRunner(@Nullable ClientRuntime runtime) {
         this.runtime = runtime;
-        this.active = runtime == null ? new ActiveWork() : activeWork(runtime);
+        this.shutdown = runtime == null ? new Shutdown() : shutdown(runtime);
+        this.active = shutdown.work();
+    }
+
+    /**
+     * {@return the state machine that closes a client}
+     *
+     * @param runtime belongs to the client
+     */
+    public static Shutdown shutdown(ClientRuntime runtime) {
+        return runtime.shared(Shutdown.class, Shutdown::new);
     }
 
     /**
@@ -46,7 +59,7 @@ public final class LeaseRunner {
      * @param runtime belongs to the client
      */
     public static ActiveWork activeWork(ClientRuntime runtime) {
-        return runtime.shared(ActiveWork.class, ActiveWork::new);
+        return shutdown(runtime).work();
     }
 
     /**
@@ -55,7 +68,7 @@ public final class LeaseRunner {
      * @param runtime belongs to the recipe's client
      */
     public static RecipeLifetime newLifetime(ClientRuntime runtime) {
-        return new RecipeLifetime(activeWork(runtime), task -> runtime.schedule(CLOSED_RECIPE_GRACE, task));
+        return new RecipeLifetime(shutdown(runtime), (delay, task) -> runtime.schedule(delay, task)::cancel);
     }
 
     /** {@return this runner} The code runs in other threads, with the context class loader of the calling thread. */
@@ -83,6 +96,12 @@ public final class LeaseRunner {
     /** {@return this runner} The code of all its leases shares one serial executor, so none of it can wait for the rest. */
     public LeaseRunner serial() {
         serial = true;
+        return this;
+    }
+
+    /** {@return this runner} Its code handles the items of a queue. */
+    public LeaseRunner forHandlers() {
+        handlers = true;
         return this;
     }
 
@@ -115,13 +134,15 @@ public final class LeaseRunner {
     /**
      * Lets a closing client stop the work that lasts {@linkplain #untilClosed until the recipe is closed}, and wait for it.
      *
-     * @param stop tells the code to stop; must not block
+     * @param stop tells the code to stop; must not block, and can run twice
      * @param end completes when the recipe has ended
      */
     public void stopWithClient(Runnable stop, CompletableFuture<?> end) {
-        Runnable unsubscribe = active.stopping().listen(() -> {
-            closing();
-            stop.run();
+        Runnable unsubscribe = shutdown.listen(phase -> {
+            if (phase == Phase.ENDING_TERMS) {
+                closing();
+                stop.run();
+            }
         });
         var unused = end.whenComplete((result, failure) -> unsubscribe.run());
     }
@@ -131,14 +152,13 @@ public final class LeaseRunner {
         finishing = true;
     }
 
-    /** {@return whether the client is closing, so that the recipe should not start more work by itself} */
-    public boolean isClientClosing() {
-        return active.isClientClosing();
-    }
-
-    /** {@return whether the calling thread runs code under a lease of the client} */
-    public boolean isInsideWork() {
-        return !active.current().isEmpty();
+    /**
+     * {@return the admission of an operation of the calling thread}
+     *
+     * @param operation the operation
+     */
+    public Admission admission(Operation operation) {
+        return shutdown.admission(operation);
     }
 
     /** {@return the znodes, in this runner's namespace, of the leases that stay held until the calling code returns} */
@@ -151,23 +171,6 @@ public final class LeaseRunner {
 
     Namespace namespace() {
         return runtime == null ? new Namespace() : runtime.shared(Namespace.class, Namespace::new);
-    }
-
-    /** {@return whether the calling thread must not start work, because the client is closing} */
-    public boolean refusesCaller() {
-        return active.refusesCallers() && !isInsideWork();
-    }
-
-    /**
-     * Refuses new work while the client is closing, unless it is a part of work that is finishing in the calling thread.
-     *
-     * @param path the znode, for the message
-     * @throws ClientClosedException if the work must not start
-     */
-    public void ensureClientOpen(String path) {
-        if (refusesCaller()) {
-            throw new ClientClosedException(path, "Cannot use " + path + ": its client was closed");
-        }
     }
 
     /**
@@ -206,6 +209,10 @@ public final class LeaseRunner {
     @Nullable
     ClassLoader classLoader() {
         return classLoader;
+    }
+
+    boolean isForHandlers() {
+        return handlers;
     }
 
     boolean isSerial() {

@@ -247,15 +247,6 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
         }
     }
 
-    /**
-     * {@return whether one of its leases has a certain type}
-     *
-     * @param type the type
-     */
-    public boolean isUnder(Class<? extends Lease> type) {
-        return leases.stream().anyMatch(type::isInstance);
-    }
-
     boolean belongsTo(LeaseRunner candidate) {
         return runner == candidate;
     }
@@ -278,6 +269,11 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
     @Override
     public boolean isFinishing() {
         return runner.isFinishing();
+    }
+
+    @Override
+    public boolean isHandler() {
+        return runner.isForHandlers();
     }
 
     @Override

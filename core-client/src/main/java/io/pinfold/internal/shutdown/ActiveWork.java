@@ -1,22 +1,20 @@
 package io.pinfold.internal.shutdown;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.pinfold.internal.shutdown.Admission.Caller;
 import io.pinfold.mistakes.MistakeLog;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** The application's work under the leases of one client, including all its namespaces. Thread-safe. */
+/** The leases of one client, including all its namespaces, and the application's work under them. Thread-safe. */
 public final class ActiveWork {
     private static final MistakeLog LOG = new MistakeLog(ActiveWork.class);
     /** The work of all clients whose code a thread is running, outermost first. Another thread may end a call. */
@@ -35,6 +33,11 @@ public final class ActiveWork {
 
         /** {@return whether it ends without further help, unlike the work of a leader whose election is still open} */
         boolean isFinishing();
+
+        /** {@return whether it is the handler or the subscriber of a queue} */
+        default boolean isHandler() {
+            return false;
+        }
 
         /** One of its leases was reported as lost, so the code may stop early even if the loss is not final. */
         void lossReported();
@@ -87,25 +90,14 @@ public final class ActiveWork {
 
         /** Lets the work be found by its current leases. */
         public void index() {
-            work.paths().forEach(path -> byLease.compute(path, (same, sharing) -> addTo(sharing)));
+            work.paths().forEach(path -> leases.workUnder(path).add(this));
             if (finished.isDone()) {
                 unindex();
             }
         }
 
         private void unindex() {
-            work.paths().forEach(path -> byLease.computeIfPresent(path, (same, sharing) -> without(sharing)));
-        }
-
-        private @Nullable Set<Entry> without(Set<Entry> sharing) {
-            sharing.remove(this);
-            return sharing.isEmpty() ? null : sharing;
-        }
-
-        private Set<Entry> addTo(@Nullable Set<Entry> sharing) {
-            Set<Entry> all = sharing == null ? ConcurrentHashMap.newKeySet(1) : sharing;
-            all.add(this);
-            return all;
+            work.paths().forEach(path -> leases.workUnder(path).remove(this));
         }
 
         Work work() {
@@ -121,14 +113,14 @@ public final class ActiveWork {
     /** Ordered, so that simulations are repeatable. */
     private final NavigableMap<Long, Entry> entries = new ConcurrentSkipListMap<>();
 
-    private final Map<String, Set<Entry>> byLease = new ConcurrentHashMap<>();
-    private final Signal closing = new Signal();
-    private final Signal stopping = new Signal();
-    private volatile BooleanSupplier admitsAllCallers = () -> false;
+    private final HeldLeases leases = new HeldLeases();
     private volatile WorkHooks hooks = WorkHooks.NONE;
 
-    /** Creates an empty registry. */
-    public ActiveWork() {}
+    ActiveWork() {}
+
+    HeldLeases leases() {
+        return leases;
+    }
 
     /** {@return the hooks of the application's framework} */
     public WorkHooks hooks() {
@@ -158,7 +150,7 @@ public final class ActiveWork {
 
     /**
      * {@return the registration of requests that need a working client, such as a claim that may have to be returned} A
-     * closing client waits for it as for running code. Register first and then check {@link #isClientClosing}, so that
+     * closing client waits for it as for running code. Register first and then check the {@link Admission}, so that
      * the client cannot miss the requests.
      *
      * @param path the path of the recipe
@@ -168,7 +160,7 @@ public final class ActiveWork {
     }
 
     /** Ends all waiting for {@linkplain #addRequests requests}, because the client no longer sends any. */
-    public void removeRequests() {
+    void removeRequests() {
         remove(Requests.class::isInstance);
     }
 
@@ -178,65 +170,12 @@ public final class ActiveWork {
      * @param path the znode of the lease
      */
     public void lossReported(String path) {
-        byLease.getOrDefault(path, Set.of()).forEach(entry -> entry.work.lossReported());
+        leases.workUnder(path).forEach(entry -> entry.work.lossReported());
     }
 
-    /** The client is about to close, as soon as its work has ended. */
-    public void refuseNewWork() {
-        refuseNewWorkUnless(() -> false);
-    }
-
-    /**
-     * Like {@link #refuseNewWork}, but the application may still start work itself for a while.
-     *
-     * @param hasUnknownWork whether the application is finishing work whose threads Pinfold does not know
-     */
-    public void refuseNewWorkUnless(BooleanSupplier hasUnknownWork) {
-        admitsAllCallers = hasUnknownWork;
-        closing.raise();
-    }
-
-    /** {@return whether only running work may start more work, for example with {@code withLock}} */
-    public boolean refusesCallers() {
-        return isClientClosing() && !admitsAllCallers.getAsBoolean();
-    }
-
-    /**
-     * {@return whether work that ends by itself runs under a lease}
-     *
-     * @param path the znode of the lease
-     */
-    public boolean hasFinishingWorkUnder(String path) {
-        return byLease.getOrDefault(path, Set.of()).stream().anyMatch(entry -> entry.work.isFinishing());
-    }
-
-    /** The work that ends by itself has ended, so it no longer needs the leaderships and partitions of its process. */
-    public void stopOpenEndedWork() {
-        stopping.raise();
-    }
-
-    /** {@return the signal for work that does not end by itself to stop, while its client still works} */
-    public Signal stopping() {
-        return stopping;
-    }
-
-    /** {@return the signal that the client starts to close} It is raised before the client waits for any work. */
-    public Signal closing() {
-        return closing;
-    }
-
-    /**
-     * Ends all waiting for the selected work.
-     *
-     * @param which selects the work
-     */
-    public void remove(Predicate<Work> which) {
+    /** Ends all waiting for the selected work. */
+    void remove(Predicate<Work> which) {
         select(which).forEach(Entry::remove);
-    }
-
-    /** {@return whether the client is closing, so that recipes should not start more work} */
-    public boolean isClientClosing() {
-        return closing.isRaised();
     }
 
     /**
@@ -247,6 +186,21 @@ public final class ActiveWork {
     public CompletableFuture<Void> ended(Predicate<Work> which) {
         return CompletableFuture.allOf(
                 select(which).stream().map(entry -> entry.removed).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /**
+     * {@return a future that completes when none of the selected work is active} It also waits for work that begins
+     * meanwhile.
+     *
+     * @param which selects the work
+     */
+    public CompletableFuture<Void> without(Predicate<Work> which) {
+        return has(which) ? ended(which).thenCompose(done -> without(which)) : completedFuture(null);
+    }
+
+    /** {@return a future that completes when the client holds no lease} */
+    CompletableFuture<Void> withoutLeases() {
+        return leases.isEmpty() ? completedFuture(null) : leases.ended().thenCompose(done -> withoutLeases());
     }
 
     /**
@@ -261,6 +215,15 @@ public final class ActiveWork {
     /** {@return the work whose code the calling thread is running} */
     public List<Work> current() {
         return currentEntries().stream().map(Entry::work).toList();
+    }
+
+    /** {@return what kind of code the calling thread is running} */
+    Caller caller() {
+        List<Work> running = current();
+        if (running.isEmpty()) {
+            return Caller.OTHER;
+        }
+        return running.stream().anyMatch(Work::isHandler) ? Caller.HANDLER : Caller.WORK;
     }
 
     List<Entry> currentEntries() {

@@ -1,50 +1,64 @@
 package io.pinfold.internal.shutdown;
 
 import io.pinfold.internal.shutdown.ActiveWork.Entry;
+import io.pinfold.internal.shutdown.Admission.Operation;
+import io.pinfold.internal.shutdown.Admission.RecipeState;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Keeps a closed recipe usable until the running work that may use it has finished. The recipe stops taking work when it
- * is {@linkplain #isClosed closed}, but refuses calls only when it is {@linkplain #isReleased released}. In between it
- * serves every thread, because work can continue in threads that Pinfold does not know.
+ * Keeps a closed recipe usable while the earlier work that may use it runs. Until then it serves every thread, because
+ * work can continue in threads that Pinfold does not know. Queue handlers count until they return. Other work counts only
+ * for a grace period, because it may be a loop that the closing is meant to end.
  *
  * <p>Work that is older than the recipe counts only if it created the recipe and ends by itself. Otherwise a leader would
- * retain every short-lived recipe of its process. The work that closes the recipe does not count either. A leader or an
- * owner of a partition counts only for a grace period, unless it is told to stop within that period. Thread-safe.
+ * retain every short-lived recipe of its process. The work that closes the recipe does not count either. Thread-safe.
  */
 public final class RecipeLifetime {
+    private final Shutdown shutdown;
     private final ActiveWork active;
-    private final Executor afterGrace;
+    private final BiFunction<Duration, Runnable, Runnable> timers;
     private final long created;
     private final List<Entry> creators;
-    private final AtomicBoolean closed = new AtomicBoolean();
-    private volatile boolean released;
+    private final AtomicReference<RecipeState> state = new AtomicReference<>(RecipeState.OPEN);
+    private final Admission calls;
 
     /**
      * Begins the lifetime of a recipe that the calling thread is creating.
      *
-     * @param active the work of the recipe's client
-     * @param afterGrace runs a task when a grace period has passed
+     * @param shutdown belongs to the recipe's client
+     * @param timers runs a task after a delay, and returns the action that cancels it
      */
-    public RecipeLifetime(ActiveWork active, Executor afterGrace) {
-        this.afterGrace = afterGrace;
-        this.active = active;
+    public RecipeLifetime(Shutdown shutdown, BiFunction<Duration, Runnable, Runnable> timers) {
+        this.shutdown = shutdown;
+        this.active = shutdown.work();
+        this.timers = timers;
         this.created = active.mark();
         this.creators = active.currentEntries();
+        this.calls = admission(Operation.CALL);
     }
 
-    /** {@return whether the recipe must not take new work} */
-    public boolean isClosed() {
-        return closed.get();
+    /** {@return the state of the recipe} */
+    public RecipeState state() {
+        return state.get();
     }
 
-    /** {@return whether the recipe must refuse calls} */
-    public boolean isReleased() {
-        return released;
+    /**
+     * {@return the admission of an operation of the calling thread}
+     *
+     * @param operation the operation
+     */
+    public Admission admission(Operation operation) {
+        return shutdown.admission(operation, state::get);
+    }
+
+    /** {@return the admission of ordinary calls, which is the same for all threads} */
+    public Admission calls() {
+        return calls;
     }
 
     /** Closes a recipe that has nothing to release later. */
@@ -55,42 +69,39 @@ public final class RecipeLifetime {
     /**
      * Closes the recipe. Does not block. Only the first call has an effect.
      *
-     * @param release runs before this method returns if no work is running, and otherwise in the thread that ends the last
-     *     work, before a closing client ends its session. Must not block or throw
+     * @param release runs before this method returns if no work is running, and otherwise when the last work ends or the
+     *     grace period has passed, before a closing client ends its session. Must not block or throw
      */
     public void close(Runnable release) {
-        if (closed.compareAndSet(false, true)) {
-            List<Entry> closers = active.currentEntries();
-            Stream<Entry> users = Stream.concat(
-                    creators.stream().filter(entry -> entry.work().isFinishing()), active.begunSince(created));
-            var unused = finished(users.filter(entry -> !closers.contains(entry)))
-                    .thenCompose(done -> finished(lastWorkOfClient().filter(entry -> !closers.contains(entry))))
-                    .thenRun(() -> {
-                        released = true;
-                        release.run();
-                    });
+        if (!state.compareAndSet(RecipeState.OPEN, RecipeState.CLOSED)) {
+            return;
+        }
+        List<Entry> closers = active.currentEntries();
+        CompletableFuture<Void> graceOver = new CompletableFuture<>();
+        Stream<Entry> earlier = Stream.concat(
+                creators.stream().filter(entry -> entry.work().isFinishing()), active.begunSince(created));
+        CompletableFuture<Void> released = finished(earlier, closers, graceOver)
+                .thenCompose(done -> finished(lastWorkOfClient(), closers, graceOver))
+                .thenRun(() -> {
+                    state.set(RecipeState.RELEASED);
+                    release.run();
+                });
+        if (!released.isDone()) {
+            var unused = released.thenRun(timers.apply(shutdown.recipeGrace(), () -> graceOver.complete(null)));
         }
     }
 
     /** Work may begin between the closing of the recipe and that of its client. */
     private Stream<Entry> lastWorkOfClient() {
-        return active.isClientClosing() ? active.begunSince(0) : Stream.empty();
+        return shutdown.phase() == Phase.OPEN ? Stream.empty() : active.begunSince(0);
     }
 
-    private CompletableFuture<Void> finished(Stream<Entry> work) {
-        List<Entry> users = work.toList();
-        CompletableFuture<Void> finished = allFinished(users.stream());
-        if (!users.stream().allMatch(entry -> entry.work().isFinishing())) {
-            afterGrace.execute(() -> {
-                var unused = allFinished(
-                                users.stream().filter(entry -> entry.work().isFinishing()))
-                        .thenAccept(finished::complete);
-            });
-        }
-        return finished;
-    }
-
-    private static CompletableFuture<Void> allFinished(Stream<Entry> work) {
-        return CompletableFuture.allOf(work.map(Entry::finished).toArray(CompletableFuture<?>[]::new));
+    private static CompletableFuture<Void> finished(
+            Stream<Entry> users, List<Entry> closers, CompletableFuture<Void> graceOver) {
+        return CompletableFuture.allOf(users.filter(entry -> !closers.contains(entry))
+                .map(entry -> entry.work().isHandler()
+                        ? entry.finished()
+                        : CompletableFuture.anyOf(entry.finished(), graceOver))
+                .toArray(CompletableFuture<?>[]::new));
     }
 }

@@ -5,24 +5,41 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.internal.shutdown.ActiveWork.Entry;
+import io.pinfold.internal.shutdown.Admission.RecipeState;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RecipeLifetimeTest {
-    private final ActiveWork active = new ActiveWork();
-    private final List<Runnable> timers = new ArrayList<>();
-    private final RecipeLifetime recipe = new RecipeLifetime(active, timers::add);
+    private final Shutdown shutdown = new Shutdown();
+    private final ActiveWork active = shutdown.work();
+    private final Map<Runnable, Duration> timers = new HashMap<>();
+    private final RecipeLifetime recipe = newRecipe();
     private final List<String> events = new ArrayList<>();
 
-    private record Job(List<String> paths, List<Thread> threads, Object group, boolean isFinishing)
+    private record Job(List<String> paths, List<Thread> threads, Object group, boolean isFinishing, boolean isHandler)
             implements ActiveWork.Work {
         @Override
         public void lossReported() {}
     }
 
+    private RecipeLifetime newRecipe() {
+        return new RecipeLifetime(shutdown, (delay, task) -> {
+            timers.put(task, delay);
+            return () -> timers.remove(task);
+        });
+    }
+
     private Entry begin() {
-        return active.add(new Job(List.of("/job"), List.of(), new Object(), true));
+        return active.add(new Job(List.of("/job"), List.of(), new Object(), true, false));
+    }
+
+    private static boolean isReleased(RecipeLifetime lifetime) {
+        return !lifetime.calls().isGranted();
     }
 
     @Test
@@ -31,8 +48,8 @@ class RecipeLifetimeTest {
         recipe.close(() -> events.add("released"));
         recipe.close(() -> events.add("released again"));
         var unused = active.ended(any -> true).thenRun(() -> events.add("client closed"));
-        assertTrue(recipe.isClosed());
-        assertFalse(recipe.isReleased());
+        assertEquals(RecipeState.CLOSED, recipe.state());
+        assertFalse(isReleased(recipe));
 
         work.remove();
 
@@ -40,16 +57,32 @@ class RecipeLifetimeTest {
     }
 
     @Test
-    void onlyWorkThatEndsByItselfRetainsTheRecipeAfterTheGracePeriod() {
-        active.add(new Job(List.of("/leader"), List.of(), new Object(), false));
-        Entry work = begin();
+    void onlyHandlersRetainTheRecipeAfterTheGracePeriod() {
+        active.add(new Job(List.of("/leader"), List.of(), new Object(), false, false));
+        begin();
+        Entry handler = active.add(new Job(List.of("/item"), List.of(), new Object(), true, true));
         recipe.close();
 
-        timers.forEach(Runnable::run);
-        assertFalse(recipe.isReleased());
+        List.copyOf(timers.keySet()).forEach(Runnable::run);
+        assertFalse(isReleased(recipe));
 
+        handler.remove();
+        assertTrue(isReleased(recipe));
+    }
+
+    @Test
+    void applicationCanOnlyLengthenTheGracePeriod() {
+        RecipeLifetime second = newRecipe();
+        Entry work = begin();
+
+        shutdown.extendRecipeGrace(Duration.ofSeconds(2));
+        recipe.close();
+        shutdown.extendRecipeGrace(Duration.ofSeconds(30));
+        second.close();
+
+        assertEquals(Set.of(Duration.ofSeconds(10), Duration.ofSeconds(30)), Set.copyOf(timers.values()));
         work.remove();
-        assertTrue(recipe.isReleased());
+        assertEquals(Map.of(), timers, "timers that would retain the recipes");
     }
 
     @Test
@@ -60,7 +93,7 @@ class RecipeLifetimeTest {
 
         work.remove();
 
-        assertTrue(recipe.isReleased());
+        assertTrue(isReleased(recipe));
     }
 
     @Test
@@ -68,26 +101,26 @@ class RecipeLifetimeTest {
         Entry work = begin();
         recipe.close();
         Entry last = begin();
-        active.refuseNewWork();
+        shutdown.advanceTo(Phase.FINISHING);
 
         work.remove();
-        assertFalse(recipe.isReleased());
+        assertFalse(isReleased(recipe));
         last.remove();
-        assertTrue(recipe.isReleased());
+        assertTrue(isReleased(recipe));
     }
 
     @Test
     void olderWorkRetainsOnlyTheRecipesThatItCreated() {
         Runnable leave = begin().enter();
-        RecipeLifetime own = new RecipeLifetime(active, timers::add);
+        RecipeLifetime own = newRecipe();
         leave.run();
-        RecipeLifetime unrelated = new RecipeLifetime(active, timers::add);
+        RecipeLifetime unrelated = newRecipe();
 
         own.close();
         unrelated.close();
 
-        assertFalse(own.isReleased());
-        assertTrue(unrelated.isReleased());
+        assertFalse(isReleased(own));
+        assertTrue(isReleased(unrelated));
     }
 
     @Test
@@ -98,17 +131,18 @@ class RecipeLifetimeTest {
         recipe.close();
         leave.run();
 
-        assertTrue(recipe.isReleased());
+        assertTrue(isReleased(recipe));
     }
 
     @Test
     void eachListenerLearnsOnceThatTheClientIsClosing() {
-        active.closing().listen(() -> events.add("early"));
-        active.closing().listen(() -> events.add("removed")).run();
+        shutdown.listen(phase -> events.add("early"));
+        shutdown.listen(phase -> events.add("removed")).run();
 
-        active.refuseNewWork();
-        active.closing().listen(() -> events.add("late"));
-        active.refuseNewWork();
+        shutdown.advanceTo(Phase.FINISHING);
+        shutdown.listen(phase -> events.add("late"));
+        shutdown.advanceTo(Phase.FINISHING);
+        shutdown.advanceTo(Phase.GRACE);
 
         assertEquals(List.of("early", "late"), events);
     }

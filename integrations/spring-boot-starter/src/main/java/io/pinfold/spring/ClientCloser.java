@@ -3,9 +3,10 @@ package io.pinfold.spring;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.internal.shutdown.Phase;
+import io.pinfold.internal.shutdown.Shutdown;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 
@@ -31,22 +32,17 @@ final class ClientCloser implements DisposableBean {
     @Override
     public void destroy() {
         PinfoldClient owned = client;
-        if (owned != null) {
-            LeaseRunner.activeWork(owned.runtime()).refuseNewWork();
-            new LeaseRunner(owned.runtime()).awaitFinishingWork(timeout); // destroyed beans may have closed recipes
-            closeAfterWork(owned, Runnable::run);
+        if (owned == null) {
+            return;
         }
-    }
-
-    /** Running work may begin more work meanwhile, for example by taking another lock. */
-    private static void closeAfterWork(PinfoldClient owned, Executor closer) {
-        CompletableFuture<Void> finished =
-                LeaseRunner.activeWork(owned.runtime()).ended(ActiveWork.Work::isFinishing);
+        Shutdown shutdown = LeaseRunner.shutdown(owned.runtime());
+        shutdown.advanceTo(Phase.FINISHING);
+        new LeaseRunner(owned.runtime()).awaitFinishingWork(timeout); // destroyed beans may have closed recipes
+        CompletableFuture<Void> finished = shutdown.work().without(ActiveWork.Work::isFinishing);
         if (finished.isDone()) {
-            closer.execute(owned::close);
+            owned.close();
         } else {
-            var unused = finished.thenRun(
-                    () -> closeAfterWork(owned, task -> new Thread(task, "pinfold-client-close").start()));
+            var unused = finished.thenRun(() -> new Thread(owned::close, "pinfold-client-close").start());
         }
     }
 }

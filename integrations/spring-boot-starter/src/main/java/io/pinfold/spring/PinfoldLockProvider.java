@@ -4,6 +4,7 @@ import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Lease;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
+import io.pinfold.internal.shutdown.Admission.Operation;
 import io.pinfold.locks.DistributedLock;
 import java.lang.StackWalker.Option;
 import java.lang.ref.Cleaner;
@@ -54,7 +55,7 @@ public final class PinfoldLockProvider implements LockProvider {
     }
 
     private Optional<SimpleLock> begin(LockConfiguration configuration, Lease lease) {
-        if (runner.refusesCaller()) {
+        if (!runner.admission(Operation.LOCKED_WORK).isGranted()) {
             lease.close(); // the task could not finish, and would still count for lockAtLeastFor
             return Optional.empty();
         }

@@ -6,6 +6,7 @@ import io.pinfold.ClientClosedException;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
+import io.pinfold.internal.shutdown.Admission.Operation;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.locks.ThreadOwnedLock;
 import java.util.Set;
@@ -83,7 +84,8 @@ public final class PinfoldLockRegistry implements LockRegistry {
         private void begin() {
             if (lock.holdCount() == 1) {
                 try {
-                    runner.ensureClientOpen(lock.lease().path());
+                    runner.admission(Operation.LOCKED_WORK)
+                            .ensureGranted(lock.lease().path());
                 } catch (ClientClosedException closing) {
                     lock.unlock();
                     throw closing;

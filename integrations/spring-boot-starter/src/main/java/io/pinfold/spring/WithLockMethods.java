@@ -5,6 +5,7 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Lease;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
+import io.pinfold.internal.shutdown.Admission.Operation;
 import io.pinfold.locks.DistributedLock;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -93,7 +94,7 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> {
         LeaseRunner runner = new LeaseRunner(lock.client().runtime()).interruptOnLoss(true);
         Lease lease = acquire(lock, definition.timeout());
         try {
-            runner.ensureClientOpen(lock.path());
+            runner.admission(Operation.LOCKED_WORK).ensureGranted(lock.path());
         } catch (ClientClosedException e) {
             lease.close();
             throw e;

@@ -1,0 +1,149 @@
+package io.pinfold.runner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pinfold.ClientClosedException;
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.client.SessionState;
+import io.pinfold.election.LeaderElection;
+import io.pinfold.framework.Codec;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.locks.DistributedLock;
+import io.pinfold.queue.Consumption;
+import io.pinfold.queue.Delivery;
+import io.pinfold.queue.WorkQueue;
+import io.pinfold.testing.junit.SimulatedTest;
+import io.pinfold.testing.kit.SimulatedEnsemble;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The grace period of {@code closeAtShutdown}, in simulated time. */
+class JvmShutdownTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration GRACE = Duration.ofSeconds(30);
+
+    @SimulatedTest(members = 1)
+    void takeWaitsUntilTheClientHasClosedAndDoesNotDelayTheExit(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> mails = mails(client);
+        mails.put("before");
+        Delivery<String> running = mails.take();
+        CompletableFuture<SessionState> stateAtTheEnd = new CompletableFuture<>();
+        ensemble.start(client, "main", () -> {
+            assertThatThrownBy(mails::take).isInstanceOf(ClientClosedException.class);
+            stateAtTheEnd.complete(client.sessionState());
+        });
+        ensemble.advance(SECOND);
+
+        CompletableFuture<Duration> exit = signal(ensemble, client);
+        mails.put("after");
+        var later = mails.takeAsync();
+        assertThat(mails.tryTake()).isEmpty();
+        assertThat(mails.take(SECOND.multipliedBy(20))).isEmpty();
+        assertThat(stateAtTheEnd).isNotDone();
+        running.ack();
+
+        assertThat(ensemble.await(exit)).isLessThan(SECOND.multipliedBy(22));
+        assertThat(ensemble.await(stateAtTheEnd)).isEqualTo(SessionState.CLOSED);
+        assertThatThrownBy(() -> ensemble.await(later)).isInstanceOf(ClientClosedException.class);
+        Delivery<String> left = mails(ensemble.client("next")).take();
+        assertThat(left.item()).isEqualTo("after");
+        assertThat(left.count()).isEqualTo(1);
+    }
+
+    @SimulatedTest(members = 1)
+    void closingTheQueueEndsATakeInTheGracePeriod(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> mails = mails(client);
+        DistributedLock.at(client, "/lock").acquire();
+        CompletableFuture<Duration> exit = signal(ensemble, client);
+        var take = mails.takeAsync();
+        ensemble.advance(SECOND);
+        assertThat(take).isNotDone();
+
+        mails.close();
+
+        assertThatThrownBy(() -> ensemble.await(take)).isInstanceOf(ClientClosedException.class);
+        assertThat(exit).isNotDone();
+    }
+
+    @SimulatedTest(members = 1)
+    void anyThreadMayLockWhileEarlierWorkRemains(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        List<String> done = new ArrayList<>();
+        work(ensemble, client, "job", SECOND.multipliedBy(5), done);
+        ensemble.advance(SECOND);
+
+        CompletableFuture<Duration> exit = signal(ensemble, client);
+        work(ensemble, client, "helper", SECOND.multipliedBy(20), done);
+        ensemble.advance(SECOND.multipliedBy(10));
+        assertThatThrownBy(() -> DistributedLock.at(client, "/late").withLock(lease -> done.add("late")))
+                .isInstanceOf(ClientClosedException.class);
+
+        assertThat(ensemble.await(exit)).isLessThan(SECOND.multipliedBy(22));
+        assertThat(done).containsExactly("job", "helper");
+    }
+
+    @SimulatedTest(members = 1)
+    void workThatALeadershipAdmitsLateGetsASecondPeriod(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        LeaderElection.at(client, "/leader").campaign();
+        List<String> done = new ArrayList<>();
+        CompletableFuture<Duration> exit = signal(ensemble, client);
+
+        ensemble.advance(GRACE.minusSeconds(1));
+        work(ensemble, client, "late", SECOND.multipliedBy(5), done);
+
+        assertThat(ensemble.await(exit)).isLessThan(GRACE.plusSeconds(6));
+        assertThat(done).containsExactly("late");
+    }
+
+    @SimulatedTest(members = 1)
+    void workThatOutlastsTheGracePeriodLosesItsLease(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        var result = DistributedLock.at(client, "/lock").withLockAsync(lease -> lease.lost());
+        ensemble.advance(SECOND);
+
+        assertThat(ensemble.await(signal(ensemble, client))).isBetween(GRACE, GRACE.plusSeconds(1));
+
+        ensemble.until(result::isCompletedExceptionally);
+    }
+
+    @SimulatedTest(members = 1)
+    void workersEndWithoutAFailure(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        Consumption workers = mails(client).consume(8, mail -> {});
+        ensemble.advance(SECOND);
+
+        assertThat(ensemble.await(signal(ensemble, client))).isLessThan(SECOND);
+
+        ensemble.advance(SECOND);
+        assertThat(workers.isClosed()).isTrue();
+        assertThat(workers.failure()).isEmpty();
+    }
+
+    /** {@return the time that the shutdown hook takes} */
+    private static CompletableFuture<Duration> signal(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws InterruptedException {
+        CompletableFuture<Duration> exit = new CompletableFuture<>();
+        Duration start = ensemble.elapsed();
+        ensemble.start("hook", () -> {
+            LeaseRunner.shutdown(client.runtime()).closeAfterGrace(GRACE.toNanos());
+            exit.complete(ensemble.elapsed().minus(start));
+        });
+        ensemble.advance(Duration.ofMillis(1));
+        return exit;
+    }
+
+    private static void work(
+            SimulatedEnsemble ensemble, PinfoldClient client, String name, Duration time, List<String> done) {
+        ensemble.start(name, () -> {
+            DistributedLock.at(client, "/" + name).withLock(lease -> ensemble.advance(time));
+            done.add(name);
+        });
+    }
+
+    private static WorkQueue<String> mails(PinfoldClient client) {
+        return WorkQueue.at(client, "/mails", Codec.TEXT);
+    }
+}

@@ -1,0 +1,249 @@
+package io.pinfold.internal.shutdown;
+
+import static java.util.Objects.requireNonNull;
+
+import io.pinfold.internal.shutdown.ActiveWork.Work;
+import io.pinfold.internal.shutdown.Admission.Caller;
+import io.pinfold.internal.shutdown.Admission.Operation;
+import io.pinfold.internal.shutdown.Admission.RecipeState;
+import io.pinfold.mistakes.LeaseTracker;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine that closes one client with all its namespaces. It owns the {@link Phase}, and runs the only sequence
+ * that moves it. Several threads may run that sequence at once; the earliest deadline wins. Thread-safe.
+ */
+public final class Shutdown {
+    /** How long running code may finish after its recipe or its client was closed. */
+    public static final Duration FINISH_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final long FINISH_NANOS = FINISH_TIMEOUT.toNanos();
+    /** How long {@code close()} waits for running code in total. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+    /** How often a wait looks for code that has called {@code System.exit}, and for a long outage. */
+    private static final long POLL_NANOS = Duration.ofMillis(500).toNanos();
+
+    /** What the sequence needs from the client. */
+    public interface Client extends BoundedWait.Blocker {
+        /** {@return the client's monotonic clock} */
+        long nanoTime();
+
+        /** {@return whether the servers may have expired the session} */
+        boolean isCutOff();
+
+        /**
+         * Logs that the application still holds leases.
+         *
+         * @param grace the grace period, which has passed
+         */
+        void warnOfHeldLeases(Duration grace);
+
+        /**
+         * Reports the leases as lost and refuses all calls, and then ends the session. Does not block.
+         *
+         * @param stopped called after the loss; the session lasts until its result completes
+         * @param timeout the maximum time to keep the session
+         */
+        void stop(Supplier<CompletableFuture<?>> stopped, Duration timeout);
+
+        /** Waits briefly for the end of the session. */
+        void awaitEnd();
+    }
+
+    private final @Nullable Client client;
+    private final ActiveWork active = new ActiveWork();
+    private final LeaseTracker tracker = new LeaseTracker();
+    private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.OPEN);
+    private final AtomicLong listenersSoFar = new AtomicLong();
+    /** Ordered, so that simulations are repeatable. */
+    private final Map<Long, Consumer<Phase>> listeners = new ConcurrentSkipListMap<>();
+
+    private final AtomicReference<Duration> recipeGrace = new AtomicReference<>(FINISH_TIMEOUT);
+
+    /** Creates the state of a runtime without a client, which is never closed. */
+    public Shutdown() {
+        this(null);
+    }
+
+    /**
+     * Creates the state of an open client.
+     *
+     * @param client the client
+     */
+    public Shutdown(@Nullable Client client) {
+        this.client = client;
+    }
+
+    // ---- for recipes -----------------------------------------------------------------------------------------------
+
+    /** {@return the work and the leases that closing waits for} */
+    public ActiveWork work() {
+        return active;
+    }
+
+    /** {@return the tracker that warns of the leases that the application does not close} */
+    public LeaseTracker tracker() {
+        return tracker;
+    }
+
+    /** {@return the present phase} */
+    public Phase phase() {
+        return phase.get();
+    }
+
+    /**
+     * {@return the admission of an operation of the calling thread, on a recipe that has no {@link RecipeLifetime}}
+     *
+     * @param operation the operation
+     */
+    public Admission admission(Operation operation) {
+        return admission(operation, () -> RecipeState.OPEN);
+    }
+
+    Admission admission(Operation operation, Supplier<RecipeState> recipe) {
+        Caller caller = active.caller();
+        return () -> Admission.decide(phase(), recipe.get(), caller, operation);
+    }
+
+    /**
+     * Tells a listener of each phase that begins, before the client waits in it, and of the present phase unless that is
+     * {@link Phase#OPEN}.
+     *
+     * @param listener runs in any thread, and can get a phase twice. Must not block or throw
+     * @return the action that removes the listener
+     */
+    public Runnable listen(Consumer<Phase> listener) {
+        long number = listenersSoFar.getAndIncrement();
+        listeners.put(number, listener);
+        if (phase() != Phase.OPEN) {
+            listener.accept(phase());
+        }
+        return () -> listeners.remove(number);
+    }
+
+    Duration recipeGrace() {
+        return recipeGrace.get();
+    }
+
+    // ---- for the client and its owner ------------------------------------------------------------------------------
+
+    /**
+     * Keeps closed recipes usable for as long as the application lets its work finish.
+     *
+     * @param grace a grace period that the application has set
+     */
+    public void extendRecipeGrace(Duration grace) {
+        recipeGrace.updateAndGet(now -> now.compareTo(grace) < 0 ? grace : now);
+    }
+
+    /**
+     * Registers a lease.
+     *
+     * @param path its znode
+     */
+    public void leaseBegan(String path) {
+        active.leases().add(path);
+    }
+
+    /**
+     * Forgets a lease that was released or lost.
+     *
+     * @param path its znode
+     */
+    public void leaseEnded(String path) {
+        active.leases().remove(path);
+    }
+
+    /**
+     * Logs forgotten leases; to be called by one thread, every few seconds.
+     *
+     * @param nowNanos the time
+     */
+    public void tick(long nowNanos) {
+        tracker.report(nowNanos);
+    }
+
+    /**
+     * Begins a phase, unless the client has reached it already. Does not block.
+     *
+     * @param next the phase
+     */
+    public void advanceTo(Phase next) {
+        if (phase.getAndUpdate(now -> now.isBefore(next) ? next : now).isBefore(next)) {
+            listeners.values().forEach(listener -> listener.accept(next));
+        }
+    }
+
+    /** Closes the client. An interrupt does not shorten the waits. */
+    public void close() {
+        finish(requireNonNull(client), FINISH_NANOS);
+    }
+
+    /**
+     * Closes the client after a grace period, which ends early when no work and no lease is left.
+     *
+     * @param graceNanos the grace period
+     */
+    public void closeAfterGrace(long graceNanos) {
+        Client closing = requireNonNull(client);
+        long deadline = closing.nanoTime() + graceNanos;
+        CompletableFuture<Void> earlier = CompletableFuture.allOf(
+                active.ended(Work::isFinishing), active.leases().ended());
+        advanceTo(Phase.GRACE);
+        if (await(closing, earlier, deadline)) {
+            advanceTo(Phase.DRAINING);
+        }
+        if (!await(closing, active.withoutLeases(), deadline) && phase().isBefore(Phase.STOPPING)) {
+            closing.warnOfHeldLeases(Duration.ofNanos(graceNanos));
+        }
+        await(closing, active.without(Work::isFinishing), deadline);
+        // A lease without such work, such as a leadership, admits work until the deadline. That work needs time too.
+        boolean needsMore = !earlier.isDone() && active.leases().hasOneWithout(Work::isFinishing);
+        finish(closing, needsMore ? Math.min(graceNanos, FINISH_NANOS) : 0);
+    }
+
+    private void finish(Client closing, long finishNanos) {
+        advanceTo(Phase.FINISHING);
+        long start = closing.nanoTime();
+        if (await(closing, active.without(Work::isFinishing), start + finishNanos)) {
+            advanceTo(Phase.ENDING_TERMS);
+            await(closing, active.without(Work::isFinishing), start + FINISH_NANOS);
+        }
+        active.removeRequests();
+        closing.stop(
+                () -> {
+                    advanceTo(Phase.STOPPING);
+                    return active.ended(work -> true);
+                },
+                STOP_TIMEOUT);
+        if (!await(closing, active.without(work -> true), start + STOP_TIMEOUT.toNanos())) {
+            active.giveUp(work -> true, "the session is ending, so another process may get the lease");
+            active.remove(work -> true);
+        }
+        closing.awaitEnd();
+        advanceTo(Phase.CLOSED);
+    }
+
+    /** {@return whether the event has happened before the deadline, and before another thread has closed the client} */
+    private boolean await(Client closing, CompletableFuture<?> event, long deadline) {
+        while (true) {
+            active.remove(active.ofCallingThread());
+            if (closing.isCutOff()) {
+                active.removeRequests(); // closing does not wait for the end of a long outage
+            }
+            long left = deadline - closing.nanoTime();
+            if (event.isDone() || left <= 0 || phase() == Phase.CLOSED) {
+                return event.isDone();
+            }
+            BoundedWait.until(closing::nanoTime, closing, event, Math.min(left, POLL_NANOS));
+        }
+    }
+}
