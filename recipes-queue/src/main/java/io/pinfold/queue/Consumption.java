@@ -1,5 +1,6 @@
 package io.pinfold.queue;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.pinfold.ClientClosedException;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.ClientRuntime;
@@ -14,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,14 +31,14 @@ public final class Consumption implements AutoCloseable {
     private final ClaimDispatcher<?> source;
     private final String path;
     private final int workers;
-    /** Starts one worker of a group. */
-    private final Consumer<WorkerGroup> starter;
+    /** Starts the worker with this index in a group. */
+    private final ObjIntConsumer<WorkerGroup> starter;
 
     private final ClientRuntime runtime;
     private final LeaseRunner runner;
     private final Duration firstPause;
     private final Executor handlers;
-    /** The latest group, which starts when the one before it has ended. */
+    /** The latest group. Each of its workers starts when its predecessor in the group before has ended. */
     private final AtomicReference<WorkerGroup> latest;
 
     private final AtomicReference<@Nullable PinfoldException> failure = new AtomicReference<>();
@@ -49,7 +50,7 @@ public final class Consumption implements AutoCloseable {
         this.source = queue;
         this.path = options.layout().root();
         this.workers = workers;
-        this.starter = group -> new Worker<>(group, queue, handler).next();
+        this.starter = (group, index) -> new Worker<>(group, group.endOf(index), queue, handler).next();
         this.runtime = options.client().runtime();
         this.runner =
                 new LeaseRunner(runtime).inOtherThreads().forHandlers().interruptOnLoss(options.interruptOnLoss());
@@ -65,7 +66,9 @@ public final class Consumption implements AutoCloseable {
         }
         Consumption consumption = new Consumption(queue, workers, options, handlers, handler);
         consumption.closeWithJvm();
-        consumption.startWorkers(consumption.latest.get());
+        for (int i = 0; i < workers; i++) {
+            consumption.starter.accept(consumption.latest.get(), i);
+        }
         return consumption;
     }
 
@@ -76,12 +79,6 @@ public final class Consumption implements AutoCloseable {
                 close();
             }
         }));
-    }
-
-    private void startWorkers(WorkerGroup group) {
-        for (int i = 0; i < workers; i++) {
-            starter.accept(group);
-        }
     }
 
     /**
@@ -103,8 +100,8 @@ public final class Consumption implements AutoCloseable {
     }
 
     /**
-     * Takes items again, as soon as the handlers from before the pause have returned. Has no effect if the consumption is
-     * closed or is not paused. Does not block.
+     * Takes items again. A worker whose handler is still running continues when that has returned. Has no effect if the
+     * consumption is closed or is not paused. Does not block.
      */
     public void resume() {
         WorkerGroup previous = latest.get();
@@ -113,7 +110,10 @@ public final class Consumption implements AutoCloseable {
             if (isClosed()) { // close() may have stopped the previous group instead
                 next.stop();
             }
-            previous.ended().thenRun(() -> startWorkers(next));
+            for (int i = 0; i < workers; i++) {
+                int index = i;
+                var unused = previous.endOf(index).thenRun(() -> starter.accept(next, index));
+            }
         }
     }
 
@@ -180,20 +180,25 @@ public final class Consumption implements AutoCloseable {
     /** Handles items one after the other. Confined to one step at a time. */
     private final class Worker<T> {
         private final WorkerGroup group;
+        private final CompletableFuture<Void> ended;
+        /** One for the worker until it stops, and one for each of its items that is not settled. */
+        private final AtomicInteger unfinished = new AtomicInteger(1);
+
         private final ClaimDispatcher<T> queue;
         private final Handler<T> handler;
         private int refusals;
         private CompletableFuture<?> lastAck = CompletableFuture.completedFuture(null);
 
-        Worker(WorkerGroup group, ClaimDispatcher<T> queue, Handler<T> handler) {
+        Worker(WorkerGroup group, CompletableFuture<Void> ended, ClaimDispatcher<T> queue, Handler<T> handler) {
             this.group = group;
+            this.ended = ended;
             this.queue = queue;
             this.handler = handler;
         }
 
         void next() {
             if (group.isStopped()) {
-                group.leave();
+                leave();
                 return;
             }
             group.untilStopped(queue.claimInBackground()).whenComplete((delivery, trouble) -> {
@@ -227,14 +232,14 @@ public final class Consumption implements AutoCloseable {
             refusals = 0;
             LeasedWork work = runner.begin(delivery);
             boolean isPipelined = lastAck.isDone();
-            group.enter();
+            unfinished.incrementAndGet();
             lastAck = UserCode.call(() ->
                             !group.isStopped() && queue.handOut().isGranted() && work.tryRun(() -> handle(delivery)))
                     .thenCompose(started -> finish(delivery, work))
                     .exceptionallyCompose(trouble -> failed(delivery, Failures.innermost(trouble)))
                     .whenComplete((nothing, trouble) -> {
                         work.close();
-                        group.leave();
+                        leave();
                     });
             if (isPipelined) {
                 next();
@@ -291,11 +296,17 @@ public final class Consumption implements AutoCloseable {
             });
         }
 
+        private void leave() {
+            if (unfinished.decrementAndGet() == 0) {
+                ended.complete(null);
+            }
+        }
+
         private void end(Throwable trouble) {
             if (!group.isStopped()) {
                 endWith(Failures.causeOf(trouble));
             }
-            group.leave();
+            leave();
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.pinfold.queue;
 
+import java.util.stream.Stream;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,14 +12,15 @@ final class WorkerGroup {
     /** The workers' waits, which {@link #stop} cancels. */
     private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
 
-    /** The workers that have not ended, and their items that are not settled. */
-    private final AtomicInteger unfinished;
+    /** One future for each worker, which completes when it has ended and its items are settled. */
+    private final List<CompletableFuture<Void>> workers;
 
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended;
     private volatile boolean stopped;
 
-    WorkerGroup(int workers) {
-        this.unfinished = new AtomicInteger(workers);
+    WorkerGroup(int size) {
+        this.workers = Stream.generate(CompletableFuture<Void>::new).limit(size).toList();
+        this.ended = CompletableFuture.allOf(workers.toArray(CompletableFuture<?>[]::new));
     }
 
     /** {@return the wait, which is cancelled when the group is stopped} */
@@ -40,16 +43,9 @@ final class WorkerGroup {
         return stopped;
     }
 
-    /** A worker begins to handle an item. */
-    void enter() {
-        unfinished.incrementAndGet();
-    }
-
-    /** A worker has ended, or an item is settled. */
-    void leave() {
-        if (unfinished.decrementAndGet() == 0) {
-            ended.complete(null);
-        }
+    /** {@return the future that a worker completes when it has ended and its items are settled} */
+    CompletableFuture<Void> endOf(int worker) {
+        return workers.get(worker);
     }
 
     /** {@return a future that completes when all workers have ended and all their items are settled} */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.testing.junit.SimulatedTest;
@@ -33,6 +34,34 @@ class PausedConsumptionTest {
         workers.resume();
         ensemble.until(() -> orders.size() == 0);
         assertEquals(List.of("a1"), handled);
+    }
+
+    @SimulatedTest(members = 1)
+    void slowHandlerDelaysOnlyItsOwnWorkerAfterAResume(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> orders = WorkQueue.at(client, "/orders", Codec.TEXT);
+        orders.put("slow");
+        AtomicInteger running = new AtomicInteger();
+        Consumption workers = orders.consume(3, task -> ensemble.start(client, "handler", task::run), order -> {
+            running.incrementAndGet();
+            ensemble.advance(order.item().equals("slow") ? MINUTE : MINUTE.multipliedBy(2));
+            running.decrementAndGet();
+        });
+        ensemble.until(() -> running.get() == 1);
+
+        for (int i = 0; i < 2; i++) {
+            workers.pause();
+            workers.resume();
+        }
+        orders.putAll(List.of("a", "b", "c", "d"));
+
+        ensemble.advance(MINUTE.dividedBy(2));
+        assertEquals(3, running.get(), "the slow handler and two others");
+        ensemble.advance(MINUTE);
+        assertEquals(3, running.get(), "the slow handler's worker has resumed too");
+        ensemble.await(workers.closeAsync());
+        assertEquals(0, running.get());
+        assertEquals(1, orders.size());
     }
 
     @SimulatedTest
