@@ -1,11 +1,10 @@
 package io.pinfold.queue;
 
-import java.util.stream.Stream;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** The workers of a {@link Consumption} from their start until it is paused or closed. Thread-safe. */
 final class WorkerGroup {

@@ -16,15 +16,21 @@ import org.springframework.beans.factory.DisposableBean;
  */
 final class ClientCloser implements DisposableBean {
     private final Duration timeout;
+    private final Duration recipeGrace;
     private volatile @Nullable PinfoldClient client;
 
-    /** @param timeout how long the application waits for the work */
-    ClientCloser(Duration timeout) {
+    /**
+     * @param timeout how long the application waits for the work
+     * @param recipeGrace the timeout if the application has set it, and otherwise zero
+     */
+    ClientCloser(Duration timeout, Duration recipeGrace) {
         this.timeout = timeout;
+        this.recipeGrace = recipeGrace;
     }
 
     /** {@return the client, which this object closes from now on} */
     PinfoldClient closing(PinfoldClient created) {
+        LeaseRunner.shutdown(created.runtime()).extendRecipeGrace(recipeGrace);
         client = created;
         return created;
     }

@@ -23,6 +23,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
@@ -64,7 +65,8 @@ public class PinfoldAutoConfiguration {
     @Bean
     ClientCloser pinfoldClientCloser(ObjectProvider<EmbeddedServers> embedded, Environment environment) {
         embedded.ifAvailable(servers -> {});
-        return new ClientCloser(shutdownTimeout(environment));
+        return new ClientCloser(
+                shutdownTimeout(environment), boundShutdownTimeout(environment).orElse(Duration.ZERO));
     }
 
     @Bean(destroyMethod = "")
@@ -134,9 +136,11 @@ public class PinfoldAutoConfiguration {
     }
 
     private static Duration shutdownTimeout(Environment environment) {
-        return Binder.get(environment)
-                .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
-                .orElse(SHUTDOWN_TIMEOUT);
+        return boundShutdownTimeout(environment).orElse(SHUTDOWN_TIMEOUT);
+    }
+
+    private static BindResult<Duration> boundShutdownTimeout(Environment environment) {
+        return Binder.get(environment).bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class);
     }
 
     @Bean

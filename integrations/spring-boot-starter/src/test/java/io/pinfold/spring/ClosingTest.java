@@ -289,7 +289,7 @@ class ClosingTest {
     /** The session has ended, so the lock protects nothing. */
     @Test
     void lockThatIsTakenWhileTheApplicationClosesIsRefused(PinfoldClient client) {
-        ClientCloser closer = new ClientCloser(Duration.ZERO);
+        ClientCloser closer = new ClientCloser(Duration.ZERO, Duration.ZERO);
         closer.closing(client);
         RecipePaths paths = new RecipePaths("/closing");
         LockProvider shedLock = new PinfoldLockProvider(client, paths);
