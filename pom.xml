@@ -52,6 +52,8 @@
     <module>integrations/embedded</module>
     <module>integrations/spring-boot-starter</module>
     <module>integrations/spring-boot-sample</module>
+    <module>checks/spring-6</module>
+    <module>checks/spring-7</module>
     <module>checks/simulator</module>
     <module>checks/interop</module>
     <module>samples</module>
@@ -98,6 +100,7 @@
     <zookeeper.jetty.version>9.4.58.v20250814</zookeeper.jetty.version>
     <curator.version>5.9.0</curator.version>
     <shedlock.version>7.2.2</shedlock.version>
+    <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot4.version>4.2.1</spring-boot4.version>
     <spring-integration4.version>7.2.1</spring-integration4.version><!-- that of Spring Boot 4 -->
     <h2.version>2.3.232</h2.version>

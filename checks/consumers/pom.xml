@@ -18,7 +18,6 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <spring-boot3.version>3.5.16</spring-boot3.version>
     <consumers.skip>true</consumers.skip><!-- the profile long has them built -->
   </properties>
 

@@ -16,9 +16,10 @@
 
   <properties>
     <doclint>-Xdoclint:all/protected</doclint>
-    <spring-boot.version>3.5.16</spring-boot.version><!-- the oldest that is supported; the application chooses its own -->
+    <spring-boot.version>${spring-boot3.version}</spring-boot.version><!-- the oldest that is supported; the application chooses its own -->
     <micrometer.version>1.15.12</micrometer.version><!-- what it comes with -->
     <logback.version>1.5.34</logback.version><!-- the same -->
+    <jackson3.version>3.1.9</jackson3.version><!-- that of Spring Boot 4 -->
   </properties>
 
   <profiles>
@@ -105,6 +106,27 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.persistence</groupId>
+      <artifactId>jakarta.persistence-api</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson3.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>context-propagation</artifactId>
       <optional>true</optional>
@@ -164,11 +186,6 @@
     </dependency>
 
     <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-jdbc</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
       <version>${h2.version}</version>
@@ -214,6 +231,7 @@
         <configuration>
           <classpathDependencyExcludes>
             <exclude>org.springframework.boot:spring-boot-health</exclude><!-- the tests run on Spring Boot 3.5 -->
+            <exclude>tools.jackson.core:jackson-databind</exclude>
           </classpathDependencyExcludes>
         </configuration>
       </plugin>

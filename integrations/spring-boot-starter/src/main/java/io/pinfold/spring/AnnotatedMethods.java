@@ -2,10 +2,13 @@ package io.pinfold.spring;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.Map;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
@@ -27,11 +30,13 @@ abstract class AnnotatedMethods<A extends Annotation> extends AbstractBeanFactor
         implements MethodInterceptor {
     private final Class<A> type;
     private final ConfigurableBeanFactory beans;
+    private final PointcutAdvisor outer;
 
     AnnotatedMethods(Class<A> type, BeanFactory beans) {
         this.type = type;
         this.beans = (ConfigurableBeanFactory) beans;
-        this.advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, type, true), this);
+        this.outer = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, type, true), this);
+        this.advisor = outer;
         setProxyTargetClass(true);
         setBeforeExistingAdvisors(true);
         setOrder(Ordered.LOWEST_PRECEDENCE - 1); // before the processor of @Scheduled, which has to call the proxy
@@ -70,6 +75,15 @@ abstract class AnnotatedMethods<A extends Annotation> extends AbstractBeanFactor
     /** Prepares for a method of a bean that has just been created. */
     abstract void found(Class<?> beanType, Method method, A annotation);
 
+    /** Prepares for a method that only an interface of the bean declares, as in a Spring Data repository. */
+    void foundInInterface(Method method, A annotation) {}
+
+    /** {@return the advice that runs inside all other advice of the methods, if any} */
+    @Nullable
+    MethodInterceptor innermostAdvice() {
+        return null;
+    }
+
     /** Does what a call leads to. {@return the result for the caller} */
     abstract @Nullable Object call(Method method, A annotation, Work work) throws Exception;
 
@@ -77,13 +91,29 @@ abstract class AnnotatedMethods<A extends Annotation> extends AbstractBeanFactor
     public final Object postProcessAfterInitialization(Object bean, String beanName) {
         Class<?> beanType = AopUtils.getTargetClass(bean);
         find(beanType, type).forEach((method, annotation) -> found(beanType, method, annotation));
-        return super.postProcessAfterInitialization(bean, beanName);
+        if (Proxy.isProxyClass(bean.getClass())) {
+            for (Class<?> declared : bean.getClass().getInterfaces()) {
+                if (!declared.isAssignableFrom(beanType)) {
+                    find(declared, type).forEach(this::foundInInterface);
+                }
+            }
+        }
+        Object result = super.postProcessAfterInitialization(bean, beanName);
+        if (result instanceof Advised proxy && proxy.indexOf(outer) >= 0) {
+            AdviceChain.moveInsideAsync(proxy, outer);
+            MethodInterceptor innermost = innermostAdvice();
+            if (innermost != null) {
+                proxy.addAdvisor(new DefaultPointcutAdvisor(outer.getPointcut(), innermost));
+            }
+        }
+        return result;
     }
 
     @Override
     public final @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         Object target = invocation.getThis();
-        Method method = target == null
+        // The methods of a JDK proxy have no parameter names.
+        Method method = target == null || Proxy.isProxyClass(target.getClass())
                 ? invocation.getMethod()
                 : AopUtils.getMostSpecificMethod(invocation.getMethod(), target.getClass());
         A annotation = AnnotatedElementUtils.findMergedAnnotation(method, type);

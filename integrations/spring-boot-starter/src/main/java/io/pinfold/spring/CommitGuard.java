@@ -7,40 +7,63 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionStatus;
 
 /**
  * Makes the application's transaction managers roll back instead of committing if a {@link LeaseScope} of the thread has lost
  * its lease. A listener sees the transactions that begin anywhere inside an annotated method, and runs after all
- * synchronizations, as the last step before the commit. It also informs the {@link RollbackWatch}. Stateless.
+ * synchronizations, as the last step before the commit. JPA would send its changes even later, so the listener flushes them
+ * and checks again. It also informs the {@link RollbackWatch}. Stateless.
  */
 record CommitGuard(ListableBeanFactory beans) implements BeanPostProcessor, SmartInitializingSingleton {
-    private static final TransactionExecutionListener LISTENER = new TransactionExecutionListener() {
+    private record Listener(ConfigurableTransactionManager manager) implements TransactionExecutionListener {
         @Override
         public void beforeCommit(TransactionExecution transaction) {
-            if (transaction.isNewTransaction()) { // a savepoint commits nothing
+            if (transaction.isNewTransaction() && LeaseScope.isAnyOpen()) { // a savepoint commits nothing
                 LeaseScope.ensureNoneLost();
+                if (transaction instanceof TransactionStatus status) {
+                    flush(status);
+                    LeaseScope.ensureNoneLost();
+                }
+            }
+        }
+
+        private void flush(TransactionStatus transaction) {
+            try {
+                PersistenceContexts.flushForCommit(manager, transaction);
+            } catch (TransactionException e) {
+                RollbackWatch.ended(transaction, false); // Spring calls no further listener for this type
+                throw e;
             }
         }
 
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-            RollbackWatch.began(transaction);
+            if (failure == null) {
+                RollbackWatch.began(transaction);
+            }
+        }
+
+        @Override
+        public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+            RollbackWatch.ended(transaction, failure == null);
         }
 
         @Override
         public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
-            RollbackWatch.rolledBack(transaction);
+            RollbackWatch.ended(transaction, false);
         }
-    };
+    }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
         if (bean instanceof PlatformTransactionManager
                 && bean instanceof ConfigurableTransactionManager manager
-                && !manager.getTransactionExecutionListeners().contains(LISTENER)) {
-            manager.addListener(LISTENER);
+                && manager.getTransactionExecutionListeners().stream().noneMatch(Listener.class::isInstance)) {
+            manager.addListener(new Listener(manager));
         }
         return bean;
     }

@@ -11,6 +11,7 @@ import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.StandardEnvironment;
@@ -74,6 +75,13 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
         LiveProperties live = new LiveProperties(context, source);
         context.getBeanFactory().addBeanPostProcessor(live.recorder());
         context.getBeanFactory().registerSingleton(LiveProperties.BEAN, live);
+        context.getBeanFactory().registerSingleton(LiveProperties.BEAN + "Advisor", live.advisor());
+        context.addApplicationListener(event -> {
+            if (event instanceof ContextRefreshedEvent refreshed
+                    && refreshed.getApplicationContext().equals(context)) {
+                source.acceptWhile(live::hasAcceptedAll);
+            }
+        });
         context.addBeanFactoryPostProcessor(beans -> LiveLogLevels.follow(source, environment, beans));
         // Also closed if the application does not start.
         ((DefaultSingletonBeanRegistry) context.getBeanFactory()).registerDisposableBean(BEAN, () -> {
@@ -87,7 +95,7 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
         ConfigTree.Builder builder = ConfigTree.builder(client, root);
         String file = config.lastGood();
         if (file != null) {
-            builder.lastGood(Path.of(file));
+            builder.lastGood(Path.of(file)).saveOnlyAccepted();
         }
         ConfigTree tree = builder.build();
         try {
@@ -96,7 +104,12 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
             if (tree.snapshot().entries().isEmpty()) {
                 throw new IllegalStateException(
                         "No server answered within " + config.timeout().toMillis() + " ms, so the configuration " + root
-                                + " cannot be loaded. Set pinfold.config.last-good to a file to start with the last known configuration",
+                                + " cannot be loaded. "
+                                + (file == null
+                                        ? "Set pinfold.config.last-good to a file to start with the last known configuration"
+                                        : "The file " + file
+                                                + " of pinfold.config.last-good has no saved configuration yet. It is written"
+                                                + " when an instance has started with a reachable server"),
                         e);
             }
         } catch (ExecutionException e) {

@@ -9,6 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,11 +29,17 @@ final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
     private final ClientTls tls;
     private final Map<String, String> atStart;
     private volatile Map<String, String> properties;
+    /** Keeps the properties from changing while they are being applied and judged. Guards the fields below. */
+    private final Lock lock = new ReentrantLock();
+
+    private ConfigSnapshot snapshot;
+    private BooleanSupplier isAccepted = () -> false;
 
     ConfigProperties(ConfigTree tree, ClientTls tls) {
         super(NAME, tree);
         this.tls = tls;
-        this.atStart = propertiesOf(tree.snapshot());
+        this.snapshot = tree.snapshot();
+        this.atStart = propertiesOf(snapshot);
         this.properties = atStart;
         tree.onChange(this::update);
     }
@@ -42,13 +51,32 @@ final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
 
     /** Calls a listener with the names of changed properties, beginning with those that have changed since the start. */
     void onUpdate(Consumer<List<String>> listener) {
-        listeners.add(listener);
-        Map<String, String> before = atStart;
-        Map<String, String> now = properties;
-        while (!before.equals(now)) {
-            listener.accept(differences(before, now));
-            before = now;
-            now = properties;
+        locked(() -> {
+            listeners.add(listener);
+            listener.accept(differences(atStart, properties));
+        });
+    }
+
+    /** Saves the present and each later configuration as the last good one, if a condition is true after the listeners. */
+    void acceptWhile(BooleanSupplier condition) {
+        locked(() -> {
+            isAccepted = condition;
+            saveIfAccepted();
+        });
+    }
+
+    private void saveIfAccepted() {
+        if (isAccepted.getAsBoolean()) {
+            getSource().accept(snapshot);
+        }
+    }
+
+    private void locked(Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -60,10 +88,14 @@ final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
     }
 
     private void update(ConfigChange change) {
-        properties = propertiesOf(change.after());
         List<String> names =
                 change.keys().stream().map(ConfigProperties::nameOf).toList();
-        listeners.forEach(each -> each.accept(names));
+        locked(() -> {
+            snapshot = change.after();
+            properties = propertiesOf(snapshot);
+            listeners.forEach(each -> each.accept(names));
+            saveIfAccepted();
+        });
     }
 
     private static Map<String, String> propertiesOf(ConfigSnapshot snapshot) {

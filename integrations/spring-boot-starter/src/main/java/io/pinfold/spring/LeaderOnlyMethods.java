@@ -4,6 +4,7 @@ import io.pinfold.internal.lease.LeasedWork;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
@@ -28,11 +29,16 @@ final class LeaderOnlyMethods extends AnnotatedMethods<LeaderOnly> {
     }
 
     @Override
+    MethodInterceptor innermostAdvice() {
+        return RollbackWatch::attempt;
+    }
+
+    @Override
     @Nullable
     Object call(Method method, LeaderOnly annotation, Work work) throws Exception {
         JobMonitor monitor = beans().getBean(JobMonitor.class);
         String job = work.name();
-        LeasedWork.Task<Exception> watched = () -> RollbackWatch.run(method, work.type(), work::call);
+        LeasedWork.Task<Exception> watched = () -> RollbackWatch.run(method, work, work::call);
         try {
             leaders()
                     .campaigning(annotation.value())

@@ -51,6 +51,10 @@ final class LeaseScope implements AutoCloseable {
         return OPEN.get().values().stream().anyMatch(scope -> scope.lease.path().equals(path));
     }
 
+    static boolean isAnyOpen() {
+        return !OPEN.get().isEmpty();
+    }
+
     /** Throws a {@link io.pinfold.LeaseLostException} if the calling thread must not commit. */
     static void ensureNoneLost() {
         OPEN.get().values().forEach(scope -> scope.work.ensureNotLost());

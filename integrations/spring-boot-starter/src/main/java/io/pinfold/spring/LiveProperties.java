@@ -9,7 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
+import org.springframework.boot.context.properties.ConstructorBound;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.ssl.SslBundles;
@@ -17,7 +19,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Sets the properties of beans with {@code @ConfigurationProperties} and setters anew when the live configuration changes.
- * Thread-safe.
+ * Immutable beans keep their values, but the change is checked for them too. Thread-safe.
  */
 final class LiveProperties {
     static final String BEAN = "pinfoldLiveProperties";
@@ -25,11 +27,20 @@ final class LiveProperties {
 
     /** @param deleted the properties that the bean still has, although their znodes were deleted */
     private record Bean(
-            ConfigurationPropertyName prefix, BeanDefaults defaults, Set<ConfigurationPropertyName> deleted) {}
+            ConfigurationPropertyName prefix,
+            BeanDefaults defaults,
+            ChangedProperties changed,
+            Set<ConfigurationPropertyName> deleted) {}
+
+    private record ImmutableBean(ConfigurationPropertyName prefix, Class<?> type) {}
 
     private final ConfigurableApplicationContext context;
     private final ConfigProperties source;
     private final Map<String, Bean> beans = new ConcurrentHashMap<>();
+    private final Map<String, ImmutableBean> immutableBeans = new ConcurrentHashMap<>();
+    /** Is set while the thread binds a bean that is in use. */
+    private final ThreadLocal<ChangedProperties> rebinding = new ThreadLocal<>();
+
     private final Set<String> rejecting = new ConcurrentSkipListSet<>();
 
     LiveProperties(ConfigurableApplicationContext context, ConfigProperties source) {
@@ -53,13 +64,26 @@ final class LiveProperties {
 
     private void remember(Object bean, String beanName) {
         ConfigurationPropertiesBean found = ConfigurationPropertiesBean.get(context, bean, beanName);
-        if (found != null
-                && found.asBindTarget().getBindMethod() != BindMethod.VALUE_OBJECT
-                && !bean.getClass().isRecord()) {
-            ConfigurationPropertyName prefix =
-                    ConfigurationPropertyName.adapt(found.getAnnotation().prefix(), '.');
-            beans.put(beanName, new Bean(prefix, new BeanDefaults(bean), ConcurrentHashMap.newKeySet()));
+        if (found == null) {
+            return;
         }
+        ConfigurationPropertyName prefix =
+                ConfigurationPropertyName.adapt(found.getAnnotation().prefix(), '.');
+        if (found.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT) {
+            immutableBeans.put(beanName, new ImmutableBean(prefix, bean.getClass()));
+        } else if (!bean.getClass().isRecord()) {
+            ChangedProperties changed = new ChangedProperties(context.getEnvironment(), prefix);
+            beans.put(beanName, new Bean(prefix, new BeanDefaults(bean), changed, ConcurrentHashMap.newKeySet()));
+        }
+    }
+
+    /** {@return the bean that restricts Spring Boot's binder to the changed properties of a bean that is in use} */
+    ConfigurationPropertiesBindHandlerAdvisor advisor() {
+        return handler -> {
+            ChangedProperties changed = rebinding.get();
+            rebinding.remove(); // a setter may cause the first binding of another bean
+            return changed == null ? handler : changed.handler(handler);
+        };
     }
 
     /** Begins to follow the configuration; called when all singletons exist. */
@@ -71,6 +95,11 @@ final class LiveProperties {
     /** {@return the beans that have rejected the present configuration, with which a new instance would not start} */
     List<String> rejectingBeans() {
         return List.copyOf(rejecting);
+    }
+
+    /** {@return whether the beans have seen the present configuration, and none has rejected it} */
+    boolean hasAcceptedAll() {
+        return context.isActive() && rejecting.isEmpty();
     }
 
     private void bindAnew(List<String> changed) {
@@ -89,9 +118,25 @@ final class LiveProperties {
                 }
             }
             if (isAffected) {
-                bind(name, bean);
+                judge(name, bean.prefix(), () -> bind(name, bean));
             }
         });
+        immutableBeans.forEach((name, bean) -> {
+            if (changed.stream()
+                    .anyMatch(each -> bean.prefix().isAncestorOf(ConfigurationPropertyName.adapt(each, '.')))) {
+                judge(name, bean.prefix(), () -> ConstructorBound.from(context.getBeanFactory(), name, bean.type()));
+            }
+        });
+    }
+
+    private void judge(String name, ConfigurationPropertyName prefix, Runnable binding) {
+        try {
+            binding.run();
+            rejecting.remove(name);
+        } catch (RuntimeException e) {
+            rejecting.add(name);
+            LOG.warn("config-rejected bean={} prefix={}", name, prefix, e);
+        }
     }
 
     /**
@@ -101,18 +146,17 @@ final class LiveProperties {
     private void bind(String name, Bean bean) {
         BeanPostProcessor binder = context.getBean(ConfigurationPropertiesBindingPostProcessor.class);
         Object live = bean.defaults().bean();
+        Object trial = bean.defaults().newInstance();
+        binder.postProcessBeforeInitialization(trial, name);
+        for (ConfigurationPropertyName property : List.copyOf(bean.deleted())) {
+            bean.deleted().remove(property);
+            BeanProperty.copy(trial, live, property, bean.prefix().getNumberOfElements());
+        }
+        rebinding.set(bean.changed());
         try {
-            Object trial = bean.defaults().newInstance();
-            binder.postProcessBeforeInitialization(trial, name);
-            for (ConfigurationPropertyName property : List.copyOf(bean.deleted())) {
-                bean.deleted().remove(property);
-                BeanProperty.copy(trial, live, property, bean.prefix().getNumberOfElements());
-            }
             binder.postProcessBeforeInitialization(live, name);
-            rejecting.remove(name);
-        } catch (RuntimeException e) {
-            rejecting.add(name);
-            LOG.warn("config-rejected bean={} prefix={}", name, bean.prefix(), e);
+        } finally {
+            rebinding.remove();
         }
     }
 }

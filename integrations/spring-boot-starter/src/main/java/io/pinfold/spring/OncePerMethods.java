@@ -1,6 +1,8 @@
 package io.pinfold.spring;
 
+import io.pinfold.ConnectionLostException;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.client.Session;
 import io.pinfold.locks.JobGuard;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +64,11 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
     }
 
     @Override
+    MethodInterceptor innermostAdvice() {
+        return RollbackWatch::attempt;
+    }
+
+    @Override
     @Nullable
     Object call(Method method, OncePer annotation, Work work) throws Exception {
         Job job = jobs.computeIfAbsent(
@@ -72,19 +80,25 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
         List<String> key = job.key().evaluate(work);
         PinfoldClient client = beans().getBean(PinfoldClient.class);
         JobMonitor monitor = beans().getBean(JobMonitor.class);
-        JobGuard.Builder builder = JobGuard.builder(
-                        client, beans().getBean(RecipePaths.class).job(job.name(), key))
-                .catchUp(annotation.catchUp())
-                .interruptOnLoss();
+        String path = beans().getBean(RecipePaths.class).job(job.name(), key);
+        Duration outage = disconnectedFor(client.session());
+        if (outage.compareTo(client.runtime().operationTimeout()) >= 0) {
+            // Waiting again would keep the scheduler's thread from all other tasks.
+            monitor.metrics(job.name()).ended(false);
+            throw new ConnectionLostException(
+                    path,
+                    "The job " + job.name() + " did not run, because the client has had no connection for "
+                            + outage.toMillis() + " ms. Are the servers running?");
+        }
+        JobGuard.Builder builder =
+                JobGuard.builder(client, path).catchUp(annotation.catchUp()).interruptOnLoss();
         job.slots().apply(builder);
         JobCall call = new JobCall(
                 (annotation.atMostOnce() ? builder.atMostOnce() : builder).build(),
                 client.runtime(),
                 monitor.metrics(job.name()),
                 run -> monitor.run(
-                        job.name(),
-                        key,
-                        () -> RollbackWatch.run(method, work.type(), () -> OncePerRun.call(run, work))));
+                        job.name(), key, () -> RollbackWatch.run(method, work, () -> OncePerRun.call(run, work))));
         try {
             if (Transactions.isJoinedBy(method, work.type())) {
                 call.runInCallersTransaction();
@@ -97,6 +111,15 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
                     job.name());
         }
         return null;
+    }
+
+    private static Duration disconnectedFor(Session session) {
+        return switch (session.state()) {
+            case CONNECTED, READ_ONLY, CLOSED -> Duration.ZERO;
+            case SUSPENDED -> session.stateAge();
+            // The outage began before the expiry, at the latest after a silence of a third of the timeout.
+            case EXPIRED -> session.silence().minus(session.timeout().dividedBy(3));
+        };
     }
 
     private KeyExpression keyOf(OncePer annotation, Method method) {

@@ -121,6 +121,11 @@ public class PinfoldAutoConfiguration {
     }
 
     @Bean
+    JsonCodecs pinfoldJsonCodecs(BeanFactory beans) {
+        return new JsonCodecs(beans);
+    }
+
+    @Bean
     static ClientHooks pinfoldClientHooks(BeanFactory beans) {
         return new ClientHooks(beans);
     }

@@ -25,7 +25,11 @@ import java.lang.annotation.Target;
  * the transaction may have committed. {@link CurrentLock} has the fencing token.
  *
  * <p>The method can be overridden and is called from other beans. It does its work before it returns, so it returns no
- * future or reactive type, except with {@code @Async}. The application does not start if the annotation would have no effect.
+ * future or reactive type, except with {@code @Async}: such a method acquires the lock in the executor's thread, and holds it until
+ * the returned future is complete. The application does not start if the annotation would have no effect.
+ *
+ * <p>With JPA, set {@code spring.jpa.open-in-view=false}. Otherwise, the method gets the entities that its request has read
+ * before the lock, and overwrites the changes of the previous holder.
  */
 @Documented
 @Target(ElementType.METHOD)

@@ -11,12 +11,16 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapterRegistry;
@@ -25,13 +29,14 @@ import org.springframework.scheduling.annotation.Async;
 
 /** Runs the methods with {@link WithLock} under their locks. Thread-safe. */
 @SuppressWarnings("serial")
-final class WithLockMethods extends AnnotatedMethods<WithLock> {
+final class WithLockMethods extends AnnotatedMethods<WithLock> implements SmartInitializingSingleton {
     private record Definition(String name, KeyExpression key, Duration timeout) {}
 
     /** Identifies a lock among those that a thread holds. */
     private record LockId(PinfoldClient client, String path) {}
 
     private final Map<Method, Definition> definitions = new ConcurrentHashMap<>();
+    private final StaleEntityWarnings warnings = new StaleEntityWarnings();
 
     WithLockMethods(BeanFactory beans) {
         super(WithLock.class, beans);
@@ -43,8 +48,7 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> {
         Class<?> result = method.getReturnType();
         boolean isFuture = Future.class.isAssignableFrom(result) || CompletionStage.class.isAssignableFrom(result);
         boolean finishesLater = isFuture
-                ? !AnnotatedElementUtils.hasAnnotation(method, Async.class)
-                        && !AnnotatedElementUtils.hasAnnotation(type, Async.class)
+                ? !isAsync(method, type)
                 : Flow.Publisher.class.isAssignableFrom(result)
                         || ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null
                         || KotlinDetector.isSuspendingFunction(method);
@@ -54,6 +58,23 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> {
                             + " the lock is released. Use DistributedLock.withLockAsync instead");
         }
         definitions.put(method, define(method, annotation));
+    }
+
+    @Override
+    void foundInInterface(Method method, WithLock annotation) {
+        definitions.put(method, define(method, annotation));
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        if (!definitions.isEmpty()) {
+            warnings.checkApplication((ListableBeanFactory) beans());
+        }
+    }
+
+    private static boolean isAsync(Method method, Class<?> type) {
+        return AnnotatedElementUtils.hasAnnotation(method, Async.class)
+                || AnnotatedElementUtils.hasAnnotation(type, Async.class);
     }
 
     private Definition define(Method method, WithLock annotation) {
@@ -89,8 +110,9 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> {
                         .lock(definition.name(), definition.key().evaluate(work)));
         LeaseScope held = LeaseScope.find(lock);
         if (held != null) {
-            return callIn(held, work);
+            return callIn(held, method, work);
         }
+        warnings.checkCall(method, work);
         LeaseRunner runner = new LeaseRunner(lock.client().runtime()).interruptOnLoss(true);
         Lease lease = acquire(lock, definition.timeout());
         try {
@@ -102,7 +124,7 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> {
         LeasedWork leased = runner.begin(lease);
         LeaseScope scope = LeaseScope.open(lock, lease, leased);
         try {
-            return callIn(scope, work);
+            return callIn(scope, method, work);
         } finally {
             scope.closeAfterTransaction(committed -> {
                 lease.close();
@@ -111,10 +133,39 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> {
         }
     }
 
-    private static @Nullable Object callIn(LeaseScope scope, Work work) throws Exception {
+    private static @Nullable Object callIn(LeaseScope scope, Method method, Work work) throws Exception {
         return scope.work()
-                .call(() -> Optional.ofNullable(CurrentLock.call(scope.lease(), work)))
+                .call(() -> {
+                    Object result = CurrentLock.call(scope.lease(), work);
+                    if (result instanceof Future<?> future && isAsync(method, work.type())) {
+                        awaitEnd(future, scope.work());
+                    }
+                    return Optional.ofNullable(result);
+                })
                 .orElse(null);
+    }
+
+    /**
+     * Spring waits for the future in this thread anyway, so this needs no further one. An interrupt does not stop the work
+     * behind the future, and therefore ends the wait only if the lock is lost.
+     */
+    private static void awaitEnd(Future<?> future, LeasedWork leased) throws InterruptedException {
+        boolean interrupted = false;
+        while (!future.isDone()) {
+            try {
+                future.get();
+            } catch (ExecutionException | CancellationException e) {
+                break; // Spring passes the outcome on to the caller
+            } catch (InterruptedException e) {
+                if (leased.isOver()) {
+                    throw e;
+                }
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private static Lease acquire(LockId lock, Duration timeout) {

@@ -1,0 +1,123 @@
+package io.pinfold.stack;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.pinfold.framework.Codec;
+import io.pinfold.spring.JsonCodecs;
+import io.pinfold.testing.junit.PinfoldTest;
+import io.pinfold.testing.kit.LiveEnsemble;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** What the starter makes of Spring Boot's defaults for a web application: open-in-view and the JSON mapper. */
+@PinfoldTest
+@ExtendWith(OutputCaptureExtension.class)
+@Timeout(300)
+@Tag("slow")
+class WebApplicationTest {
+    private static final String AT_START = "lock-with-open-in-view";
+    private static final String AT_CALL = "lock-in-persistence-context";
+
+    @RestController
+    record Api(Bank.Teller teller) {
+        @GetMapping("/")
+        String deposit() {
+            teller.locked(1, lease -> teller.locked(1, again -> {}));
+            return "ok";
+        }
+    }
+
+    @Test
+    void openInViewIsNamedAtTheStartAndOnceForEachMethod(LiveEnsemble ensemble, CapturedOutput log) throws IOException {
+        try (ConfigurableApplicationContext bank = start(ensemble)) {
+            assertThat(lines(log, AT_START)).singleElement().asString().contains("spring.jpa.open-in-view=false");
+
+            request(bank);
+            request(bank);
+
+            assertThat(lines(log, AT_CALL))
+                    .singleElement()
+                    .asString()
+                    .contains("Bank.Teller.locked", "spring.jpa.open-in-view=false");
+        }
+    }
+
+    @Test
+    void withoutOpenInViewOnlyACallersTransactionIsNamed(LiveEnsemble ensemble, CapturedOutput log) throws IOException {
+        try (ConfigurableApplicationContext bank = start(ensemble, "spring.jpa.open-in-view=false")) {
+            request(bank);
+            assertThat(log.getAll()).doesNotContain(AT_START, AT_CALL);
+
+            bank.getBean(TransactionTemplate.class)
+                    .executeWithoutResult(
+                            caller -> bank.getBean(Bank.Teller.class).read(() -> {}));
+
+            assertThat(lines(log, AT_CALL)).singleElement().asString().contains("Bank.Teller.read");
+        }
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonSubTypes(@JsonSubTypes.Type(Payment.class))
+    interface Event {}
+
+    record Payment(Instant paidAt) implements Event {}
+
+    record Receipt(String receiptId) {}
+
+    @Test
+    void jsonCodecsUseTheMapperOfTheApplication(LiveEnsemble ensemble) {
+        try (ConfigurableApplicationContext bank =
+                start(ensemble, "spring.jackson.property-naming-strategy=SNAKE_CASE")) {
+            Codec<Receipt> receipts = bank.getBean(JsonCodecs.class).of(Receipt.class);
+            assertThat(receipts.encode(new Receipt("7"))).asString(UTF_8).isEqualTo("{\"receipt_id\":\"7\"}");
+            assertThat(receipts.decode("{\"receipt_id\":\"7\",\"added_later\":true}".getBytes(UTF_8)))
+                    .isEqualTo(new Receipt("7"));
+            assertThatThrownBy(() -> receipts.decode("{".getBytes(UTF_8))).hasMessageContaining("end-of-input");
+
+            Codec<List<Event>> events =
+                    bank.getBean(JsonCodecs.class).of(new ParameterizedTypeReference<List<Event>>() {});
+            List<Event> payments = List.of(new Payment(Instant.EPOCH));
+            assertThat(events.decode(events.encode(payments))).isEqualTo(payments);
+        }
+    }
+
+    private static ConfigurableApplicationContext start(LiveEnsemble ensemble, String... properties) {
+        return new SpringApplicationBuilder(Bank.class, Api.class)
+                .properties("pinfold.servers=" + ensemble.connectString(), "server.address=127.0.0.1", "server.port=0")
+                .properties(properties)
+                .run();
+    }
+
+    private static void request(ConfigurableApplicationContext bank) throws IOException {
+        URI page = URI.create("http://127.0.0.1:" + bank.getEnvironment().getProperty("local.server.port"));
+        try (InputStream reply = page.toURL().openStream()) {
+            assertThat(reply).hasContent("ok");
+        }
+    }
+
+    private static List<String> lines(CapturedOutput log, String event) {
+        return log.getAll()
+                .lines()
+                .filter(line -> line.contains("WARN") && line.contains(event))
+                .toList();
+    }
+}

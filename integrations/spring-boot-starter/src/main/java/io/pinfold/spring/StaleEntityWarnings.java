@@ -1,0 +1,52 @@
+package io.pinfold.spring;
+
+import java.lang.reflect.Method;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Warns of persistence contexts that are older than a lock. They return the entities that were read before the lock,
+ * whatever the previous holder has written since. Thread-safe.
+ */
+final class StaleEntityWarnings {
+    private static final Logger LOG = LoggerFactory.getLogger(StaleEntityWarnings.class);
+
+    private final Set<Method> warned = ConcurrentHashMap.newKeySet();
+
+    /** Checks an application that has methods with {@link WithLock}. */
+    void checkApplication(ListableBeanFactory beans) {
+        ClassLoader loader = StaleEntityWarnings.class.getClassLoader();
+        boolean hasOpenInView = Stream.of("Interceptor", "Filter")
+                .map(kind -> "org.springframework.orm.jpa.support.OpenEntityManagerInView" + kind)
+                .filter(name -> ClassUtils.isPresent(name, loader))
+                .map(name -> ClassUtils.resolveClassName(name, loader))
+                .anyMatch(type -> beans.getBeanNamesForType(type, true, false).length > 0);
+        if (hasOpenInView) {
+            LOG.warn(
+                    "lock-with-open-in-view reason=the application uses @WithLock and open-in-view. An entity that a request"
+                            + " has read before the lock is not read again under it, so updates can be lost, and requests keep their"
+                            + " database connections while they wait. Set spring.jpa.open-in-view=false");
+        }
+    }
+
+    /** Checks a call that is about to acquire its lock. */
+    void checkCall(Method method, Work work) {
+        if (warned.contains(method) || !PersistenceContexts.isOpen()) {
+            return;
+        }
+        boolean suspendsContext = Transactions.isOpen() && !Transactions.isJoinedBy(method, work.type());
+        if (!suspendsContext && warned.add(method)) {
+            LOG.warn(
+                    "lock-in-persistence-context method={} reason=it was called with an open persistence context. Entities"
+                            + " that were read before the lock are not read again under it, so updates can be lost. Set"
+                            + " spring.jpa.open-in-view=false, and call the method outside of a transaction. This is logged"
+                            + " once for each method",
+                    work.name());
+        }
+    }
+}
