@@ -3,11 +3,8 @@ package io.pinfold.sample;
 import io.pinfold.PinfoldException;
 import io.pinfold.spring.LockNotAcquiredException;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -17,7 +14,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** The HTTP interface of the service. */
 @RestController
-record OrderController(Orders orders, JdbcTemplate database) {
+record OrderController(Orders orders, ProductRepository products) {
     @PutMapping("/orders/{id}")
     ResponseEntity<String> place(@PathVariable String id, @RequestParam String product, @RequestParam int units) {
         if (units < 1) {
@@ -29,8 +26,8 @@ record OrderController(Orders orders, JdbcTemplate database) {
     }
 
     @GetMapping("/products")
-    List<Map<String, @Nullable Object>> products() {
-        return database.queryForList("select name, stock, shipped from products join totals on name = product");
+    List<ProductRepository.Summary> summaries() {
+        return products.summaries();
     }
 
     /** The client may repeat the request, because an order is placed only once. */

@@ -2,56 +2,33 @@ package io.pinfold.sample;
 
 import io.pinfold.spring.CurrentLock;
 import io.pinfold.spring.WithLock;
-import org.springframework.dao.ConcurrencyFailureException;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.core.RowMapper;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Takes orders. Without the lock, two instances could read the same stock, and one of their orders would fail. */
 @Service
 class Orders {
-    private final JdbcTemplate database;
+    private final OrderRepository orders;
+    private final ProductRepository products;
 
-    Orders(JdbcTemplate database) {
-        this.database = database;
+    Orders(OrderRepository orders, ProductRepository products) {
+        this.orders = orders;
+        this.products = products;
     }
-
-    private record Stock(String product, int units, long token) {}
 
     /** {@return whether the order is placed, by this call or by an earlier one} */
     @WithLock(value = "stock", key = "#order.product", timeout = "10s")
     @Transactional
     public boolean place(Order order) {
-        if (exists(order)) {
+        if (orders.existsById(order.id())) {
             return true;
         }
-        Stock stock = stockOf(order.product());
-        if (stock.units() < order.units()) {
+        Product product = products.findById(order.product()).orElse(null);
+        if (product == null || product.stock() < order.units()) {
             return false;
         }
-        update(stock, stock.units() - order.units());
-        database.update("insert into orders values (?, ?, ?, 'NEW')", order.id(), order.product(), order.units());
+        product.take(order.units(), CurrentLock.lease().orElseThrow().fencingToken());
+        orders.save(order);
         return true;
-    }
-
-    private boolean exists(Order order) {
-        return !database.queryForList("select id from orders where id = ?", order.id())
-                .isEmpty();
-    }
-
-    private Stock stockOf(String product) {
-        RowMapper<Stock> mapper = (row, number) -> new Stock(product, row.getInt("stock"), row.getLong("token"));
-        return database.query("select stock, token from products where name = ?", mapper, product).stream()
-                .findFirst()
-                .orElse(new Stock(product, 0, 0));
-    }
-
-    private void update(Stock read, int units) {
-        long token = CurrentLock.lease().orElseThrow().fencingToken();
-        String sql = "update products set stock = ?, token = ? where name = ? and token = ?";
-        if (token < read.token() || database.update(sql, units, token, read.product(), read.token()) == 0) {
-            throw new ConcurrencyFailureException("Another holder of the lock has changed " + read.product());
-        }
     }
 }

@@ -2,9 +2,10 @@ package io.pinfold.sample;
 
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.election.LeaderObserver;
-import io.pinfold.framework.Codec;
 import io.pinfold.queue.Consumption;
 import io.pinfold.queue.WorkQueue;
+import io.pinfold.sample.Shipping.Shipment;
+import io.pinfold.spring.JsonCodecs;
 import io.pinfold.spring.Leaders;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -23,7 +24,8 @@ import org.springframework.web.bind.annotation.RestController;
  * curl http://127.0.0.1:8081/products
  * </pre>
  *
- * <p>Its H2 database is in memory. Several instances need a database server, which {@code spring.datasource.url} names.
+ * <p>Its H2 database is in memory. Several instances need a database server such as PostgreSQL, which {@code
+ * spring.datasource.url} names.
  */
 @SpringBootApplication
 @EnableScheduling
@@ -34,14 +36,14 @@ public class SampleApplication {
     }
 
     @Bean
-    WorkQueue<String> shipments(PinfoldClient client) {
-        return WorkQueue.builder(client, "/sample/shipments", Codec.TEXT)
+    WorkQueue<Shipment> shipments(PinfoldClient client, JsonCodecs json) {
+        return WorkQueue.builder(client, "/sample/shipments", json.of(Shipment.class))
                 .maxDeliveries(0) // retries for as long as the database is down
                 .build();
     }
 
     @Bean
-    Consumption shippers(WorkQueue<String> shipments, Shipping shipping) {
+    Consumption shippers(WorkQueue<Shipment> shipments, Shipping shipping) {
         return shipments.consume(4, delivery -> shipping.ship(delivery.item()));
     }
 

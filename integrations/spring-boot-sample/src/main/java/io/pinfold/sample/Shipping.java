@@ -2,7 +2,6 @@ package io.pinfold.sample;
 
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.spring.LeaderOnly;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
@@ -10,33 +9,31 @@ import org.springframework.transaction.annotation.Transactional;
 /** Ships each order once. The table of orders is the outbox of the queue, so a crash after a commit loses no shipment. */
 @Service
 class Shipping {
-    private final JdbcTemplate database;
-    private final WorkQueue<String> shipments;
+    record Shipment(String order, String product, int units) {}
 
-    Shipping(JdbcTemplate database, WorkQueue<String> shipments) {
-        this.database = database;
+    private final OrderRepository orders;
+    private final ProductRepository products;
+    private final WorkQueue<Shipment> shipments;
+
+    Shipping(OrderRepository orders, ProductRepository products, WorkQueue<Shipment> shipments) {
+        this.orders = orders;
+        this.products = products;
         this.shipments = shipments;
     }
 
     @Scheduled(fixedDelay = 500)
     @LeaderOnly
     public void enqueueNewOrders() throws InterruptedException {
-        for (String id : database.queryForList("select id from orders where status = 'NEW' limit 500", String.class)) {
-            shipments.put(id);
-            database.update("update orders set status = 'QUEUED' where id = ? and status = 'NEW'", id);
+        for (Order order : orders.findFirst500ByStatus(Order.Status.PLACED)) {
+            shipments.put(new Shipment(order.id(), order.product(), order.units()));
+            orders.markQueued(order.id());
         }
     }
 
     @Transactional
-    public void ship(String id) {
-        if (database.update("update orders set status = 'SHIPPED' where id = ? and status <> 'SHIPPED'", id) == 1) {
-            addToTotal(id);
+    public void ship(Shipment shipment) {
+        if (orders.markShipped(shipment.order()) == 1) {
+            products.addShipped(shipment.product(), shipment.units());
         }
-    }
-
-    private void addToTotal(String id) {
-        database.update("""
-                update totals set shipped = shipped + (select units from orders where id = ?)
-                where product = (select product from orders where id = ?)""", id, id);
     }
 }

@@ -1,5 +1,7 @@
 package io.pinfold.sample;
 
+import static org.awaitility.Awaitility.await;
+
 import io.pinfold.testing.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
@@ -8,13 +10,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.h2.tools.Server;
+import javax.sql.DataSource;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 /** Processes with the sample, and the database server that they share. Thread-safe. */
 final class Deployment implements AutoCloseable {
@@ -25,31 +29,37 @@ final class Deployment implements AutoCloseable {
     private final List<Process> processes = new CopyOnWriteArrayList<>();
     private final String servers;
     private final Path log;
-    private final Server database;
-    private final String url;
+    private final Database database;
 
     record Instance(Process process, int port) {}
 
     /** @param status the HTTP status, or 0 if there was no response */
     record Response(int status, String body) {}
 
-    Deployment(String servers, Path directory) throws SQLException {
+    /** Takes over the database, and stops it when it is closed. */
+    Deployment(String servers, Database database, Path directory) {
         this.servers = servers;
         this.log = directory.resolve("log");
-        System.setProperty("h2.bindAddress", "127.0.0.1");
-        this.database = Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
-        this.url = "jdbc:h2:tcp://127.0.0.1:" + database.getPort() + "/mem:" + directory.getFileName()
-                + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=60000";
-        database().execute("runscript from 'classpath:schema.sql'");
+        this.database = database;
+        try {
+            new ResourceDatabasePopulator(new ClassPathResource("schema.sql")).execute(dataSource());
+        } catch (DataAccessException e) {
+            close();
+            throw e;
+        }
     }
 
     JdbcTemplate database() {
-        return new JdbcTemplate(new DriverManagerDataSource(url, "sa", ""));
+        return new JdbcTemplate(dataSource());
+    }
+
+    private DataSource dataSource() {
+        return new DriverManagerDataSource(database.url(), database.user(), database.password());
     }
 
     Instance start() throws IOException {
         int port = ServerProcess.freePort();
-        Process process = new ProcessBuilder(
+        ProcessBuilder builder = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
@@ -59,8 +69,8 @@ final class Deployment implements AutoCloseable {
                         SampleApplication.class.getName(),
                         "--server.address=127.0.0.1",
                         "--server.port=" + port,
-                        "--spring.datasource.url=" + url,
-                        "--spring.datasource.username=sa",
+                        "--spring.datasource.url=" + database.url(),
+                        "--spring.datasource.username=" + database.user(),
                         "--spring.profiles.active=slow-commits",
                         "--spring.sql.init.mode=never",
                         "--pinfold.session-timeout=" + SESSION.toMillis() + "ms",
@@ -69,10 +79,17 @@ final class Deployment implements AutoCloseable {
                         "--pinfold.config.timeout=1m",
                         "--pinfold.servers=" + servers)
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start();
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        builder.environment().put("SPRING_DATASOURCE_PASSWORD", database.password());
+        Process process = builder.start();
         processes.add(process);
         return new Instance(process, port);
+    }
+
+    void awaitStart(Instance instance) {
+        await().atMost(Duration.ofMinutes(3))
+                .pollInterval(Duration.ofMillis(200))
+                .until(() -> send(instance, "GET", "products").status() == 200);
     }
 
     Response send(Instance instance, String method, String path) {
@@ -99,6 +116,6 @@ final class Deployment implements AutoCloseable {
     @Override
     public void close() {
         processes.forEach(process -> process.destroyForcibly().onExit().join());
-        database.stop();
+        database.stop().run();
     }
 }

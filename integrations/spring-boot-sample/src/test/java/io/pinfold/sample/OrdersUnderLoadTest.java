@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.sample.Deployment.Instance;
 import io.pinfold.testing.junit.PinfoldTest;
+import io.pinfold.testing.junit.Share;
 import io.pinfold.testing.kit.LiveEnsemble;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Two instances take orders through a rolling restart, {@code kill -9} and the failure of the ensemble's leader. */
 @Tag("long")
-@PinfoldTest(members = 3)
+@PinfoldTest(members = 3, share = Share.PER_METHOD)
 @Timeout(900)
 class OrdersUnderLoadTest {
     private static final List<String> PRODUCTS = List.of("tea", "coffee");
@@ -52,9 +53,18 @@ class OrdersUnderLoadTest {
 
     @Test
     void totalsAreExact(LiveEnsemble ensemble, @TempDir Path directory) throws Exception {
-        try (Deployment deployment = new Deployment(ensemble.connectString(), directory)) {
+        takeOrders(ensemble, Database.startH2(), directory);
+    }
+
+    @Test
+    void totalsAreExactOnPostgreSql(LiveEnsemble ensemble, @TempDir Path directory) throws Exception {
+        takeOrders(ensemble, PostgreSql.start(), directory);
+    }
+
+    private void takeOrders(LiveEnsemble ensemble, Database database, Path directory) throws Exception {
+        try (Deployment deployment = new Deployment(ensemble.connectString(), database, directory)) {
             instances.addAll(List.of(deployment.start(), deployment.start()));
-            instances.forEach(instance -> awaitStart(deployment, instance));
+            instances.forEach(deployment::awaitStart);
             List<CompletableFuture<Void>> customers = IntStream.range(0, CUSTOMERS)
                     .mapToObj(id ->
                             CompletableFuture.runAsync(() -> shop(deployment, id), task -> new Thread(task).start()))
@@ -65,7 +75,8 @@ class OrdersUnderLoadTest {
                 String log = deployment.log();
                 assertFalse(log.contains("has been closed"), "A handler met a closed database");
                 // Otherwise, the fencing token would hide a lock that does not cover the commit.
-                assertTrue(log.contains("session-expired") || !log.contains("Another holder"), "Holders overlapped");
+                boolean fenced = log.contains("Another holder") || log.contains("OptimisticLock");
+                assertTrue(log.contains("session-expired") || !fenced, "Holders overlapped");
                 underLoad(() -> restart(deployment, 0, true)); // the older instance, which leads
                 underLoad(() -> ensemble.faults().killLeader());
             } finally {
@@ -96,13 +107,7 @@ class OrdersUnderLoadTest {
         }
         old.waitFor();
         instances.set(index, deployment.start());
-        awaitStart(deployment, instances.get(index));
-    }
-
-    private static void awaitStart(Deployment deployment, Instance instance) {
-        await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(200))
-                .until(() -> deployment.send(instance, "GET", "products").status() == 200);
+        deployment.awaitStart(instances.get(index));
     }
 
     /** Repeats each order on any instance until one confirms it. */

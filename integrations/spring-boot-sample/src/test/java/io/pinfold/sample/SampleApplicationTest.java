@@ -29,7 +29,7 @@ class SampleApplicationTest {
 
     @BeforeEach
     void startDatabase(LiveEnsemble ensemble, @TempDir Path directory) throws SQLException {
-        deployment = new Deployment(ensemble.connectString(), directory);
+        deployment = new Deployment(ensemble.connectString(), Database.startH2(), directory);
     }
 
     private static String name(Instance instance) {
@@ -43,6 +43,7 @@ class SampleApplicationTest {
             for (int i = 0; i < 3; i++) {
                 instances.add(deployment.start());
             }
+            instances.forEach(deployment::awaitStart);
             Instance killed = awaitLeader(instances);
             killed.process().destroyForcibly().waitFor();
             instances.remove(killed);
