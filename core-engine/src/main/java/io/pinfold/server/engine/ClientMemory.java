@@ -126,6 +126,7 @@ final class ClientMemory {
             JuteWriter frame = new JuteWriter(32);
             ForwardingCodec.writeLoan(frame, budget.dataBytes(), limits.loanOf(self));
             link.send(frame.array(), frame.size());
+            link.flush();
         }
     }
 }

@@ -69,6 +69,10 @@ final class MeteredLink {
         return link.readsLoans();
     }
 
+    void flush() {
+        link.flush();
+    }
+
     void close(String reason) {
         link.close(reason);
     }

@@ -5,6 +5,9 @@ public interface PeerLink {
     /** Sends a frame, in the order of the calls. The engine reuses the array when this returns. */
     void send(byte[] bytes, int length);
 
+    /** Transmits the frames of this turn now, instead of after the replies to clients. */
+    default void flush() {}
+
     /** {@return whether the peer has announced that it answers probes of the link, and takes several snapshot blocks at a time} */
     default boolean hasFlowControl() {
         return false;

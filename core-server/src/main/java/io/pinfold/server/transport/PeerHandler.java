@@ -462,7 +462,8 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
         ctx.write(out, ctx.voidPromise());
     }
 
-    private void flush() {
+    @Override
+    public void flush() {
         unflushed = false;
         if (!closed) {
             context().flush();

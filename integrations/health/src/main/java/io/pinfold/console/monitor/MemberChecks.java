@@ -248,7 +248,7 @@ final class MemberChecks {
                 "the data use " + use.used() * 100 / use.maximum() + " % of the data limit of "
                         + MemoryConsumers.megabytes(use.maximum())
                         + "; at the limit, writes that grow the data are rejected"
-                        + (memory.loans().isEmpty() ? "" : memory.describe(self)),
+                        + (memory.loanBytes() == 0 ? "" : memory.describe(self)),
                 use.limit().advice());
     }
 

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MemberChecksTest {
     private static final long MILLI = 1_000_000;
     private static final long MIB = 1 << 20;
-    private static final MemoryConsumers NO_MEMORY = new MemoryConsumers(0, 0, 0, 0, 0, new TreeMap<>());
+    private static final MemoryConsumers NO_MEMORY = new MemoryConsumers(0, 0, 0, 0, 0, 0, 0);
 
     /** {@return the conditions of member 2, which is linked to all others} */
     private static List<Alarm> check(int leader, String obstacle, Map<Integer, Long> disks, Map<Integer, Long> links) {
@@ -51,8 +50,7 @@ class MemberChecksTest {
     private static List<String> checkLimit(Limit limit, long used, long maximum) {
         MemberChecks checks = new MemberChecks(2, Instant.EPOCH);
         List<LimitUse> limits = List.of(new LimitUse(limit, used, maximum, true, 0, 0));
-        MemoryConsumers memory =
-                new MemoryConsumers(40 * MIB, 81_920, 1_024, 2_048, 0xab, new TreeMap<>(Map.of(3, 14 * MIB)));
+        MemoryConsumers memory = new MemoryConsumers(40 * MIB, 81_920, 1_024, 2_048, 0xab, 3, 14 * MIB);
         Speeds speeds = new Speeds(2, Map.of(), Map.of());
         checks.checkLimits(
                 new MemberChecks.Local(
