@@ -13,7 +13,7 @@ import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Session;
 import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
-import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Attempts;
 import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,10 +53,11 @@ final class ClaimAttempt {
     private final String itemPath;
     private final String claimPath;
     private final String marker;
-    private final Backoff backoff = QueueContext.newBackoff();
+    private final Attempts retries;
 
     ClaimAttempt(QueueContext context, Item item, String guid, byte[] consumer, Outcome outcome) {
         this.context = context;
+        this.retries = new Attempts(context::later);
         this.async = context.async();
         this.item = item;
         this.consumer = consumer;
@@ -185,7 +186,7 @@ final class ClaimAttempt {
             } else if (context.markers().isOnlyUse(marker)) {
                 giveUp(found.get());
             } else {
-                context.later(backoff.next(), this::readClaim); // another attempt of this client may have it
+                retries.retrySoon(this::readClaim); // another attempt of this client may have it
             }
         });
     }
@@ -202,7 +203,7 @@ final class ClaimAttempt {
     private void readFailed(Throwable failure) {
         PinfoldException cause = Failures.causeOf(failure);
         if (Failures.mayPass(cause)) {
-            context.later(backoff.next(), this::readClaim);
+            retries.retrySoon(this::readClaim);
         } else if (cause.code() == ErrorCode.NO_NODE) {
             outcome.claimedByOther(item, 0);
         } else {

@@ -7,7 +7,7 @@ import io.pinfold.client.SessionState;
 import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.PendingAcquire;
-import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Attempts;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.internal.shutdown.Admission;
@@ -53,7 +53,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
     private final DeadLetterQueue<T> deadLetters;
     private final Waiters<T> waiters = new Waiters<>();
     private final HeldClaims heldClaims = new HeldClaims();
-    private final Backoff backoff = QueueContext.newBackoff();
+    private final Attempts retries;
 
     private final BackgroundWork work;
     /** Why the servers refused the last attempt; any thread reads it. */
@@ -68,6 +68,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
     ClaimDispatcher(
             QueueContext context, QueueOptions<T> options, DeadLetterQueue<T> deadLetters, RecipeLifetime lifetime) {
         this.context = context;
+        this.retries = new Attempts(context::later);
         this.claimable = new ClaimableItems(context.layout()::parse);
         this.source = new ItemSource(context, claimable, this);
         this.dueTimer = new DueTimer(context, claimable, this::pump, this::timeRefused);
@@ -248,7 +249,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
     private void pause() {
         if (state == State.CLAIMING) {
             state = State.BACKING_OFF;
-            context.later(backoff.next(), () -> {
+            retries.retrySoon(() -> {
                 leave(State.BACKING_OFF);
                 pump();
             });
@@ -378,7 +379,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
 
         @Override
         public void claimed(ClaimZnodes znodes, ClaimedItem content, @Nullable String problem) {
-            backoff.reset();
+            retries.succeeded();
             accepted();
             attempts--;
             source.won(content.item());

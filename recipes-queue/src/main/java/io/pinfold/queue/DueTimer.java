@@ -1,9 +1,8 @@
 package io.pinfold.queue;
 
 import io.pinfold.PinfoldException;
-import io.pinfold.client.ClientRuntime;
 import io.pinfold.framework.Failures;
-import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Attempts;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
@@ -16,8 +15,7 @@ final class DueTimer {
     private final ClaimableItems claimable;
     private final Runnable onDue;
     private final Predicate<PinfoldException> givesUp;
-    private final Backoff backoff = QueueContext.newBackoff();
-    private ClientRuntime.Cancellable timer = () -> {};
+    private final Attempts timers;
     private boolean isAskingTime;
 
     /**
@@ -27,6 +25,7 @@ final class DueTimer {
      */
     DueTimer(QueueContext context, ClaimableItems claimable, Runnable onDue, Predicate<PinfoldException> givesUp) {
         this.context = context;
+        this.timers = new Attempts(context::later);
         this.claimable = claimable;
         this.onDue = onDue;
         this.givesUp = givesUp;
@@ -34,7 +33,7 @@ final class DueTimer {
 
     /** Frees the items that have become due, and cancels the timer. */
     void advance() {
-        timer.cancel();
+        timers.cancel();
         if (knowsTime()) {
             claimable.timeIs(context.clock().atLeast(context.now()));
         }
@@ -53,7 +52,7 @@ final class DueTimer {
         }
         if (knowsTime()) {
             Duration left = Duration.ofMillis(due.getAsLong() - context.clock().atLeast(context.now()));
-            timer = context.later(left.compareTo(MAX_SLEEP) < 0 ? left : MAX_SLEEP, onDue);
+            timers.later(left.compareTo(MAX_SLEEP) < 0 ? left : MAX_SLEEP, onDue);
         } else if (!isAskingTime) {
             askTime();
         }
@@ -68,10 +67,10 @@ final class DueTimer {
         var unused = context.askTime().whenComplete((nothing, failure) -> {
             isAskingTime = false;
             if (failure == null) {
-                backoff.reset();
+                timers.succeeded();
                 onDue.run();
             } else if (Failures.mayPass(Failures.causeOf(failure)) || !givesUp.test(Failures.causeOf(failure))) {
-                timer = context.later(backoff.next(), onDue);
+                timers.retrySoon(onDue);
             }
         });
     }

@@ -12,6 +12,7 @@ import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.Failures;
+import io.pinfold.internal.Attempts;
 import io.pinfold.internal.Backoff;
 import io.pinfold.internal.shutdown.Shutdown;
 import java.time.Duration;
@@ -54,7 +55,7 @@ final class ItemProducer {
     private final CapacityAllowance capacity;
     private final CapacityAllowance volume;
     private final Deque<PendingPut> waiting = new ArrayDeque<>();
-    private final Backoff backoff = QueueContext.newBackoff();
+    private final Attempts retries;
     private final Backoff crowded = Backoff.afterImmediateRetry(FIRST_LOOK, LAST_LOOK);
 
     private @Nullable Integer bucket;
@@ -83,6 +84,7 @@ final class ItemProducer {
 
     ItemProducer(QueueContext context, QueueOptions<?> options) {
         this.context = context;
+        this.retries = new Attempts(context::later);
         this.async = context.async();
         this.buckets = new Buckets(context);
         this.bucketSize = options.bucketSize();
@@ -287,7 +289,7 @@ final class ItemProducer {
     // ---- what became of it -----------------------------------------------------------------------------------------
 
     private void committed(PutBatch batch, List<OpResult> results) {
-        backoff.reset();
+        retries.succeeded();
         closedBucket = -1;
         mark.counted(); // before a caller learns of it and closes the queue
         doubted = null;
@@ -404,7 +406,7 @@ final class ItemProducer {
     private void again(TransactionFailedException refusal) {
         ErrorCode code = refusal.code();
         if (code == ErrorCode.BAD_VERSION || code == ErrorCode.NODE_EXISTS) {
-            context.later(backoff.next(), this::proceed);
+            retries.retrySoon(this::proceed);
         } else {
             setback(PinfoldException.of(code, refusal.path().orElse(null)));
         }
@@ -448,7 +450,7 @@ final class ItemProducer {
     private void resolve(PutBatch batch, Session session) {
         mark.fate().whenComplete((fate, failure) -> {
             if (failure != null && Failures.mayPass(Failures.causeOf(failure))) {
-                context.later(backoff.next(), () -> resolve(batch, session));
+                retries.retrySoon(() -> resolve(batch, session));
             } else if (failure != null || fate == ProducerMark.Fate.UNKNOWN) {
                 unknown(batch);
             } else if (fate == ProducerMark.Fate.COUNTED) {
@@ -482,11 +484,8 @@ final class ItemProducer {
                 .thenApply(results -> null);
         Failures.onRefusal(sent, ErrorCode.NO_NODE, context::layOut).whenComplete((nothing, failure) -> {
             PinfoldException cause = failure == null ? null : Failures.causeOf(failure);
-            if (cause == null
-                    || cause instanceof OutcomeUnknownException
-                    || Failures.mayPass(cause)
-                    || ProducerMark.isCountedAlready(cause.code())) {
-                context.later(backoff.next(), () -> resolve(batch, session));
+            if (cause == null || Failures.mayPass(cause) || ProducerMark.isCountedAlready(cause.code())) {
+                retries.retrySoon(() -> resolve(batch, session));
             } else {
                 unknown(batch);
             }
@@ -512,13 +511,13 @@ final class ItemProducer {
         if (cause instanceof NoNodeException) {
             context.layOut().whenComplete((nothing, refusal) -> {
                 if (refusal == null) {
-                    context.later(backoff.next(), this::proceed);
+                    retries.retrySoon(this::proceed);
                 } else {
                     setback(Failures.causeOf(refusal));
                 }
             });
-        } else if (Failures.mayPass(cause) || cause instanceof OutcomeUnknownException) {
-            context.later(backoff.next(), this::proceed);
+        } else if (Failures.mayPass(cause)) {
+            retries.retrySoon(this::proceed);
         } else {
             waiting.forEach(pending -> pending.done.completeExceptionally(cause));
             waiting.clear();

@@ -2,7 +2,7 @@ package io.pinfold.queue;
 
 import io.pinfold.PinfoldException;
 import io.pinfold.framework.Failures;
-import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Attempts;
 import io.pinfold.internal.Futures;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +52,7 @@ final class ItemSource {
     private final RaceAvoidance races;
     private final LaggingKeys laggingKeys;
     private final PollingPolicy policy;
-    private final Backoff backoff = QueueContext.newBackoff();
+    private final Attempts retries;
 
     private State state = State.STOPPED;
     private ItemChooser chooser = ItemChooser.NONE;
@@ -61,6 +61,7 @@ final class ItemSource {
 
     ItemSource(SourceEnvironment environment, ClaimableItems claimable, Listener listener) {
         this.environment = environment;
+        this.retries = new Attempts(environment::later);
         this.claimable = claimable;
         this.listener = listener;
         this.races = new RaceAvoidance(environment, claimable, listener::changed);
@@ -152,6 +153,7 @@ final class ItemSource {
     /** Invalidates the outstanding replies and the timer of the previous state. */
     private void enter(State next) {
         reader.cancel();
+        retries.cancel();
         reader = new QueueReader(environment, claimable, this::failed);
         races.reset();
         state = next;
@@ -173,7 +175,7 @@ final class ItemSource {
                         reader.listMarkers().thenRun(listener::deletionsMissed)))
                 .thenRun(() -> {
                     enter(State.WATCHING);
-                    backoff.reset();
+                    retries.succeeded();
                     listener.changed();
                 });
     }
@@ -195,7 +197,7 @@ final class ItemSource {
             closeWatcher();
         }
         enter(State.SYNCING);
-        reader.later(backoff.next(), this::sync);
+        retries.retrySoon(this::sync);
     }
 
     private void closeWatcher() {

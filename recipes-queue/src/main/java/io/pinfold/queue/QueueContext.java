@@ -20,7 +20,6 @@ import io.pinfold.client.Watcher;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.SerialExecutor;
-import io.pinfold.internal.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -90,11 +89,6 @@ final class QueueContext implements SourceEnvironment {
 
     QuotaReserve reserve() {
         return reserve;
-    }
-
-    /** {@return a backoff for calls to a server} */
-    static Backoff newBackoff() {
-        return Backoff.afterImmediateRetry(Duration.ofMillis(25), Duration.ofMillis(1600));
     }
 
     ServerClock clock() {

@@ -10,7 +10,7 @@ import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.Failures;
-import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Attempts;
 import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +58,7 @@ final class Settlement {
     private final String item;
 
     private final List<Op> ops = new ArrayList<>();
-    private final Backoff backoff = QueueContext.newBackoff();
+    private final Attempts retries;
     private final CompletableFuture<Outcome> done = new CompletableFuture<>();
     private final boolean hasEffects;
     /** The path of the receipt; null without effects, or if the server refuses it, for example under a full quota. */
@@ -74,6 +74,7 @@ final class Settlement {
      */
     Settlement(QueueContext context, ClaimZnodes claim, String item, List<Op> removal, List<Op> effects) {
         this.context = context;
+        this.retries = new Attempts(context::later);
         this.async = context.async();
         this.claim = claim;
         this.item = item;
@@ -126,7 +127,7 @@ final class Settlement {
                     && (refusal.code() == ErrorCode.NO_NODE || refusal.code() == ErrorCode.NOT_EMPTY);
             decide(gone ? Verdict.TOO_LATE : Verdict.REFUSED, cause);
         } else if (Failures.mayPass(cause)) {
-            context.later(backoff.next(), this::attempt);
+            retries.retrySoon(this::attempt);
         } else {
             decide(Verdict.REFUSED, cause);
         }
@@ -153,11 +154,11 @@ final class Settlement {
     private void resolved(@Nullable Verdict verdict, @Nullable Throwable failure) {
         if (verdict == Verdict.REFUSED) {
             sent = false;
-            context.later(backoff.next(), this::attempt); // it had no effect, so it is repeated
+            retries.retrySoon(this::attempt); // it had no effect, so it is repeated
         } else if (failure == null) {
             decide(verdict, null);
         } else if (Failures.mayPass(Failures.causeOf(failure))) {
-            context.later(backoff.next(), this::resolve);
+            retries.retrySoon(this::resolve);
         } else {
             decide(Verdict.UNKNOWN, Failures.causeOf(failure));
         }
