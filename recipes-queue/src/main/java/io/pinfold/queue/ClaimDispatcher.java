@@ -223,7 +223,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
             return;
         }
         askingForItems = true;
-        context.async().sync(context.layout().items()).whenComplete((synced, failure) -> {
+        var unused = context.async().sync(context.layout().items()).whenComplete((synced, failure) -> {
             askingForItems = false;
             if (failure != null) {
                 setback(Failures.causeOf(failure));
@@ -327,7 +327,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         leave(State.REFUSED); // the quota admits changes again
         for (int bucket : claimable.usedUp()) {
             claimable.bucketRemoved(bucket); // if the deletion fails, the next listing shows the bucket again
-            context.async().delete(context.layout().bucket(bucket), -1);
+            var unused = context.async().delete(context.layout().bucket(bucket), -1);
         }
         pump();
     }
@@ -338,7 +338,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         ClaimDelivery<T> delivery = new ClaimDelivery<>(deadLetters, context, claim, options);
         Optional<Throwable> unreadable = delivery.unreadable();
         if (unreadable.isPresent() && !options.isDeadLetters()) {
-            deadLetters.moveToDeadLetters(claim, "The codec cannot read the item: " + unreadable.get());
+            var unused = deadLetters.moveToDeadLetters(claim, "The codec cannot read the item: " + unreadable.get());
             return;
         }
         if (options.handlingTimeout() != null) {
@@ -388,9 +388,9 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
             context.markers().claimed(znodes.token());
             if (problem != null
                     && !options.isDeadLetters()) { // dead letters that cannot be decoded stay where they are
-                deadLetters.moveToDeadLetters(claim, problem);
+                var unused = deadLetters.moveToDeadLetters(claim, problem);
             } else if (problem == null && !options.allowsDelivery(content.deliveries())) {
-                deadLetters.moveExhausted(claim, null);
+                var unused = deadLetters.moveExhausted(claim, null);
             } else {
                 deliver(claim);
             }
@@ -421,7 +421,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
                             claimable.itemRemoved(item.bucket(), item.name());
                         }
                     });
-            marker.thenCombine(found, (known, too) -> known).whenComplete((both, failure) -> {
+            var unused = CompletableFuture.allOf(marker, found).whenComplete((both, failure) -> {
                 abandon(item);
                 if (failure == null) {
                     pump();
@@ -435,7 +435,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         public void failed(Item item, PinfoldException cause) {
             abandon(item);
             if (cause.code() == ErrorCode.NO_NODE) { // the item was created by a program that does not allow claims
-                context.layOut().whenComplete((nothing, failure) -> pause());
+                var unused = context.layOut().whenComplete((nothing, failure) -> pause());
             } else {
                 setback(cause);
             }

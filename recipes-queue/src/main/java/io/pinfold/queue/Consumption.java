@@ -1,5 +1,7 @@
 package io.pinfold.queue;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pinfold.ClientClosedException;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.ClientRuntime;
@@ -67,9 +69,13 @@ public final class Consumption implements AutoCloseable {
         Consumption consumption = new Consumption(queue, workers, options, handlers, handler);
         consumption.closeWithJvm();
         for (int i = 0; i < workers; i++) {
-            consumption.starter.accept(consumption.latest.get(), i);
+            consumption.starter.accept(consumption.latest(), i);
         }
         return consumption;
+    }
+
+    private WorkerGroup latest() {
+        return requireNonNull(latest.get());
     }
 
     /** The end of the JVM is no failure. */
@@ -96,7 +102,7 @@ public final class Consumption implements AutoCloseable {
      * affected. Does not block.
      */
     public void pause() {
-        latest.get().stop();
+        latest().stop();
     }
 
     /**
@@ -104,7 +110,7 @@ public final class Consumption implements AutoCloseable {
      * consumption is closed or is not paused. Does not block.
      */
     public void resume() {
-        WorkerGroup previous = latest.get();
+        WorkerGroup previous = latest();
         WorkerGroup next = new WorkerGroup(workers);
         if (!isClosed() && previous.isStopped() && latest.compareAndSet(previous, next)) {
             if (isClosed()) { // close() may have stopped the previous group instead
@@ -125,12 +131,12 @@ public final class Consumption implements AutoCloseable {
      * @return false after the timeout; the handlers that still run are then logged
      */
     public boolean awaitHandlers(Duration timeout) {
-        return runner.await(latest.get().ended(), timeout);
+        return runner.await(latest().ended(), timeout);
     }
 
     /** {@return whether the consumption is {@linkplain #pause paused}, and can be resumed} */
     public boolean isPaused() {
-        return latest.get().isStopped() && !isClosed();
+        return latest().isStopped() && !isClosed();
     }
 
     /** {@return whether the consumption was closed, or has ended because its queue or its client was closed} */
@@ -156,7 +162,7 @@ public final class Consumption implements AutoCloseable {
      */
     public CompletableFuture<Void> closeAsync() {
         close();
-        return latest.get().ended().copy();
+        return latest().ended().copy();
     }
 
     /** Every worker reports the end. Closing the queue or the client is an ordinary way to end the workers. */
@@ -201,7 +207,7 @@ public final class Consumption implements AutoCloseable {
                 leave();
                 return;
             }
-            group.untilStopped(queue.claimInBackground()).whenComplete((delivery, trouble) -> {
+            var unused = group.untilStopped(queue.claimInBackground()).whenComplete((delivery, trouble) -> {
                 if (delivery != null) {
                     begin(delivery);
                 } else {
@@ -213,12 +219,12 @@ public final class Consumption implements AutoCloseable {
         /** An executor that was shut down may have dropped the task, so {@link #close} ends the wait for a thread. */
         private void begin(ClaimDelivery<T> delivery) {
             CompletableFuture<Void> thread = new CompletableFuture<>();
-            group.untilStopped(thread).exceptionally(closing -> {
+            var unusedWait = group.untilStopped(thread).exceptionally(closing -> {
                 delivery.returnUnseen();
                 next();
                 return null;
             });
-            UserCode.callOn(handlers, () -> thread.complete(null) && run(delivery))
+            var unused = UserCode.callOn(handlers, () -> thread.complete(null) && run(delivery))
                     .exceptionally(refusal -> {
                         if (thread.complete(null)) {
                             refused(delivery, refusal);
@@ -244,7 +250,7 @@ public final class Consumption implements AutoCloseable {
             if (isPipelined) {
                 next();
             } else {
-                lastAck.whenComplete((nothing, trouble) -> next());
+                var unused = lastAck.whenComplete((nothing, trouble) -> next());
             }
             return true;
         }
@@ -290,7 +296,7 @@ public final class Consumption implements AutoCloseable {
             LOG.warn("queue-handler-refused path={} pause={}", path, pause, refusal);
             CompletableFuture<Void> rest = new CompletableFuture<>();
             ClientRuntime.Cancellable timer = runtime.schedule(pause, () -> rest.complete(null));
-            group.untilStopped(rest).whenComplete((nothing, closing) -> {
+            var unused = group.untilStopped(rest).whenComplete((nothing, closing) -> {
                 timer.cancel();
                 next();
             });

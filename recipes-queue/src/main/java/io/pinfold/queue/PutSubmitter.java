@@ -250,6 +250,7 @@ final class PutSubmitter<T> {
     }
 
     /** Exceptions of the user's codec, and refusals because of the size, end in the future. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller needs the inner future itself, in order to cancel it
     private <R> CompletableFuture<R> async(
             List<T> items, PutOptions options, BiFunction<PendingPut, Receipt, R> convert) {
         context.layout().check(options);
@@ -261,14 +262,14 @@ final class PutSubmitter<T> {
 
     private <R> CompletableFuture<R> toFuture(PendingPut pending, BiFunction<PendingPut, Receipt, R> convert) {
         CompletableFuture<R> answer = new CompletableFuture<>();
-        pending.done.whenComplete((receipt, failure) -> context.tell(() -> {
+        var unused = pending.done.whenComplete((receipt, failure) -> context.tell(() -> {
             if (receipt != null) {
                 answer.complete(convert.apply(pending, receipt));
             } else if (!answer.isDone()) {
                 answer.completeExceptionally(Failures.causeOf(failure));
             }
         }));
-        answer.whenComplete((receipt, failure) -> {
+        var unusedWithdrawal = answer.whenComplete((receipt, failure) -> {
             if (answer.isCancelled()) {
                 pending.withdraw();
             }

@@ -99,7 +99,7 @@ final class Settlement {
             return;
         }
         sent = true;
-        send().whenComplete((results, failure) -> {
+        var unused = send().whenComplete((results, failure) -> {
             if (failure == null) {
                 decide(Verdict.COMMITTED, null);
             } else {
@@ -145,7 +145,7 @@ final class Settlement {
         if (done.isDone()) {
             return;
         }
-        SyncedRead.exists(async, claim.path())
+        var unused = SyncedRead.exists(async, claim.path())
                 .thenCompose(
                         stat -> stat.isPresent() ? CompletableFuture.completedFuture(Verdict.REFUSED) : claimIsGone())
                 .whenComplete(this::resolved);
@@ -155,7 +155,7 @@ final class Settlement {
         if (verdict == Verdict.REFUSED) {
             sent = false;
             retries.retrySoon(this::attempt); // it had no effect, so it is repeated
-        } else if (failure == null) {
+        } else if (verdict != null) {
             decide(verdict, null);
         } else if (Failures.mayPass(Failures.causeOf(failure))) {
             retries.retrySoon(this::resolve);
@@ -189,7 +189,7 @@ final class Settlement {
 
     private void decide(Verdict verdict, @Nullable PinfoldException cause) {
         if (sent && receipt != null && !done.isDone()) {
-            async.deleteGuaranteed(receipt);
+            var unused = async.deleteGuaranteed(receipt);
         }
         done.complete(new Outcome(verdict, cause));
     }

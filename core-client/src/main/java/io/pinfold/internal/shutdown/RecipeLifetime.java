@@ -1,5 +1,7 @@
 package io.pinfold.internal.shutdown;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pinfold.internal.shutdown.ActiveWork.Entry;
 import io.pinfold.internal.shutdown.Admission.Operation;
 import io.pinfold.internal.shutdown.Admission.RecipeState;
@@ -44,7 +46,7 @@ public final class RecipeLifetime {
 
     /** {@return the state of the recipe} */
     public RecipeState state() {
-        return state.get();
+        return requireNonNull(state.get());
     }
 
     /**
@@ -53,7 +55,7 @@ public final class RecipeLifetime {
      * @param operation the operation
      */
     public Admission admission(Operation operation) {
-        return shutdown.admission(operation, state::get);
+        return shutdown.admission(operation, this::state);
     }
 
     /** {@return the admission of ordinary calls, which is the same for all threads} */

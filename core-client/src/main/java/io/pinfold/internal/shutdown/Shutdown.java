@@ -96,7 +96,7 @@ public final class Shutdown {
 
     /** {@return the present phase} */
     public Phase phase() {
-        return phase.get();
+        return requireNonNull(phase.get());
     }
 
     /**
@@ -130,7 +130,7 @@ public final class Shutdown {
     }
 
     Duration recipeGrace() {
-        return recipeGrace.get();
+        return requireNonNull(recipeGrace.get());
     }
 
     // ---- for the client and its owner ------------------------------------------------------------------------------
