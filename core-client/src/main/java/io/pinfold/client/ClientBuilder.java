@@ -286,14 +286,17 @@ public final class ClientBuilder {
     }
 
     /**
-     * Closes the client when the JVM shuts down. Recipes stop taking work at once. The application's threads and shutdown
+     * Closes the client when the JVM shuts down. Recipes stop handing out work at once, so a queue's {@code take} waits
+     * until the client has closed. The application's threads and shutdown
      * hooks keep running, so the client first waits until running work has finished and all leases are released.
      * After the grace period it closes anyway: leases
      * that are still held are lost, and their holders are notified first. Code that a recipe runs then has 15 seconds to
      * stop, as in {@link PinfoldClient#close()}.
      *
      * <p>Uses a shutdown hook until the client is closed. The application may close the client at any time, also in its
-     * own shutdown hook. Has no effect in simulations.
+     * own shutdown hook. Simulations have no such hook.
+     *
+     * <p>A grace period of more than 10 seconds is also how long running work can use a recipe that was closed.
      *
      * @param grace how long the application may take to finish its work under leases; zero to close at once
      * @return this builder

@@ -354,8 +354,8 @@ public final class ConfigTree implements AutoCloseable {
     }
 
     /**
-     * Stops following the server, and accepts no more changes once the work that is running under leases has finished.
-     * Does not block. The last snapshot remains available and becomes stale. Closing it
+     * Stops following the server, and accepts no more changes once the work that is running under leases has finished
+     * or its grace period has passed. Does not block. The last snapshot remains available and becomes stale. Closing it
      * twice has no effect.
      */
     @Override

@@ -548,8 +548,9 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /**
-     * Ends waiting puts and takes, and returns the items whose handlers have not started. Work under a lease that is running
-     * now can still put items, and a running handler can also take them with a timeout. Until that work has finished,
+     * Ends waiting puts and takes, and returns the items whose handlers have not started. A running handler can still put
+     * items, and take them with a timeout. Other work that is running under a lease can put items for 10 seconds, or for a
+     * longer {@linkplain io.pinfold.client.ClientBuilder#closeAtShutdown(Duration) grace period}. While such work runs,
      * the watches stay, and a put ends only after it has waited for 10 seconds.
      *
      * <p>Does not block. Claimed items stay claimed and can still be
