@@ -114,6 +114,19 @@ class QueueShutdownTest {
     }
 
     @SimulatedTest(members = 1)
+    void workersReportThatTheApplicationHasClosedTheirClient(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        Consumption workers = orders(client).consume(2, order -> {});
+        ensemble.advance(Duration.ofSeconds(1));
+
+        client.close();
+
+        ensemble.until(workers::isClosed);
+        assertTrue(workers.failure().orElseThrow() instanceof ClientClosedException);
+        ensemble.await(workers.closeAsync());
+    }
+
+    @SimulatedTest(members = 1)
     void runningHandlerCanTakeFromAClosedQueueOnlyWithATimeout(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {
         WorkQueue<String> orders = orders(client);

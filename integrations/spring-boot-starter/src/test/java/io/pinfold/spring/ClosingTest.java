@@ -13,6 +13,7 @@ import io.pinfold.locks.DistributedLock;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.testing.junit.EnsembleExtension;
 import io.pinfold.testing.junit.PinfoldTest;
+import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -299,6 +300,23 @@ class ClosingTest {
 
         assertThatThrownBy(() -> lock(shedLock)).isInstanceOf(ClientClosedException.class);
         assertThatThrownBy(lock::lock).isInstanceOf(ClientClosedException.class);
+    }
+
+    @Test
+    void workCanUseAClosedRecipeForTheApplicationsGracePeriod() throws Exception {
+        SimulatedEnsemble.run(1, 1, ensemble -> {
+            Duration grace = Duration.ofMinutes(1);
+            PinfoldClient client = new ClientCloser(grace, grace).closing(ensemble.client("service"));
+            WorkQueue<String> items = WorkQueue.at(client, "/items", Codec.TEXT);
+
+            DistributedLock.at(client, "/lock").withLock(lease -> {
+                ensemble.start("closer", items::close);
+                ensemble.advance(grace.minusSeconds(1));
+                items.put("in time");
+                ensemble.advance(Duration.ofSeconds(2));
+                assertThatThrownBy(() -> items.put("too late")).isInstanceOf(ClientClosedException.class);
+            });
+        });
     }
 
     private static Optional<SimpleLock> lock(LockProvider locks) {
