@@ -5,19 +5,19 @@ import static java.util.Objects.requireNonNull;
 import io.pinfold.ClientClosedException;
 import io.pinfold.ErrorCode;
 import io.pinfold.PinfoldException;
-import io.pinfold.QuotaExceededException;
 import io.pinfold.WatchEvent;
-import io.pinfold.WatchMode;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
-import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
 import io.pinfold.client.UserCode;
+import io.pinfold.internal.Attempts;
+import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.Listeners;
+import io.pinfold.internal.PersistentWatch;
 import io.pinfold.internal.Timers;
 import io.pinfold.internal.core.IdentityCheckingCalls;
 import java.time.Duration;
@@ -88,7 +88,9 @@ public final class WatchedTree implements AutoCloseable {
     /** Replaced if it has failed before the first snapshot. */
     private volatile CompletableFuture<TreeSnapshot> ready = new CompletableFuture<>();
 
+    private final PersistentWatch watch;
     private final BackgroundWork work;
+    private final Attempts audits;
 
     private volatile TreeSnapshot snapshot;
     private final CopyAge age;
@@ -108,16 +110,15 @@ public final class WatchedTree implements AutoCloseable {
     /** A reply of the last read was too long for the client, which was reported. */
     private boolean incomplete;
 
-    private Subscription sessions = () -> {};
-    private Subscription watch = () -> {};
     private ClientRuntime.@Nullable Cancellable timeout;
-    private ClientRuntime.Cancellable nextAudit = () -> {};
 
     private WatchedTree(Builder builder) {
         this.client = builder.client;
         this.options = new TreeOptions(builder.root, builder.maxDepth, builder.withData, builder.leftOut);
         this.runtime = client.runtime();
         this.executor = new SerialExecutor(runtime.callbackExecutor());
+        this.watch = new PersistentWatch(client, options.root(), executor, new Follower());
+        this.audits = new Attempts(runtime, executor);
         this.work = new BackgroundWork(client, options.root(), executor);
         this.listeners = new Listeners<>(executor, runtime.callbackExecutor());
         this.answers = SerialExecutor.forEach(runtime.callbackExecutor());
@@ -270,82 +271,17 @@ public final class WatchedTree implements AutoCloseable {
     }
 
     private void begin() {
-        sessions = client.addSessionListener(this::onSession, executor);
-        subscribe();
+        watch.start();
         auditLater();
     }
 
     private void auditLater() {
-        nextAudit = Timers.schedule(runtime, AUDIT_INTERVAL, executor, () -> {
+        audits.later(AUDIT_INTERVAL, () -> {
             if (sync == Sync.LIVE) {
                 synchronizer.audit();
             }
-            if (!closed) {
-                auditLater();
-            }
+            auditLater();
         });
-    }
-
-    private void subscribe() {
-        if (!closed) {
-            async.watch(options.root(), WatchMode.PERSISTENT_RECURSIVE, this::onEvent)
-                    .whenComplete(this::onSubscribed);
-        }
-    }
-
-    private void onSubscribed(@Nullable Subscription subscription, @Nullable Throwable failure) {
-        if (subscription == null) {
-            PinfoldException cause = Failures.causeOf(failure);
-            boolean isOver = !work.tryAgain(cause, this::subscribe);
-            if (isOver || !Failures.mayPass(cause) && !(cause instanceof QuotaExceededException)) {
-                fail(cause); // a limit may admit the watch in a moment
-            }
-            if (isOver) {
-                finish();
-            }
-        } else if (closed) {
-            subscription.close();
-        } else {
-            watch = subscription;
-            walk();
-        }
-    }
-
-    private void walk() {
-        sync = Sync.WALKING;
-        synchronizer.walk();
-        isWalked = synchronizer.readUpToNow();
-    }
-
-    private void onEvent(WatchEvent event) {
-        if (closed) {
-            return;
-        }
-        switch (event.type()) {
-            case RESYNC -> walk();
-            case WATCH_LOST -> {
-                stale();
-                if (client.session().state() != SessionState.CLOSED) {
-                    subscribe();
-                }
-            }
-            default -> {
-                synchronizer.event(event);
-                waitForRest();
-            }
-        }
-    }
-
-    private void onSession(Session session, SessionState state) {
-        switch (state) {
-            case CONNECTED -> {} // a RESYNC event follows when the server has set the watch again
-            case SUSPENDED, EXPIRED -> stale();
-            case CLOSED -> {
-                fail(new ClientClosedException(
-                        options.root(), "Cannot use " + options.root() + ": its client was closed"));
-                finish();
-            }
-        }
     }
 
     private void stale() {
@@ -480,13 +416,45 @@ public final class WatchedTree implements AutoCloseable {
         }
         closed = true;
         work.close();
-        nextAudit.cancel();
+        audits.close();
         stale();
         synchronizer.stop();
-        sessions.close();
         watch.close();
         if (timeout != null) {
             timeout.cancel();
+        }
+    }
+
+    private final class Follower implements PersistentWatch.Listener {
+        @Override
+        public void list() {
+            sync = Sync.WALKING;
+            synchronizer.walk();
+            isWalked = synchronizer.readUpToNow();
+        }
+
+        @Override
+        public void changed(WatchEvent event) {
+            synchronizer.event(event);
+            waitForRest();
+        }
+
+        @Override
+        public void outdated() {
+            stale();
+        }
+
+        @Override
+        public void refused(Throwable failure) {
+            FailureKind kind = FailureKind.of(failure);
+            if (kind != FailureKind.NO_ROOM) { // a limit may admit the watch in a moment
+                fail(Failures.causeOf(failure));
+            }
+            if (kind == FailureKind.FINAL) {
+                finish();
+            } else {
+                work.stall(failure);
+            }
         }
     }
 

@@ -1,20 +1,17 @@
 package io.pinfold.groups;
 
-import io.pinfold.ClientClosedException;
 import io.pinfold.ErrorCode;
 import io.pinfold.PinfoldException;
-import io.pinfold.QuotaExceededException;
 import io.pinfold.WatchEvent;
-import io.pinfold.WatchMode;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
-import io.pinfold.client.ClientRuntime;
+import io.pinfold.client.Children;
 import io.pinfold.client.RecipeClient;
-import io.pinfold.client.SessionState;
-import io.pinfold.client.Subscription;
 import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
-import io.pinfold.internal.Timers;
+import io.pinfold.internal.Attempts;
+import io.pinfold.internal.FailureKind;
+import io.pinfold.internal.PersistentWatch;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -30,7 +27,7 @@ import java.util.concurrent.Executor;
  *
  * <p>Confined to its executor, on which it calls the listener.
  */
-final class WatchedChildren {
+final class WatchedChildren implements PersistentWatch.Listener {
     /** The server withholds the events of znodes that the client may not read, so the children are also listed regularly. */
     private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(10);
 
@@ -45,36 +42,28 @@ final class WatchedChildren {
         void failed(PinfoldException cause);
     }
 
-    private final RecipeClient client;
     private final String path;
-    private final Executor executor;
     private final AsyncClient async;
     private final Listener listener;
+    private final PersistentWatch watch;
+    private final Attempts listing;
     private final BackgroundWork work;
     private final Set<String> names = new LinkedHashSet<>();
 
-    private Subscription watch = () -> {};
-    private Subscription sessions = () -> {};
-    private ClientRuntime.Cancellable audit = () -> {};
-    /** Replies and timers of earlier generations are ignored. */
-    private int generation;
-
     private boolean wasListed;
     private boolean current;
-    private boolean closed;
 
     WatchedChildren(RecipeClient client, String path, Executor executor, Listener listener) {
-        this.client = client;
         this.path = path;
-        this.executor = executor;
         this.async = client.async(executor);
         this.listener = listener;
+        this.watch = new PersistentWatch(client, path, executor, this);
+        this.listing = new Attempts(client.runtime(), executor);
         this.work = new BackgroundWork(client, path, executor);
     }
 
     void start() {
-        sessions = client.addSessionListener((session, state) -> onSession(state), executor);
-        subscribe();
+        watch.start();
     }
 
     /** {@return the names; those that were created since the last listing come last, in the order of their creation} */
@@ -89,38 +78,24 @@ final class WatchedChildren {
 
     /** Lists the children again after a pause if a request has failed transiently, and otherwise reports the failure. */
     void recoverFrom(Throwable failure) {
-        invalidate();
-        retry(failure, this::list);
+        outdated();
+        switch (FailureKind.of(failure)) {
+            case TRANSIENT, OUTCOME_UNKNOWN, NO_ROOM -> work.tryAgain(failure, this::list);
+            case REFUSED, FINAL -> listener.failed(Failures.causeOf(failure));
+        }
     }
 
     void close() {
-        closed = true;
-        invalidate();
+        outdated();
         work.close();
-        sessions.close();
         watch.close();
     }
 
-    private void subscribe() {
-        var unused = async.watch(path, WatchMode.PERSISTENT_RECURSIVE, this::onEvent)
-                .whenComplete((subscription, failure) -> {
-                    if (subscription == null) {
-                        retry(failure, this::subscribe);
-                    } else if (closed) {
-                        subscription.close();
-                    } else {
-                        watch = subscription;
-                        list();
-                    }
-                });
-    }
-
-    private void list() {
-        int asked = invalidate();
-        var unused = sync().thenCompose(synced -> async.children(path, null)).whenComplete((children, failure) -> {
-            if (asked != generation) {
-                return;
-            }
+    @Override
+    public void list() {
+        outdated();
+        CompletableFuture<Children> reply = sync().thenCompose(synced -> async.children(path, null));
+        var unused = listing.await(reply).whenComplete((children, failure) -> {
             if (children == null) {
                 recoverFrom(failure);
             } else {
@@ -141,22 +116,15 @@ final class WatchedChildren {
         names.addAll(listed);
         wasListed = true;
         current = true;
-        int scheduled = generation;
-        audit = Timers.schedule(client.runtime(), AUDIT_INTERVAL, executor, () -> {
-            if (scheduled == generation) {
-                list();
-            }
-        });
+        listing.later(AUDIT_INTERVAL, this::list);
         listener.listed();
     }
 
-    private void onEvent(WatchEvent event) {
+    @Override
+    public void changed(WatchEvent event) {
         WatchEvent.Type type = event.type();
         boolean isTop = event.path().equals(path);
-        if (type == WatchEvent.Type.WATCH_LOST) {
-            invalidate();
-            subscribe();
-        } else if (type == WatchEvent.Type.RESYNC || isTop && type == WatchEvent.Type.NODE_DELETED) {
+        if (isTop && type == WatchEvent.Type.NODE_DELETED) {
             list();
         } else if (current && isTop) {
             listener.changed(event);
@@ -170,26 +138,18 @@ final class WatchedChildren {
         }
     }
 
-    private void onSession(SessionState state) {
-        if (state == SessionState.CLOSED) {
-            listener.failed(new ClientClosedException(path, "Cannot use " + path + ": its client was closed"));
-        } else if (state == SessionState.SUSPENDED || state == SessionState.EXPIRED) {
-            invalidate(); // a RESYNC event follows when the server has set the watch again
-        }
-    }
-
-    private void retry(Throwable failure, Runnable attempt) {
-        PinfoldException cause = Failures.causeOf(failure);
-        if (Failures.mayPass(cause) || cause instanceof QuotaExceededException) {
-            work.tryAgain(cause, attempt);
-        } else {
-            listener.failed(cause);
-        }
-    }
-
-    private int invalidate() {
+    @Override
+    public void outdated() {
         current = false;
-        audit.cancel();
-        return ++generation;
+        listing.cancel();
+    }
+
+    @Override
+    public void refused(Throwable failure) {
+        if (FailureKind.of(failure) == FailureKind.NO_ROOM) {
+            work.stall(failure); // a limit may admit the watch in a moment
+        } else {
+            listener.failed(Failures.causeOf(failure));
+        }
     }
 }
