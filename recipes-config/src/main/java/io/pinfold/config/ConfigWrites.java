@@ -6,7 +6,6 @@ import io.pinfold.NoNodeException;
 import io.pinfold.NodeExistsException;
 import io.pinfold.Op;
 import io.pinfold.OpResult;
-import io.pinfold.OperationTimeoutException;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.Stat;
@@ -21,6 +20,7 @@ import io.pinfold.client.UserCode;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.Attempts;
 import io.pinfold.internal.ConditionalWrite;
 import io.pinfold.internal.Futures;
 import io.pinfold.internal.SyncedRead;
@@ -50,7 +50,6 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
      */
     static final String MARKS = "_pinfold-marks";
 
-    private static final Duration PAUSE = Duration.ofMillis(2);
     private static final int LONGEST_PAUSE = 16;
 
     <T> CompletableFuture<Versioned<T>> set(String key, Codec<T> codec, T value, int version) {
@@ -222,7 +221,8 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
         private final AsyncClient async = async();
         private final CompletableFuture<R> result = new CompletableFuture<>();
         private final long begunNanos = client.runtime().nanoTime();
-        private int losses;
+        private final Conflicts conflicts = new Conflicts(client);
+        private int retries;
 
         Attempt(List<String> paths, Function<Map<String, Optional<Node>>, Decision<R>> decide) {
             this.paths = paths;
@@ -330,20 +330,15 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
         }
 
         private void again(PinfoldException cause) {
-            boolean passes =
-                    isOvertaken(cause) || !(cause instanceof OutcomeUnknownException) && Failures.mayPass(cause);
             boolean late = client.runtime().nanoTime() - begunNanos
                     >= Blocking.toNanos(client.runtime().operationTimeout());
-            losses++;
-            if (passes && !late) {
-                Duration pause = PAUSE.multipliedBy(Math.min(losses, LONGEST_PAUSE) - 1L);
+            if (isOvertaken(cause) && conflicts.add()) {
+                Duration pause = Conflicts.PAUSE.multipliedBy(Math.min(conflicts.count(), LONGEST_PAUSE) - 1L);
                 client.runtime().schedule(pause, this::begin);
-            } else if (passes && isOvertaken(cause)) {
-                String at = cause.path().orElse(root());
-                result.completeExceptionally(new OperationTimeoutException(
-                        at,
-                        "Cannot change " + at + " within the operation timeout: other clients changed it " + losses
-                                + " times in the meantime. Nothing was changed"));
+            } else if (isOvertaken(cause)) {
+                result.completeExceptionally(conflicts.timeout(cause.path().orElse(root())));
+            } else if (!late && !(cause instanceof OutcomeUnknownException) && Failures.mayPass(cause)) {
+                client.runtime().schedule(Attempts.outageDelay(retries++), this::begin);
             } else {
                 result.completeExceptionally(cause);
             }

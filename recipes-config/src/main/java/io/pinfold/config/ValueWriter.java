@@ -17,6 +17,8 @@ import io.pinfold.client.RecipeClient;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.Attempts;
+import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.SyncedRead;
 import io.pinfold.internal.Timers;
 import java.time.Duration;
@@ -61,6 +63,7 @@ final class ValueWriter {
     private final SerialExecutor executor;
     private final Executor answers;
     private final AsyncClient async;
+    private final Attempts retries;
     private final String path;
     private final Deque<PendingUpdate<?>> waiting = new ArrayDeque<>();
     /** The number of changes to send one by one, because the server refused them together. */
@@ -85,7 +88,7 @@ final class ValueWriter {
 
     private long begunNanos;
     private int attempts;
-    private int conflicts;
+    private Conflicts conflicts;
     private boolean busy;
     /** The number of objects that use this writer and are not closed. */
     private final AtomicInteger users = new AtomicInteger();
@@ -103,6 +106,8 @@ final class ValueWriter {
         this.executor = znode.executor();
         this.answers = SerialExecutor.forEach(client.runtime().callbackExecutor());
         this.async = client.async(executor);
+        this.retries = new Attempts(client.runtime(), executor);
+        this.conflicts = new Conflicts(client);
         this.turns = new Turns(async, client.runtime(), executor, path);
         this.marker = newMarker();
     }
@@ -205,7 +210,8 @@ final class ValueWriter {
         }
         begunNanos = client.runtime().nanoTime();
         attempts = 0;
-        conflicts = 0;
+        retries.succeeded();
+        conflicts = new Conflicts(client);
         fresh = false;
         doubt = false;
         if (isCrowded) {
@@ -236,14 +242,14 @@ final class ValueWriter {
                 fail(cause);
             } else if (cause instanceof NoNodeException) {
                 znode.create(async).whenComplete((made, refusal) -> {
-                    if (refusal == null) {
+                    if (refusal == null || FailureKind.of(refusal).isOutage()) {
                         refresh();
                     } else {
                         fail(Failures.causeOf(refusal));
                     }
                 });
-            } else if (cause instanceof OutcomeUnknownException || Failures.mayPass(cause)) {
-                znode.pause(1).thenRun(this::refresh);
+            } else if (FailureKind.of(cause).isOutage()) {
+                retries.retry(cause, this::refresh);
             } else {
                 fail(cause);
             }
@@ -360,7 +366,7 @@ final class ValueWriter {
             doubt = true;
             resolveOutcome(from, false);
         } else if (Failures.mayPass(cause) && !znode.isLate(begunNanos)) {
-            startOver(false); // nothing was sent, because the session had ended before
+            retries.retrySoon(this::refresh); // the transaction had no effect; also while the server is full
         } else if (batch.size() > 1) {
             separate = batch.size();
             putBack(batch);
@@ -382,20 +388,16 @@ final class ValueWriter {
         if (withoutMarker) {
             marker = newMarker();
         }
-        conflicts++;
-        if (znode.isLate(begunNanos)) {
-            fail(new OperationTimeoutException(
-                    path,
-                    "Cannot change " + path + " within the operation timeout: other clients changed it " + conflicts
-                            + " times in the meantime. Nothing was changed"));
-        } else if (conflicts < CONFLICTS_BEFORE_TURN) {
+        if (!conflicts.add()) {
+            fail(conflicts.timeout(path));
+        } else if (conflicts.count() < CONFLICTS_BEFORE_TURN) {
             refresh();
         } else if (!turns.isRequested()) {
             awaitTurn();
         } else {
             // Random pauses separate writers that keep conflicting with each other.
-            znode.pause(1 + Math.floorMod(client.runtime().newGuid().hashCode(), conflicts))
-                    .thenRun(this::refresh);
+            int pauses = 1 + Math.floorMod(client.runtime().newGuid().hashCode(), conflicts.count());
+            retries.later(Conflicts.PAUSE.multipliedBy(pauses), this::refresh);
         }
     }
 

@@ -1,28 +1,30 @@
 package io.pinfold.config;
 
+import io.pinfold.ConnectionLostException;
+import io.pinfold.ErrorCode;
 import io.pinfold.NoNodeException;
-import io.pinfold.NodeExistsException;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.AsyncClient;
-import io.pinfold.client.Blocking;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.Attempts;
+import io.pinfold.internal.FailureKind;
+import io.pinfold.internal.Futures;
 import io.pinfold.internal.SyncedRead;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Reads and creates the znode of a value, and repeats this after temporary failures until the client's operation timeout
- * has passed. {@link ValueWriter} changes the znode, with the same executor, pauses and timeout. Thread-safe: has no
+ * has passed. {@link ValueWriter} changes the znode, with the same executor and timeout. Thread-safe: has no
  * state.
  */
 final class ValueZnode {
-    private static final Duration PAUSE = Duration.ofMillis(2);
-
     private final RecipeClient client;
     private final String path;
     private final byte[] initial;
@@ -55,43 +57,49 @@ final class ValueZnode {
     /** {@return the data, or the initial data if the znode has none, including all earlier commits} */
     CompletableFuture<Node> read() {
         AsyncClient own = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
-        return read(own, client.runtime().nanoTime());
-    }
-
-    /** A read that fails with its session is repeated in the next one, and so is a creation with a lost reply. */
-    private CompletableFuture<Node> read(AsyncClient calls, long sinceNanos) {
-        return SyncedRead.get(calls, path).exceptionallyCompose(failure -> {
-            PinfoldException cause = Failures.causeOf(failure);
-            if (isLate(sinceNanos) || !(cause instanceof NoNodeException) && !Failures.mayPass(cause)) {
-                return CompletableFuture.failedFuture(cause);
+        long begunNanos = client.runtime().nanoTime();
+        CompletableFuture<Node> result = new CompletableFuture<>();
+        Predicate<Throwable> isRetried = failure -> {
+            boolean again = (FailureKind.of(failure).isOutage() || failure instanceof NoNodeException) && !isLate(begunNanos);
+            if (again) { // the next request would have a whole operation timeout of its own
+                PinfoldException cause = withoutEffect(Failures.causeOf(failure));
+                client.runtime().schedule(timeLeft(begunNanos), () -> result.completeExceptionally(cause));
             }
-            return cause instanceof NoNodeException
-                    ? create(calls).thenCompose(made -> read(calls, sinceNanos))
-                    : pause(1).thenCompose(over -> read(calls, sinceNanos));
-        });
+            return again;
+        };
+        Attempts.repeat(client.runtime(), isRetried, () -> readOrCreate(own))
+                .whenComplete((node, failure) -> Futures.complete(result, node, failure == null ? null : withoutEffect(Failures.causeOf(failure))));
+        return result;
     }
 
-    /** Creates the znode. Completes after a pause if it may exist already or the failure is temporary. */
-    CompletableFuture<Void> create(AsyncClient calls) {
-        return calls.create(path, initial, CreateOptions.PERSISTENT.withParents())
-                .<Void>thenApply(made -> null)
-                .exceptionallyCompose(failure -> {
-                    PinfoldException cause = Failures.causeOf(failure);
-                    boolean mayExist = cause instanceof NodeExistsException || cause instanceof OutcomeUnknownException;
-                    return mayExist || Failures.mayPass(cause) ? pause(1) : CompletableFuture.failedFuture(cause);
-                });
+    private CompletableFuture<Node> readOrCreate(AsyncClient calls) {
+        return Failures.onRefusal(
+                SyncedRead.get(calls, path),
+                ErrorCode.NO_NODE,
+                () -> create(calls).thenCompose(made -> SyncedRead.get(calls, path)));
+    }
+
+    /** Creates the znode unless it exists. */
+    CompletableFuture<Boolean> create(AsyncClient calls) {
+        return Failures.ifRefused(
+                calls.create(path, initial, CreateOptions.PERSISTENT.withParents()).thenApply(made -> true),
+                ErrorCode.NODE_EXISTS,
+                false);
     }
 
     /** {@return whether the client's operation timeout has passed} */
     boolean isLate(long sinceNanos) {
-        return client.runtime().nanoTime() - sinceNanos
-                >= Blocking.toNanos(client.runtime().operationTimeout());
+        return timeLeft(sinceNanos).compareTo(Duration.ZERO) <= 0;
     }
 
-    /** {@return a future that completes on the executor after a number of short intervals} */
-    CompletableFuture<Void> pause(int moments) {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        client.runtime().schedule(PAUSE.multipliedBy(moments), () -> executor.execute(() -> over.complete(null)));
-        return over;
+    private Duration timeLeft(long sinceNanos) {
+        return client.runtime().operationTimeout().minusNanos(client.runtime().nanoTime() - sinceNanos);
+    }
+
+    /** {@return the exception for a caller whose value is unchanged, whether or not the znode has been created} */
+    PinfoldException withoutEffect(PinfoldException cause) {
+        return cause instanceof OutcomeUnknownException
+                ? new ConnectionLostException(path, "No server answered while " + path + " was being created")
+                : cause;
     }
 }
