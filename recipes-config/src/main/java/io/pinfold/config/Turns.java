@@ -46,6 +46,7 @@ final class Turns {
     private static final int CROWD = 4;
 
     private final AsyncClient async;
+    private final ProgressClock clock;
     private final ClientRuntime runtime;
     private final Executor executor;
     private final String path;
@@ -60,8 +61,9 @@ final class Turns {
     private int seenChildren = -1;
     private Duration turnTimeout = TURN_TIMEOUT;
 
-    Turns(AsyncClient async, ClientRuntime runtime, Executor executor, String path) {
+    Turns(AsyncClient async, ProgressClock clock, ClientRuntime runtime, Executor executor, String path) {
         this.async = async;
+        this.clock = clock;
         this.runtime = runtime;
         this.executor = executor;
         this.path = path;
@@ -72,7 +74,7 @@ final class Turns {
         requested = true;
         long sentNanos = runtime.nanoTime();
         CreateOptions options = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
-        return async.create(ZnodePath.child(path, NAME), new byte[0], options.withGuard())
+        return clock.track(async.create(ZnodePath.child(path, NAME), new byte[0], options.withGuard()))
                 .thenCompose(made -> {
                     own = made.path();
                     writeAnswered(sentNanos);
@@ -143,7 +145,7 @@ final class Turns {
 
     /** {@return the turns that have not timed out, in order} */
     private CompletableFuture<List<String>> list() {
-        return async.children(path, null).thenApply(children -> {
+        return clock.track(async.children(path, null)).thenApply(children -> {
             stalled.retainAll(children.names());
             return children.names().stream()
                     .filter(name -> name.startsWith(NAME, name.length() - NAME.length() - COUNTER_DIGITS))
@@ -179,7 +181,7 @@ final class Turns {
         String turn = ZnodePath.child(path, name);
         CompletableFuture<Boolean> deleted = new CompletableFuture<>();
         Watcher watcher = event -> deleted.complete(true);
-        CompletableFuture<Boolean> watched = async.get(turn, watcher).thenCompose(node -> {
+        CompletableFuture<Boolean> watched = clock.track(async.get(turn, watcher)).thenCompose(node -> {
             ClientRuntime.Cancellable timeout = Timers.schedule(runtime, turnTimeout, executor, () -> {
                 async.removeWatcher(turn, watcher);
                 deleted.complete(false);

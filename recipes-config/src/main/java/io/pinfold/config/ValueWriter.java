@@ -11,6 +11,7 @@ import io.pinfold.PinfoldException;
 import io.pinfold.Stat;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.client.AsyncClient;
+import io.pinfold.client.Blocking;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +66,7 @@ final class ValueWriter {
     private final Executor answers;
     private final AsyncClient async;
     private final Attempts retries;
+    private final ProgressClock clock;
     private final String path;
     private final Deque<PendingUpdate<?>> waiting = new ArrayDeque<>();
     /** The number of changes to send one by one, because the server refused them together. */
@@ -90,6 +93,10 @@ final class ValueWriter {
     private int attempts;
     private Conflicts conflicts;
     private boolean busy;
+    /** Whether the batch is being computed or sent. Only its transaction can then tell the callers the outcome. */
+    private boolean writing;
+
+    private boolean hasProgressTimer;
     /** The number of objects that use this writer and are not closed. */
     private final AtomicInteger users = new AtomicInteger();
 
@@ -107,8 +114,9 @@ final class ValueWriter {
         this.answers = SerialExecutor.forEach(client.runtime().callbackExecutor());
         this.async = client.async(executor);
         this.retries = new Attempts(client.runtime(), executor);
+        this.clock = new ProgressClock(client);
         this.conflicts = new Conflicts(client);
-        this.turns = new Turns(async, client.runtime(), executor, path);
+        this.turns = new Turns(async, clock, client.runtime(), executor, path);
         this.marker = newMarker();
     }
 
@@ -124,8 +132,48 @@ final class ValueWriter {
         executor.execute(() -> {
             waiting.add(update);
             next();
+            watchProgress();
         });
         return update.future;
+    }
+
+    /** One timer serves all changes, because most of them end long before it. */
+    private void watchProgress() {
+        if (hasProgressTimer || open.get() == 0) {
+            return;
+        }
+        long nanos = Stream.concat(batch.stream(), waiting.stream().limit(1))
+                .mapToLong(clock::nanosLeft)
+                .filter(left -> left > 0 || !writing)
+                .min()
+                .orElseGet(() -> Blocking.toNanos(client.runtime().operationTimeout()));
+        hasProgressTimer = true;
+        Timers.schedule(client.runtime(), Duration.ofNanos(nanos), executor, () -> {
+            hasProgressTimer = false;
+            expire();
+            watchProgress();
+        });
+    }
+
+    /** Fails the changes that have waited for the operation timeout without an answer. */
+    private void expire() {
+        while (!waiting.isEmpty() && clock.hasExpired(waiting.element())) {
+            reject(waiting.remove(), clock.timeout(path));
+        }
+        List<PendingUpdate<?>> expired =
+                writing ? List.of() : batch.stream().filter(clock::hasExpired).toList();
+        if (doubt && !expired.isEmpty()) {
+            retries.cancel();
+            unknown();
+        } else if (!expired.isEmpty()) {
+            batch.removeAll(expired);
+            expired.forEach(update -> reject(update, clock.timeout(path)));
+        }
+    }
+
+    private void reject(PendingUpdate<?> update, PinfoldException cause) {
+        open.decrementAndGet();
+        answers.execute(() -> update.future.completeExceptionally(cause));
     }
 
     /** Throws an exception if the caller would wait for itself. */
@@ -156,7 +204,7 @@ final class ValueWriter {
     }
 
     private void restIfUnused() {
-        if (users.get() == 0 && open.get() == 0) {
+        if (users.get() == 0 && open.get() == 0 && !busy) {
             rest();
         }
     }
@@ -176,7 +224,7 @@ final class ValueWriter {
             if (checked != marker) {
                 return; // the next marker has its own check
             }
-            if (checked.number() == before && open.get() == 0) {
+            if (checked.number() == before && open.get() == 0 && !busy) {
                 rest();
             } else {
                 restWhenIdle();
@@ -216,7 +264,7 @@ final class ValueWriter {
         doubt = false;
         if (isCrowded) {
             awaitTurn();
-        } else if (known == null) {
+        } else if (known == null || clock.isRunning()) { // in an outage, a write would get an unknown outcome
             refresh();
         } else {
             compute(known);
@@ -224,9 +272,10 @@ final class ValueWriter {
     }
 
     private void refresh() {
+        writing = false;
         CompletableFuture<Void> prepared =
                 markerPath == null ? createMarker() : CompletableFuture.completedFuture(null);
-        prepared.thenCombine(SyncedRead.get(async, path), (made, node) -> node).whenComplete((node, failure) -> {
+        prepared.thenCombine(read(path), (made, node) -> node).whenComplete((node, failure) -> {
             if (node != null) {
                 known = node;
                 fresh = true;
@@ -239,9 +288,9 @@ final class ValueWriter {
                 restWhenIdle();
                 refresh();
             } else if (znode.isLate(begunNanos)) {
-                fail(cause);
+                fail(znode.withoutEffect(cause));
             } else if (cause instanceof NoNodeException) {
-                znode.create(async).whenComplete((made, refusal) -> {
+                clock.track(znode.create(async)).whenComplete((made, refusal) -> {
                     if (refusal == null || FailureKind.of(refusal).isOutage()) {
                         refresh();
                     } else {
@@ -256,8 +305,13 @@ final class ValueWriter {
         });
     }
 
+    /** Reads like {@link SyncedRead}, but each of the two answers counts as progress. */
+    private CompletableFuture<Node> read(String znodePath) {
+        return clock.track(async.sync(znodePath)).thenCompose(synced -> clock.track(async.get(znodePath, null)));
+    }
+
     private CompletableFuture<Void> createMarker() {
-        return marker.create(async).thenAccept(made -> {
+        return clock.track(marker.create(async)).thenAccept(made -> {
             markerPath = marker.path();
             restWhenIdle();
             WriterMarker.deleteAbandoned(async, path, made.stat().mtime());
@@ -266,6 +320,7 @@ final class ValueWriter {
 
     /** Users' functions may take long and may read this value, so they do not run on {@code executor}. */
     private void compute(Node from) {
+        writing = true;
         byte[] before = from.data() == null ? new byte[0] : from.data();
         Computation computation = new Computation(batch);
         ClientRuntime.Cancellable patience = batch.stream().anyMatch(PendingUpdate::mayTakeLong)
@@ -309,12 +364,11 @@ final class ValueWriter {
     /** The result of a slow function counts if the value has not changed meanwhile; otherwise the function runs again. */
     private void resume(PendingUpdate<?> slow) {
         if (slow.setAside() > 1 && znode.isLate(slow.since())) {
-            open.decrementAndGet();
             OperationTimeoutException cause = new OperationTimeoutException(
                     path,
                     "Cannot change " + path + " within the operation timeout: other threads changed it whenever the"
                             + " function had computed a new value. Nothing was changed");
-            answers.execute(() -> slow.future.completeExceptionally(cause));
+            reject(slow, cause);
         } else {
             waiting.addFirst(slow);
             next();
@@ -322,11 +376,13 @@ final class ValueWriter {
     }
 
     private void send(Node from) {
+        writing = true;
         attempts++;
         List<Op> ops = new ArrayList<>(List.of(Op.set(path, newData, from.version()), marker.op()));
         turns.endingOp().ifPresent(ops::add);
         long sentNanos = client.runtime().nanoTime();
-        async.multi(ops).whenComplete((results, failure) -> {
+        clock.track(async.multi(ops)).whenComplete((results, failure) -> {
+            writing = false;
             if (results != null) {
                 Stat now = ((OpResult.DataSet) results.get(0)).stat();
                 known = new Node(path, newData, now);
@@ -336,6 +392,7 @@ final class ValueWriter {
                 finish(from.version() + 1);
             } else {
                 refused(from, Failures.causeOf(failure));
+                expire();
             }
         });
     }
@@ -416,7 +473,7 @@ final class ValueWriter {
 
     /** Determines whether the transaction took effect. */
     private void resolveOutcome(Node from, boolean refused) {
-        SyncedRead.get(async, marker.path()).whenComplete((node, failure) -> {
+        retries.await(read(marker.path())).whenComplete((node, failure) -> {
             PinfoldException cause = failure == null ? null : Failures.causeOf(failure);
             boolean again = attempts < ATTEMPTS && !znode.isLate(begunNanos);
             if (cause != null && Failures.mayPass(cause) && again) {
@@ -464,6 +521,7 @@ final class ValueWriter {
     private void proceed() {
         batch = List.of();
         busy = false;
+        writing = false;
         turns.end();
         next();
         restIfUnused();
