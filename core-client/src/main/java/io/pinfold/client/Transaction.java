@@ -49,8 +49,13 @@ final class Transaction {
         return request;
     }
 
-    /** {@return the path that errors name for the whole transaction} */
+    /** {@return the path that errors name for the whole transaction: that of its first change, which the caller must read} */
     String path() {
+        for (Op op : ops) {
+            if (!(op instanceof Op.Check)) {
+                return op.path();
+            }
+        }
         return ops.isEmpty() ? ZnodePath.ROOT : ops.get(0).path();
     }
 

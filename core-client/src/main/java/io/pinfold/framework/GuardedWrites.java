@@ -102,7 +102,7 @@ public final class GuardedWrites {
      */
     public List<OpResult> multi(Op... ops) {
         requireNonNull(ops, "ops");
-        return Waiting.forChange(() -> multiAsync(List.of(ops)), lease.path());
+        return Waiting.forChange(() -> multiAsync(List.of(ops)), ops.length == 0 ? lease.path() : ops[0].path());
     }
 
     /**
