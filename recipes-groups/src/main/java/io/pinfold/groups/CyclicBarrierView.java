@@ -7,26 +7,30 @@ import io.pinfold.WatchEvent;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.RecipeClient;
+import io.pinfold.internal.Futures;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one process knows about a cyclic barrier. One request reads the barrier and all its parties at the same moment.
- * It is repeated when the round ends, or on demand. Parties that arrive or leave in between cost no request,
+ * What one process knows about a cyclic barrier. It reads the barrier and all its parties in the same round.
+ * The read is repeated when the round ends, or on demand. Parties that arrive or leave in between cost no request,
  * because their events contain their names.
  *
  * <p>Confined to its executor.
  */
 final class CyclicBarrierView implements WatchedChildren.Listener {
     private static final Pattern PARTY = Pattern.compile("\\d+-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(-m)?");
+    /** ZooKeeper allows 1,000 reads in a request, and one of them is the barrier's. */
+    private static final int PARTIES_PER_REQUEST = 999;
 
     /**
      * The znode of a waiting process.
@@ -166,29 +170,47 @@ final class CyclicBarrierView implements WatchedChildren.Listener {
         readAgain = false;
         List<String> names =
                 children.names().stream().filter(CyclicBarrierView::isParty).toList();
-        List<ReadOp> ops = new ArrayList<>();
-        names.forEach(name -> ops.add(new ReadOp.GetData(ZnodePath.child(path, name))));
-        ops.add(new ReadOp.GetData(path));
-        var unused = async.multiRead(ops).whenComplete((results, failure) -> {
+        List<List<String>> batches = new ArrayList<>();
+        for (int from = 0; from == 0 || from < names.size(); from += PARTIES_PER_REQUEST) {
+            batches.add(names.subList(from, Math.min(names.size(), from + PARTIES_PER_REQUEST)));
+        }
+        var unused = Futures.map(batches, this::readWithBarrier).whenComplete((replies, failure) -> {
             if (asked != reads || !children.isCurrent()) {
                 return; // the next listing starts another read
             }
-            if (results == null) {
+            if (replies == null) {
                 children.recoverFrom(failure);
-            } else if (results.get(names.size()) instanceof ReadResult.Failed refusal) {
-                children.recoverFrom(PinfoldException.of(refusal.code(), path));
+            } else if (replies.stream().map(reply -> reply.barrier().stat().mzxid()).distinct().count() > 1) {
+                read(); // a round ended between two requests, so some of its marks may be missing
             } else {
-                onRead(names, results);
+                onRead(names, replies);
             }
         });
     }
 
-    private void onRead(List<String> names, List<ReadResult> results) {
+    private record Reply(List<ReadResult> parties, ReadResult.Data barrier) {}
+
+    private CompletableFuture<Reply> readWithBarrier(List<String> names) {
+        List<ReadOp> ops = new ArrayList<>();
+        names.forEach(name -> ops.add(new ReadOp.GetData(ZnodePath.child(path, name))));
+        ops.add(new ReadOp.GetData(path));
+        return async.multiRead(ops).thenApply(results -> {
+            ReadResult last = results.get(names.size());
+            if (last instanceof ReadResult.Failed refusal) {
+                throw PinfoldException.of(refusal.code(), path);
+            }
+            return new Reply(results.subList(0, names.size()), (ReadResult.Data) last);
+        });
+    }
+
+    private void onRead(List<String> names, List<Reply> replies) {
+        List<ReadResult> results =
+                replies.stream().flatMap(reply -> reply.parties().stream()).toList();
         lastRead.clear();
         for (int i = 0; i < names.size(); i++) {
             lastRead.put(names.get(i), results.get(i));
         }
-        barrier = (ReadResult.Data) results.get(names.size());
+        barrier = replies.get(0).barrier();
         hasUnreadDeparture = false;
         reading = false;
         onChange.run();
