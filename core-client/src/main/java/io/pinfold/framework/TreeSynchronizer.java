@@ -58,6 +58,8 @@ final class TreeSynchronizer {
         boolean againDeep;
         /** Whether it looks for changes that caused no event. */
         boolean isAudit;
+        /** Whether an event has reported the deletion of the znode that the copy has. */
+        boolean wasDeleted;
 
         int setbacks;
         /** The number of the earliest cause of this read. */
@@ -150,14 +152,12 @@ final class TreeSynchronizer {
             return;
         }
         zxid = Math.max(zxid, event.zxid());
-        if (event.type() == WatchEvent.Type.NODE_DELETED) {
-            removeWithDescendants(path);
-            if (event.zxid() < 0 && !path.equals(options.root())) {
-                visit(ZnodePath.parent(path), false); // its metadata contains the time of this change
-            }
+        boolean isDeletion = event.type() == WatchEvent.Type.NODE_DELETED;
+        if (isDeletion && event.zxid() < 0 && !path.equals(options.root())) {
+            visit(ZnodePath.parent(path), false); // its metadata contains the time of this change
         }
-        // Also for a deletion: when the answer arrives, all events of the same transaction have arrived.
-        visit(path, false);
+        // Only the read removes a deleted znode, because the same transaction may have created it again.
+        visit(path, false).wasDeleted |= isDeletion;
     }
 
     /** {@return whether no reads are pending} */
@@ -213,25 +213,26 @@ final class TreeSynchronizer {
 
     // Reads.
 
-    private void visit(String path, boolean deep) {
-        visit(path, deep, ++causes);
+    private Visit visit(String path, boolean deep) {
+        return visit(path, deep, ++causes);
     }
 
-    private void visit(String path, boolean deep, long cause) {
+    private Visit visit(String path, boolean deep, long cause) {
         Visit known = visits.get(path);
         if (known != null) {
             known.againCause = Math.min(known.againCause, cause);
             known.againDeep |= deep;
-            return;
+            return known;
         }
         // The descendants of an unreadable znode may have changed as well.
-        start(new Visit(path, deep || unreadable.containsKey(path), cause));
+        return start(new Visit(path, deep || unreadable.containsKey(path), cause));
     }
 
-    private void start(Visit visit) {
+    private Visit start(Visit visit) {
         visits.put(visit.path, visit);
         waiting.add(visit);
         pump();
+        return visit;
     }
 
     private void pump() {
@@ -369,6 +370,9 @@ final class TreeSynchronizer {
             gap = visit.isAudit ? gap : cause; // the events still keep the copy up to date
             done(visit);
         } else {
+            if (visit.wasDeleted) {
+                removeWithDescendants(visit.path); // the unreadable znode is a new one
+            }
             if (visit.path.equals(options.root())) {
                 refusal = cause;
             }

@@ -63,8 +63,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class WatchedTree implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchedTree.class);
-    /** If changes never pause, the tree publishes its present state after this time. */
-    private static final Duration MAX_QUIET_WAIT = Duration.ofSeconds(1);
+    /**
+     * If changes never pause, the tree publishes its present state after it has been overtaken twice in a row: it has
+     * read all changes that it knew of at least this long ago, and found new ones waiting. Unanswered reads alone mean
+     * that the server is stalled, and the last snapshot stays.
+     */
+    private static final Duration QUIET_WAIT = Duration.ofMillis(500);
 
     private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(10);
 
@@ -101,8 +105,10 @@ public final class WatchedTree implements AutoCloseable {
     private final Listeners<TreeChange> listeners;
     private final List<Awaiting> awaited = new ArrayList<>();
     private Sync sync = Sync.LOST;
-    /** Whether all reads of the latest walk are answered. */
-    private BooleanSupplier isWalked = () -> false;
+    /** Whether the reads of the latest walk, or of the changes before the current quiet wait, are answered. */
+    private BooleanSupplier hasCaughtUp = () -> false;
+
+    private boolean wasOvertaken;
 
     private boolean closed;
     /** Whether {@code ready} fails, because the first attempts failed. */
@@ -291,16 +297,28 @@ public final class WatchedTree implements AutoCloseable {
 
     private void waitForRest() {
         if (timeout == null && sync != Sync.LOST && !synchronizer.isIdle()) {
-            timeout = Timers.schedule(runtime, MAX_QUIET_WAIT, executor, this::onQuietWaitElapsed);
+            if (sync == Sync.LIVE) {
+                hasCaughtUp = synchronizer.readUpToNow();
+            }
+            timeout = Timers.schedule(runtime, QUIET_WAIT, executor, this::onQuietWaitElapsed);
         }
     }
 
     private void onQuietWaitElapsed() {
         timeout = null;
-        if (sync == Sync.WALKING && isWalked.getAsBoolean()) {
+        if (sync == Sync.LOST || synchronizer.isIdle()) {
+            return;
+        }
+        if (!hasCaughtUp.getAsBoolean()) {
+            timeout = Timers.schedule(runtime, QUIET_WAIT, executor, this::onQuietWaitElapsed);
+            return;
+        }
+        if (sync == Sync.WALKING) {
             sync = Sync.LIVE; // the walk may just have ended, so the wait for an exact snapshot begins now
-        } else if (sync == Sync.LIVE && !synchronizer.isIdle()) {
+        } else if (wasOvertaken) {
             report(false);
+        } else {
+            wasOvertaken = true;
         }
         waitForRest();
     }
@@ -315,6 +333,7 @@ public final class WatchedTree implements AutoCloseable {
 
     /** Publishes the copy, or the reason why it could not be read. */
     private void report(boolean exact) {
+        wasOvertaken = false;
         synchronizer.readUnreadableLater();
         PinfoldException refusal = synchronizer.refusal();
         if (refusal != null) {
@@ -430,7 +449,8 @@ public final class WatchedTree implements AutoCloseable {
         public void list() {
             sync = Sync.WALKING;
             synchronizer.walk();
-            isWalked = synchronizer.readUpToNow();
+            hasCaughtUp = synchronizer.readUpToNow();
+            wasOvertaken = false;
         }
 
         @Override

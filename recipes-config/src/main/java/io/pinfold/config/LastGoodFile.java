@@ -126,11 +126,15 @@ final class LastGoodFile {
         return age.isNegative() ? Freshness.UNKNOWN : Freshness.stale(age); // a clock was set
     }
 
-    /** Saves a configuration unless a newer one arrives first. The modification time of the file records its age. Does not block. */
+    /**
+     * Saves a configuration unless a newer one arrives first. An inexact one never replaces an exact one, because it may
+     * have half of a transaction. The modification time of the file records its age. Does not block.
+     */
     void save(ConfigSnapshot snapshot, Freshness age) {
         Instant now = Instant.now();
         Instant since = age.isWithin(Duration.between(Instant.EPOCH, now)) ? now.minus(age.staleFor()) : Instant.EPOCH;
-        newest.set(Optional.of(new Pending(snapshot, age.live() ? null : since)));
+        Optional<Pending> next = Optional.of(new Pending(snapshot, age.live() ? null : since));
+        newest.updateAndGet(unsaved -> !snapshot.exact() && unsaved.isPresent() && unsaved.get().snapshot().exact() ? unsaved : next);
         disk.execute(this::flush);
     }
 
@@ -159,10 +163,18 @@ final class LastGoodFile {
         }
     }
 
+    private boolean isExact() {
+        try {
+            return decode(Files.readAllBytes(file)).exact();
+        } catch (IOException e) {
+            return false; // missing or damaged
+        }
+    }
+
     private void write(Pending pending) {
         ConfigSnapshot snapshot = pending.snapshot();
         Instant staleSince = pending.staleSince();
-        if (staleSince != null && isOvertaken(snapshot, staleSince)) {
+        if (staleSince != null && isOvertaken(snapshot, staleSince) || !snapshot.exact() && isExact()) {
             return;
         }
         // Other configurations and processes may save the same one at this moment.
