@@ -377,6 +377,7 @@ final class ClientCore {
 
         @Override
         public void connected() {
+            sessionNotifier.connected();
             guarded(() -> session.connected(connection, environment.nanoTime()));
         }
 

@@ -1,12 +1,13 @@
 package io.pinfold.client;
 
 import io.pinfold.client.net.ClientEnvironment;
+import io.pinfold.internal.core.OpeningSession;
 import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** One session of a client. Thread-safe: only the loop writes, through volatile fields; any thread may read. */
-final class LiveSession implements Session {
+final class LiveSession implements Session, OpeningSession {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long SMALLEST_DEFAULT_MARGIN_NANOS = 1000 * NANOS_PER_MILLI;
     /** The clocks may differ by this much without being a jump, whatever the lease margin is. */
@@ -35,6 +36,7 @@ final class LiveSession implements Session {
 
     private final Runnable confirmation;
     private volatile long lastContactNanos;
+    private volatile boolean hasSocket;
 
     /**
      * Creates a session.
@@ -49,6 +51,16 @@ final class LiveSession implements Session {
         this.margin = margin;
         this.lastState = new TimedState(SessionState.SUSPENDED, clock.nanoTime());
         this.lastContactNanos = clock.nanoTime();
+    }
+
+    /** A connection to a server was established, or has ended before the server accepted a session. */
+    void socket(boolean isOpen) {
+        hasSocket = isOpen;
+    }
+
+    @Override
+    public boolean isOpening() {
+        return id == 0 && hasSocket;
     }
 
     /** A server accepted the session; the state is {@code CONNECTED} or {@code READ_ONLY}. */

@@ -209,6 +209,10 @@ final class SessionNotifier implements SessionEvents {
         updateTrouble();
     }
 
+    void connected() {
+        current.socket(true);
+    }
+
     private void updateTrouble() {
         StringJoiner servers = new StringJoiner(", ", loss, "");
         tried.forEach((address, reason) -> servers.add(address + " (" + reason + ')'));
@@ -216,6 +220,7 @@ final class SessionNotifier implements SessionEvents {
     }
 
     void unreachable(ServerAddress address, String reason) {
+        current.socket(false);
         unanswered.clear();
         tried.put(address, reason);
         updateTrouble();

@@ -8,8 +8,10 @@ import io.pinfold.client.Blocking;
 import io.pinfold.client.ClientObserver;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
+import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.internal.GrantFuture;
+import io.pinfold.internal.core.OpeningSession;
 import io.pinfold.mistakes.MistakeLog;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The timeout limits the wait for the caller's turn, not the wait for the server: with a timeout of zero the server
  * is asked once, and its answer counts. That takes at most the client's operation timeout. Without a connection the
  * wait ends earlier: after the caller's timeout, or after a second if that is longer, so that the client can connect
- * first.
+ * first. A new client has a connection as soon as a server has accepted it, because a slow ensemble needs longer than
+ * that to open a session.
  *
  * <p>Thread-safe: {@code outcome} completes once; the first thread wins.
  *
@@ -205,15 +208,25 @@ public final class PendingAcquire<T> {
     public Optional<T> await(Duration timeout) throws InterruptedException {
         try {
             Blocking.failIfInterrupted();
-            return Blocking.get(outcome, Blocking.toNanos(timeout));
-        } catch (TimeoutException e) {
-            expire();
-            return await();
+            // This thread keeps the time, because it may be the one that the client's timers need.
+            for (long nanos = Blocking.toNanos(timeout); !isDoneWithin(nanos); nanos = endUnlessAnswerIsUnderWay()) {
+                queued.thenRun(this::giveUp);
+            }
+            return Blocking.get(outcome);
         } catch (ExecutionException e) {
             throw Failures.rethrown(e);
         } catch (InterruptedException e) {
             abandon();
             throw e;
+        }
+    }
+
+    private boolean isDoneWithin(long nanos) throws ExecutionException, InterruptedException {
+        try {
+            Blocking.get(outcome, nanos);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
         }
     }
 
@@ -293,25 +306,40 @@ public final class PendingAcquire<T> {
     }
 
     private void awaitServer() {
-        if (outcome.isDone()) {
-            return;
+        long nanos = endUnlessAnswerIsUnderWay();
+        if (!outcome.isDone()) {
+            endAfter(Duration.ofNanos(nanos), this::awaitServer);
         }
-        SessionState state = client.session().state();
-        boolean isConnected = state == SessionState.CONNECTED || state == SessionState.READ_ONLY;
+    }
+
+    /** Decides on a wait whose timeout has passed. {@return the nanoseconds until the next decision, if it goes on} */
+    private long endUnlessAnswerIsUnderWay() {
+        if (outcome.isDone()) {
+            return 0;
+        }
         Duration limit = runtime.operationTimeout();
-        if (!isConnected && limit.compareTo(TIME_TO_CONNECT) > 0) {
+        if (!hasConnection() && limit.compareTo(TIME_TO_CONNECT) > 0) {
             limit = TIME_TO_CONNECT;
         }
         Duration waited = Duration.ofNanos(runtime.nanoTime() - begunNanos);
         if (waited.compareTo(limit) < 0) {
-            Duration left = limit.minus(waited);
             // The connection may be lost in the meantime.
-            endAfter(left.compareTo(TIME_TO_CONNECT) < 0 ? left : TIME_TO_CONNECT, this::awaitServer);
-        } else if (isAnswered && refusal == null) {
+            return Math.min(Blocking.toNanos(limit.minus(waited)), TIME_TO_CONNECT.toNanos());
+        }
+        if (isAnswered && refusal == null) {
             giveUp();
         } else {
             failWithoutServer(waited);
         }
+        return 0;
+    }
+
+    private boolean hasConnection() {
+        Session session = client.session();
+        SessionState state = session.state();
+        return state == SessionState.CONNECTED
+                || state == SessionState.READ_ONLY
+                || session instanceof OpeningSession first && first.isOpening();
     }
 
     /** A thread that waits without a timeout hangs while all servers are down; this log line explains it. */

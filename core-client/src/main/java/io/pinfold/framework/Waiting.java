@@ -1,6 +1,7 @@
 package io.pinfold.framework;
 
 import io.pinfold.ConnectionLostException;
+import static java.util.Objects.requireNonNull;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.Blocking;
@@ -52,8 +53,8 @@ public final class Waiting {
     }
 
     /**
-     * Waits for an event of other processes, with a timeout, but always for the server's answer: with a timeout of zero
-     * the server is asked once, and its answer counts.
+     * Waits for an event of other processes, with a timeout that follows the rule of {@link PendingAcquire}: with a
+     * timeout of zero the server is asked once, and its answer counts.
      *
      * @param client its operation timeout limits the wait for the server's answer
      * @param path the path for messages
@@ -62,7 +63,7 @@ public final class Waiting {
      *     happened yet. The future is cancelled if the timeout passes or the thread is interrupted
      * @param <T> the type of the event's result
      * @return its result, or empty after the timeout; like {@link #forever} if it arrives together with either
-     * @throws ConnectionLostException if no server answered within the operation timeout, nor within this timeout
+     * @throws ConnectionLostException if no server answered
      * @throws io.pinfold.PinfoldException if the event failed
      * @throws InterruptedException if the thread is interrupted; the event had no result then
      */
@@ -86,14 +87,14 @@ public final class Waiting {
     }
 
     /**
-     * Waits for an event without a result, with a timeout, but always for the server's answer.
+     * Waits for an event without a result, with a timeout that follows the rule of {@link PendingAcquire}.
      *
      * @param client as for {@link #atMost(RecipeClient, String, Duration, Function)}
      * @param path like there
      * @param timeout like there
      * @param begin like there
      * @return whether the event happened in time
-     * @throws ConnectionLostException if no server answered within the operation timeout, nor within this timeout
+     * @throws ConnectionLostException if no server answered
      * @throws io.pinfold.PinfoldException if the event failed
      * @throws InterruptedException if the thread is interrupted
      */
@@ -103,21 +104,22 @@ public final class Waiting {
         return hasCome(waitFor(client, path, timeout, begin), Duration.ZERO);
     }
 
-    /** {@return the event, completed or not, after the timeout and the server's answer} */
+    /** {@return the event, completed or not, when a {@link PendingAcquire} for it has ended} */
     private static <T> CompletableFuture<T> waitFor(
             RecipeClient client, String path, Duration timeout, Function<Runnable, CompletableFuture<T>> begin)
             throws InterruptedException {
-        long timeoutNanos = Blocking.toNanos(timeout); // before anything is sent
+        requireNonNull(timeout, "timeout"); // before anything is sent
+        PendingAcquire<Boolean> wait = new PendingAcquire<>(client, path, nothing -> {}, () -> {});
+        CompletableFuture<T> event = begin.apply(wait::queued);
+        event.whenComplete((result, failure) -> wait.grant(true));
         long begunNanos = client.runtime().nanoTime();
-        CompletableFuture<Void> answered = new CompletableFuture<>();
-        CompletableFuture<T> event = begin.apply(() -> answered.complete(null));
-        if (!isDoneWithin(event, timeoutNanos)) {
-            long waitedNanos = client.runtime().nanoTime() - begunNanos;
-            long restNanos = Blocking.toNanos(client.runtime().operationTimeout()) - waitedNanos;
-            boolean silent = !isDoneWithin(CompletableFuture.anyOf(answered, event), Math.max(0, restNanos));
-            if (silent && !hasCome(event, Duration.ZERO)) {
-                long millis = Duration.ofNanos(client.runtime().nanoTime() - begunNanos)
-                        .toMillis();
+        try {
+            wait.await(timeout);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // the caller first looks for a result that arrived with it
+        } catch (ConnectionLostException e) {
+            if (!hasCome(event, Duration.ZERO)) {
+                long millis = Duration.ofNanos(client.runtime().nanoTime() - begunNanos).toMillis();
                 throw new ConnectionLostException(
                         path,
                         "Cannot tell whether to wait for " + path + ": no server answered within " + millis + " ms");

@@ -96,10 +96,10 @@ final class ValueZnode {
         return client.runtime().operationTimeout().minusNanos(client.runtime().nanoTime() - sinceNanos);
     }
 
-    /** {@return the exception for a caller whose value is unchanged, whether or not the znode has been created} */
+    /** {@return the exception for a caller whose value is unchanged, whether or not a znode was created for it} */
     PinfoldException withoutEffect(PinfoldException cause) {
         return cause instanceof OutcomeUnknownException
-                ? new ConnectionLostException(path, "No server answered while " + path + " was being created")
+                ? new ConnectionLostException(path, "No server answered the requests for " + path + ". Its value is unchanged")
                 : cause;
     }
 }

@@ -137,8 +137,7 @@ public final class DistributedBarrier {
      *
      * @param timeout how long to wait; zero asks the server once
      * @return whether it was raised in time
-     * @throws io.pinfold.ConnectionLostException if no server answers within this time or the client's operation
-     *     timeout, whichever is longer
+     * @throws io.pinfold.ConnectionLostException if no server answered
      * @throws io.pinfold.ClientClosedException if the client is closed
      * @throws InterruptedException if the thread is interrupted
      */

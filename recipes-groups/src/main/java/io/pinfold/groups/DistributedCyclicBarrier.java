@@ -95,8 +95,7 @@ public final class DistributedCyclicBarrier {
      *     last process arrives at the same moment, the others may have passed
      * @throws BrokenRoundException if a waiting process left, or this process's session ended
      * @throws IllegalStateException if the znode at the path belongs to another recipe
-     * @throws io.pinfold.ConnectionLostException if no server answers within this time or the client's operation
-     *     timeout, whichever is longer
+     * @throws io.pinfold.ConnectionLostException if no server answered
      * @throws io.pinfold.PinfoldException if the client lacks permission for the path or is closed, or the server is full
      * @throws InterruptedException if the thread is interrupted; this breaks the round for the others
      */

@@ -108,8 +108,7 @@ public final class DistributedDoubleBarrier {
      *
      * @param timeout how long to wait; zero asks the server once
      * @return this process's entry, or empty if processes were missing in time; then no znode remains
-     * @throws io.pinfold.ConnectionLostException if no server answers within this time or the client's operation
-     *     timeout, whichever is longer
+     * @throws io.pinfold.ConnectionLostException if no server answered
      * @throws io.pinfold.PinfoldException if the client lacks permission for the path, or is closed
      * @throws InterruptedException if the thread is interrupted; no znode remains
      */

@@ -161,8 +161,7 @@ public final class DistributedLatch {
      *
      * @param timeout how long to wait; zero asks the server once
      * @return whether it opened in time
-     * @throws io.pinfold.ConnectionLostException if no server answers within this time or the client's operation
-     *     timeout, whichever is longer
+     * @throws io.pinfold.ConnectionLostException if no server answered
      * @throws io.pinfold.NoNodeException if somebody deleted the latch
      * @throws io.pinfold.ClientClosedException if the client is closed
      * @throws InterruptedException if the thread is interrupted

@@ -136,8 +136,7 @@ public final class Group<T> implements AutoCloseable {
      * @param patience how long to wait until the id is free; zero asks the server once
      * @return the membership
      * @throws DuplicateMemberException if the id remained in use
-     * @throws io.pinfold.ConnectionLostException if no server answers within this time or the client's operation
-     *     timeout, whichever is longer
+     * @throws io.pinfold.ConnectionLostException if no server answered
      * @throws io.pinfold.PinfoldException if the client lacks permission to join, or is closed
      * @throws InterruptedException if the thread is interrupted; the attempt is withdrawn
      */
@@ -205,8 +204,7 @@ public final class Group<T> implements AutoCloseable {
      * @param size the minimum number of members
      * @param timeout how long to wait; zero asks the server once
      * @return the group at that moment, or empty if members were missing in time
-     * @throws io.pinfold.ConnectionLostException if no server answers within this time or the client's operation
-     *     timeout, whichever is longer
+     * @throws io.pinfold.ConnectionLostException if no server answered
      * @throws io.pinfold.ClientClosedException if the group or the client is closed
      * @throws InterruptedException if the thread is interrupted
      */

@@ -337,8 +337,7 @@ public final class Partitioner implements AutoCloseable {
          * @param timeout how long to wait until the id is free; zero asks the server once
          * @return the partitioner; it gets its resources when the group is at rest
          * @throws DuplicateMemberException if the id remained in use
-         * @throws io.pinfold.ConnectionLostException if no server answers within this time or the client's operation
-         *     timeout, whichever is longer
+         * @throws io.pinfold.ConnectionLostException if no server answered
          * @throws io.pinfold.BadArgumentsException if the id is not valid
          * @throws io.pinfold.PinfoldException if the client lacks permission to join, or is closed
          * @throws InterruptedException if the thread is interrupted; the attempt is withdrawn

@@ -120,8 +120,7 @@ public final class ServiceRegistry {
      * @param timeout how long to wait until the id is free; zero asks the server once
      * @return the registration
      * @throws DuplicateMemberException if the id remained in use
-     * @throws io.pinfold.ConnectionLostException if no server answers within this time or the client's operation
-     *     timeout, whichever is longer
+     * @throws io.pinfold.ConnectionLostException if no server answered
      * @throws io.pinfold.BadArgumentsException if the service or the id cannot be the name of a znode
      * @throws io.pinfold.PinfoldException if the client lacks permission to register, or is closed
      * @throws InterruptedException if the thread is interrupted; the attempt is withdrawn
