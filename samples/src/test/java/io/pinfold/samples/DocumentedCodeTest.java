@@ -14,6 +14,7 @@ import com.example.FindScheduler;
 import com.example.FirstLock;
 import com.example.FollowRoutes;
 import com.example.FollowSettings;
+import com.example.ImportFeed;
 import com.example.ImportTogether;
 import com.example.JoinWorkers;
 import com.example.JoinWorkersAsync;
@@ -308,6 +309,13 @@ class DocumentedCodeTest {
         expect("Hits: 1", "Plan: 3 replicas", "Order id: \\d+");
         run(CountHitsAsync::main);
         expect("Visits: 1");
+    }
+
+    @Test
+    void ownRecipe() throws Exception {
+        ImportFeed.main(new String[0]);
+        ImportFeed.main(new String[0]);
+        expect("Importing record 0", "Importing record 2", "Importing record 3", "Importing record 5");
     }
 
     private Thread run(Program program, String... args) {
