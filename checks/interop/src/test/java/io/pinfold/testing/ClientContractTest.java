@@ -292,10 +292,11 @@ abstract class ClientContractTest {
 
     @Test
     void syncShowsTheWritesOfOtherClients() throws Exception {
-        CompletableFuture<Void> synced = client.async().sync(root + "/need/not/exist");
+        Stat written = other.set(root, new byte[] {1}, -1);
 
-        synced.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-        client.sync("/");
+        client.async().sync(root + "/need/not/exist").get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+
+        assertEquals(written, client.get(root).stat());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.pinfold.rules;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
@@ -30,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +66,24 @@ class ArchitectureTest {
             "io.pinfold.testing.kit",
             "io.pinfold.tls",
             "io.pinfold.watchdog");
+
+    /** The packages that each tool may use besides its own and the exported ones, without the prefix. */
+    private static final Map<String, String> INTERNALS_OF_TOOLS = Map.of(
+            "shell",
+            "client.net evidence tls.netty",
+            "bench",
+            "shell",
+            "backup",
+            "shell client.net evidence tls.netty wire server.admin server.consensus server.engine"
+                    + " server.migration server.recovery server.storage server.tree",
+            "move",
+            "shell client.net client.session evidence wire server.config server.consensus server.engine"
+                    + " server.learner server.migration server.recovery server.storage server.tree",
+            "console",
+            "client.net evidence server.admin server.consensus server.engine server.tree",
+            "cli",
+            "shell bench backup move samples console.diagnosis console.monitor client.net evidence kerberos"
+                    + " server.admin server.config server.consensus server.recovery server.storage");
 
     private final JavaClasses classes = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -118,6 +138,26 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAPackage(PROGRAMS[1])
                 .check(classes);
+    }
+
+    /** The tools run on the class path, where no module descriptor restricts them. */
+    @Test
+    void toolsUseOnlyTheInternalsThatAreListed() {
+        Set<String> unlisted = new TreeSet<>();
+        INTERNALS_OF_TOOLS.forEach((tool, internals) -> {
+            String own = "io.pinfold." + tool + "..";
+            Set<String> permitted = new TreeSet<>(EXPORTED);
+            Stream.of(internals.split(" ")).forEach(name -> permitted.add("io.pinfold." + name));
+            classes.that(resideInAPackage(own)).stream()
+                    .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                    .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                    .filter(resideInAPackage("io.pinfold..").and(not(resideInAPackage(own))))
+                    .filter(target -> !permitted.contains(target.getPackageName()))
+                    .forEach(target -> unlisted.add(tool + " uses " + target.getName()));
+        });
+
+        assertEquals(
+                Set.of(), unlisted, "Use the exported API, or list the package if the tool cannot work without it");
     }
 
     @Test

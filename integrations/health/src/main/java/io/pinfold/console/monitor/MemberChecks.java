@@ -1,11 +1,15 @@
 package io.pinfold.console.monitor;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import io.pinfold.server.admin.DataDirectoryInfo;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.LimitUse;
 import io.pinfold.server.engine.Speeds;
 import io.pinfold.server.tree.Limit;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -156,7 +160,7 @@ final class MemberChecks {
      * @return whether the copy is up to date
      */
     boolean checkCopy(String status) {
-        boolean follows = status.contains("\"obstacle\":\"\"");
+        boolean follows = hasNoObstacle(status);
         if (!follows) {
             add(
                     AlarmKind.MEMBER_BEHIND,
@@ -165,6 +169,23 @@ final class MemberChecks {
                     "run pinfold move status, and read its log");
         }
         return follows;
+    }
+
+    /** A status that is missing or unreadable is no evidence that the copy is up to date. */
+    private static boolean hasNoObstacle(String status) {
+        try (JsonParser json = new JsonFactory().createParser(status)) {
+            json.nextToken();
+            while (json.nextToken() == JsonToken.FIELD_NAME) {
+                if (json.currentName().equals("obstacle")) {
+                    return "".equals(json.nextTextValue());
+                }
+                json.nextToken();
+                json.skipChildren();
+            }
+            return false;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     void checkDisk(DataDirectoryInfo directory) {

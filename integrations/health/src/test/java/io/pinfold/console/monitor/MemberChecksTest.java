@@ -81,6 +81,15 @@ class MemberChecksTest {
     }
 
     @Test
+    void copyIsUpToDateOnlyIfItsOwnObstacleIsEmpty() {
+        MemberChecks copy = new MemberChecks(1, Instant.EPOCH);
+
+        assertTrue(copy.checkCopy("{\"member\": 1, \"obstacle\": \"\"}"));
+        assertFalse(copy.checkCopy("{\"other\":{\"obstacle\":\"\"},\"obstacle\":\"no leader\"}"));
+        assertFalse(copy.checkCopy(""));
+    }
+
+    @Test
     void usualHardwareRaisesNothing() {
         assertEquals(List.of(), check(1, "", Map.of(2, 20 * MILLI), Map.of(1, 80 * MILLI)));
     }
