@@ -1,7 +1,8 @@
 package io.pinfold.framework;
 
-import io.pinfold.ConnectionLostException;
 import static java.util.Objects.requireNonNull;
+
+import io.pinfold.ConnectionLostException;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.Blocking;
@@ -119,7 +120,8 @@ public final class Waiting {
             Thread.currentThread().interrupt(); // the caller first looks for a result that arrived with it
         } catch (ConnectionLostException e) {
             if (!hasCome(event, Duration.ZERO)) {
-                long millis = Duration.ofNanos(client.runtime().nanoTime() - begunNanos).toMillis();
+                long millis = Duration.ofNanos(client.runtime().nanoTime() - begunNanos)
+                        .toMillis();
                 throw new ConnectionLostException(
                         path,
                         "Cannot tell whether to wait for " + path + ": no server answered within " + millis + " ms");

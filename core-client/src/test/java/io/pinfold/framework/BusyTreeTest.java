@@ -77,6 +77,26 @@ class BusyTreeTest {
         assertTrue(tree.ready().isCompletedExceptionally());
     }
 
+    @Test
+    void znodeThatIsReplacedAllTheTimeIsNeverMissing() {
+        WatchedTree tree = WatchedTree.at(client, "/c");
+        client.flow();
+
+        for (int i = 0; i < 30; i++) {
+            while (client.canServe()) {
+                client.serve();
+            }
+            server.delete("/c/busy");
+            server.create("/c/busy", "", 0);
+            while (client.canDeliver()) {
+                client.deliver();
+            }
+            client.time.advance(Duration.ofMillis(ROUND_TRIP_MILLIS));
+            assertTrue(tree.snapshot().get("/c/busy").isPresent());
+        }
+        assertFalse(tree.snapshot().exact());
+    }
+
     private void writeForSeconds(int seconds) {
         client.time.settle();
         for (int millis = 0; millis < 1000 * seconds; millis += ROUND_TRIP_MILLIS) {

@@ -474,15 +474,43 @@ class WatchedTreeTest {
         WatchedTree tree = tree();
         server.create("/c/a", "", 0);
         client.flow();
-        server.delete("/c/a");
-        client.deliver(); // the event, but not the read that follows it
-        client.time.advance(Duration.ofSeconds(2));
+        for (int i = 0; i < 20; i++) { // each read is overtaken by the next change
+            server.set("/c/a", "" + i);
+            while (client.canServe()) {
+                client.serve();
+            }
+            while (client.canDeliver()) {
+                client.deliver();
+            }
+            client.time.advance(Duration.ofMillis(100));
+        }
         assertFalse(changes.get(changes.size() - 1).after().exact());
 
         client.flow();
 
         assertSame(tree.snapshot(), changes.get(changes.size() - 1).after());
         assertTrue(tree.snapshot().exact());
+    }
+
+    @Test
+    void stalledReadsLeaveTheLastSnapshot() {
+        server.create("/c", "", 0);
+        server.create("/c/a", "old", 0);
+        server.create("/c/b", "old", 0);
+        WatchedTree tree = tree();
+        TreeSnapshot before = tree.snapshot();
+        server.change(
+                () -> server.write("/c/a", new byte[] {'1'}, -1), () -> server.write("/c/b", new byte[] {'1'}, -1));
+        client.deliver();
+        client.deliver();
+        client.serve(); // only the first of the two reads
+        client.deliver();
+
+        client.time.advance(Duration.ofSeconds(5));
+
+        assertSame(before, tree.snapshot());
+        client.flow();
+        assertEquals("1", text(tree, "/c/b"));
     }
 
     @Test

@@ -134,7 +134,11 @@ final class LastGoodFile {
         Instant now = Instant.now();
         Instant since = age.isWithin(Duration.between(Instant.EPOCH, now)) ? now.minus(age.staleFor()) : Instant.EPOCH;
         Optional<Pending> next = Optional.of(new Pending(snapshot, age.live() ? null : since));
-        newest.updateAndGet(unsaved -> !snapshot.exact() && unsaved.isPresent() && unsaved.get().snapshot().exact() ? unsaved : next);
+        newest.updateAndGet(unsaved -> !snapshot.exact()
+                        && unsaved.isPresent()
+                        && unsaved.get().snapshot().exact()
+                ? unsaved
+                : next);
         disk.execute(this::flush);
     }
 

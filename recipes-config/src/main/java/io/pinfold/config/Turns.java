@@ -181,13 +181,14 @@ final class Turns {
         String turn = ZnodePath.child(path, name);
         CompletableFuture<Boolean> deleted = new CompletableFuture<>();
         Watcher watcher = event -> deleted.complete(true);
-        CompletableFuture<Boolean> watched = clock.track(async.get(turn, watcher)).thenCompose(node -> {
-            ClientRuntime.Cancellable timeout = Timers.schedule(runtime, turnTimeout, executor, () -> {
-                async.removeWatcher(turn, watcher);
-                deleted.complete(false);
-            });
-            return deleted.whenComplete((inTime, failure) -> timeout.cancel());
-        });
+        CompletableFuture<Boolean> watched = clock.track(async.get(turn, watcher))
+                .thenCompose(node -> {
+                    ClientRuntime.Cancellable timeout = Timers.schedule(runtime, turnTimeout, executor, () -> {
+                        async.removeWatcher(turn, watcher);
+                        deleted.complete(false);
+                    });
+                    return deleted.whenComplete((inTime, failure) -> timeout.cancel());
+                });
         return Failures.ifRefused(watched, ErrorCode.NO_NODE, true);
     }
 }

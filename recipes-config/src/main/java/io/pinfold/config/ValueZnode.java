@@ -60,15 +60,17 @@ final class ValueZnode {
         long begunNanos = client.runtime().nanoTime();
         CompletableFuture<Node> result = new CompletableFuture<>();
         Predicate<Throwable> isRetried = failure -> {
-            boolean again = (FailureKind.of(failure).isOutage() || failure instanceof NoNodeException) && !isLate(begunNanos);
+            boolean again =
+                    (FailureKind.of(failure).isOutage() || failure instanceof NoNodeException) && !isLate(begunNanos);
             if (again) { // the next request would have a whole operation timeout of its own
                 PinfoldException cause = withoutEffect(Failures.causeOf(failure));
                 client.runtime().schedule(timeLeft(begunNanos), () -> result.completeExceptionally(cause));
             }
             return again;
         };
-        Attempts.repeat(client.runtime(), isRetried, () -> readOrCreate(own))
-                .whenComplete((node, failure) -> Futures.complete(result, node, failure == null ? null : withoutEffect(Failures.causeOf(failure))));
+        var unused = Attempts.repeat(client.runtime(), isRetried, () -> readOrCreate(own))
+                .whenComplete((node, failure) -> Futures.complete(
+                        result, node, failure == null ? null : withoutEffect(Failures.causeOf(failure))));
         return result;
     }
 
@@ -82,7 +84,8 @@ final class ValueZnode {
     /** Creates the znode unless it exists. */
     CompletableFuture<Boolean> create(AsyncClient calls) {
         return Failures.ifRefused(
-                calls.create(path, initial, CreateOptions.PERSISTENT.withParents()).thenApply(made -> true),
+                calls.create(path, initial, CreateOptions.PERSISTENT.withParents())
+                        .thenApply(made -> true),
                 ErrorCode.NODE_EXISTS,
                 false);
     }
@@ -99,7 +102,8 @@ final class ValueZnode {
     /** {@return the exception for a caller whose value is unchanged, whether or not a znode was created for it} */
     PinfoldException withoutEffect(PinfoldException cause) {
         return cause instanceof OutcomeUnknownException
-                ? new ConnectionLostException(path, "No server answered the requests for " + path + ". Its value is unchanged")
+                ? new ConnectionLostException(
+                        path, "No server answered the requests for " + path + ". Its value is unchanged")
                 : cause;
     }
 }

@@ -193,11 +193,13 @@ class ConfigInSimulationTest {
         a.create("/config", null);
         ensemble.faults().delayCallbacks(slow, Duration.ofSeconds(2));
 
-        for (int i = 0; i < 50; i++) {
-            a.create("/config/key", null);
-            ensemble.advance(Duration.ofSeconds(20));
-            a.delete("/config/key");
-            ensemble.advance(Duration.ofSeconds(20));
+        for (int i = 0; i < 5; i++) {
+            for (int change = 0; change < 100; change++) {
+                a.create("/config/key", null);
+                a.delete("/config/key");
+                ensemble.advance(Duration.ofMillis(200));
+            }
+            ensemble.advance(Duration.ofMinutes(1));
             assertTrue(exact.get(exact.size() - 1));
         }
         assertTrue(exact.contains(false));

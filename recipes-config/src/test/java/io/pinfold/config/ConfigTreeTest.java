@@ -293,6 +293,20 @@ class ConfigTreeTest extends RecipeScene {
     }
 
     @Test
+    void inexactConfigurationNeverReplacesAnExactOne() {
+        KeyPaths keys = new KeyPaths(path);
+        LastGoodFile file = new LastGoodFile(directory.resolve("config"), keys, task -> {}, UnaryOperator.identity());
+
+        file.save(new ConfigSnapshot(keys, 7, true, new TreeMap<>()), Freshness.LIVE);
+        file.save(new ConfigSnapshot(keys, 8, false, new TreeMap<>()), Freshness.LIVE);
+        file.flush();
+        file.save(new ConfigSnapshot(keys, 9, false, new TreeMap<>()), Freshness.LIVE);
+        file.flush();
+
+        assertEquals(7, file.load().orElseThrow().zxid());
+    }
+
+    @Test
     void asynchronousChangesHaveTheSameEffect() throws Exception {
         ConfigTree config = open(ConfigTree.at(client, path));
 

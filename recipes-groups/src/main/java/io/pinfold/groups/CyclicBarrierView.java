@@ -180,7 +180,11 @@ final class CyclicBarrierView implements WatchedChildren.Listener {
             }
             if (replies == null) {
                 children.recoverFrom(failure);
-            } else if (replies.stream().map(reply -> reply.barrier().stat().mzxid()).distinct().count() > 1) {
+            } else if (replies.stream()
+                            .map(reply -> reply.barrier().stat().mzxid())
+                            .distinct()
+                            .count()
+                    > 1) {
                 read(); // a round ended between two requests, so some of its marks may be missing
             } else {
                 onRead(names, replies);

@@ -5,15 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.BadArgumentsException;
+import io.pinfold.CreateMode;
 import io.pinfold.NoNodeException;
 import io.pinfold.Op;
+import io.pinfold.client.AsyncClient;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.client.RecipeClient;
 import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 
 class CyclicBarrierInSimulationTest {
@@ -33,6 +41,44 @@ class CyclicBarrierInSimulationTest {
         ensemble.faults().restore(lost);
 
         assertThrows(BrokenRoundException.class, () -> ensemble.await(first));
+    }
+
+    /** ZooKeeper 3.9.7 and 3.10 refuse larger requests. */
+    @SimulatedTest
+    @Tag("slow")
+    void largeBarrierNeedsAtMostAThousandReadsInARequest(PinfoldClient last, PinfoldClient others) throws Exception {
+        int waiting = 1200;
+        others.create("/large", RoundState.FIRST.bytes());
+        others.multi(IntStream.range(0, waiting)
+                .mapToObj(i -> Op.create("/large/0-" + new UUID(0, i) + "-m", new byte[0], CreateMode.EPHEMERAL))
+                .toList());
+        RecipeClient limited = intercept(RecipeClient.class, (method, args) -> {
+            Object result = method.invoke(last, args);
+            return result instanceof AsyncClient async ? withReadLimit(async) : result;
+        });
+
+        assertEquals(
+                0,
+                DistributedCyclicBarrier.at(limited, "/large", waiting + 1)
+                        .await()
+                        .round());
+    }
+
+    private static AsyncClient withReadLimit(AsyncClient async) {
+        return intercept(
+                AsyncClient.class,
+                (method, args) -> method.getName().equals("multiRead") && ((List<?>) args[0]).size() > 1000
+                        ? CompletableFuture.failedFuture(new BadArgumentsException("/large", "Too many reads"))
+                        : method.invoke(async, args));
+    }
+
+    private interface Interceptor {
+        Object call(Method method, Object[] args) throws ReflectiveOperationException;
+    }
+
+    private static <T> T intercept(Class<T> type, Interceptor interceptor) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> interceptor.call(method, args)));
     }
 
     @SimulatedTest(seeds = 5)

@@ -10,13 +10,16 @@ import io.pinfold.CreateMode;
 import io.pinfold.LeaseLostException;
 import io.pinfold.Op;
 import io.pinfold.OpResult;
+import io.pinfold.OutcomeUnknownException;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.framework.ForwardingLease;
 import io.pinfold.framework.GuardedWrites;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
+import io.pinfold.testing.OpType;
 import io.pinfold.testing.scene.OnServers;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +59,17 @@ class GuardedWritesTest extends RecipeScene {
 
         assertEquals(1, refused.failedOp());
         assertEquals(3, refused.codes().size());
+    }
+
+    @Test
+    void unknownOutcomeNamesTheWrittenZnode() {
+        network.loseReply(OpType.MULTI, 1);
+
+        OutcomeUnknownException unknown =
+                assertThrows(OutcomeUnknownException.class, () -> writes.set(account, new byte[] {2}, -1));
+
+        assertEquals(Optional.of(account), unknown.path());
+        assertTrue(unknown.getMessage().contains("read " + account + " before"), unknown::getMessage);
     }
 
     @Test
