@@ -226,7 +226,7 @@ public final class PendingAcquire<T> {
             Blocking.get(outcome, nanos);
             return true;
         } catch (TimeoutException e) {
-            return false;
+            return false; // the caller decides whether the wait goes on
         }
     }
 

@@ -47,6 +47,7 @@ class DocsTest {
             ".ci/run",
             "mvn spotless:apply",
             "mvn test -pl recipes-locks -am",
+            "mvn test -pl samples -am -Dtest=",
             "checks/benchmarks/run",
             "tools/release/run",
             "mvn test -P long -pl checks/simulator -am -Dtest=EnsembleSimulationTest",

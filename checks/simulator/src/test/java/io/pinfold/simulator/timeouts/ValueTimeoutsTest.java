@@ -48,7 +48,7 @@ class ValueTimeoutsTest {
                         .handle((value, failure) -> new Ended(
                                 scene.now().minus(start),
                                 Failures.causeOf(failure) instanceof OutcomeUnknownException)));
-                scene.advance(Duration.ofSeconds(i % 3 * 2));
+                scene.advance(Duration.ofSeconds(i % 3 * 2L));
             }
 
             for (int i = 0; i < calls.size(); i++) {

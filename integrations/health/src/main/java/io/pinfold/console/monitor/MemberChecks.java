@@ -184,7 +184,7 @@ final class MemberChecks {
             }
             return false;
         } catch (IOException e) {
-            return false;
+            return false; // the caller raises an alarm
         }
     }
 
