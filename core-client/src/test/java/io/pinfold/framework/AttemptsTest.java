@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class AttemptsTest {
-    private static final PinfoldException OUTAGE = new ConnectionLostException("/a", "The connection is lost");
-    private static final PinfoldException REFUSAL = new NoAuthException("/a", "No permission");
+    private final PinfoldException outage = new ConnectionLostException("/a", "The connection is lost");
+    private final PinfoldException refusal = new NoAuthException("/a", "No permission");
 
     private final VirtualTime time = new VirtualTime();
     private final Attempts attempts = new Attempts(time, time.callbackExecutor());
@@ -35,7 +35,7 @@ class AttemptsTest {
 
     @Test
     void outageIsRetriedAtOnceAndThenWithShortDelays() {
-        keepFailing(OUTAGE);
+        keepFailing(outage);
         time.advance(Duration.ofSeconds(5));
 
         assertEquals(List.of(0L, 100L, 300L, 700L, 1500L, 3100L, 4700L), millis);
@@ -43,7 +43,7 @@ class AttemptsTest {
 
     @Test
     void refusalIsRetriedWithLongerDelays() {
-        keepFailing(REFUSAL);
+        keepFailing(refusal);
         time.advance(Duration.ofSeconds(40));
 
         assertEquals(List.of(100L, 300L, 700L, 1500L, 3100L, 6300L, 12_700L, 25_500L, 38_300L), millis);
@@ -102,13 +102,13 @@ class AttemptsTest {
     void callIsRepeatedUntilAServerAnswers() {
         CompletableFuture<String> result = Attempts.repeat(time, () -> {
             record();
-            return CompletableFuture.failedFuture(millis.size() < 4 ? OUTAGE : REFUSAL);
+            return CompletableFuture.failedFuture(millis.size() < 4 ? outage : refusal);
         });
         time.advance(Duration.ofMinutes(1));
 
         assertEquals(List.of(0L, 0L, 100L, 300L), millis);
         assertSame(
-                REFUSAL,
+                refusal,
                 result.handle((value, failure) -> Failures.causeOf(failure)).getNow(null));
     }
 }
