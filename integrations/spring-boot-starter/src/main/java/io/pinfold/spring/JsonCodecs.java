@@ -79,14 +79,15 @@ public final class JsonCodecs {
     }
 
     /** Is loaded only if the library is present. */
-    private static final class Jackson2 {
+    private record Jackson2<T>(ObjectMapper mapper, Type type) implements Codec<T> {
         static <T> Optional<Codec<T>> codec(BeanFactory beans, Type type) {
             return Optional.ofNullable(beans.getBeanProvider(ObjectMapper.class).getIfAvailable())
-                    .map(mapper -> Codec.of(value -> write(mapper, type, value), bytes -> read(mapper, type, bytes)));
+                    .map(mapper -> new Jackson2<>(mapper, type));
         }
 
         /** A generic type has to be named, because the type IDs of its elements would be missing otherwise. */
-        private static byte[] write(ObjectMapper mapper, Type type, Object value) {
+        @Override
+        public byte[] encode(T value) {
             try {
                 return type instanceof Class<?>
                         ? mapper.writeValueAsBytes(value)
@@ -96,7 +97,8 @@ public final class JsonCodecs {
             }
         }
 
-        private static <T> T read(ObjectMapper mapper, Type type, byte[] bytes) {
+        @Override
+        public T decode(byte[] bytes) {
             try {
                 return mapper.readValue(bytes, mapper.constructType(type));
             } catch (IOException e) {

@@ -24,6 +24,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 final class LiveProperties {
     static final String BEAN = "pinfoldLiveProperties";
     private static final Logger LOG = LoggerFactory.getLogger(LiveProperties.class);
+    /** Is set while the thread binds a bean that is in use. */
+    private static final ThreadLocal<ChangedProperties> REBINDING = new ThreadLocal<>();
 
     /** @param deleted the properties that the bean still has, although their znodes were deleted */
     private record Bean(
@@ -38,9 +40,6 @@ final class LiveProperties {
     private final ConfigProperties source;
     private final Map<String, Bean> beans = new ConcurrentHashMap<>();
     private final Map<String, ImmutableBean> immutableBeans = new ConcurrentHashMap<>();
-    /** Is set while the thread binds a bean that is in use. */
-    private final ThreadLocal<ChangedProperties> rebinding = new ThreadLocal<>();
-
     private final Set<String> rejecting = new ConcurrentSkipListSet<>();
 
     LiveProperties(ConfigurableApplicationContext context, ConfigProperties source) {
@@ -80,8 +79,8 @@ final class LiveProperties {
     /** {@return the bean that restricts Spring Boot's binder to the changed properties of a bean that is in use} */
     ConfigurationPropertiesBindHandlerAdvisor advisor() {
         return handler -> {
-            ChangedProperties changed = rebinding.get();
-            rebinding.remove(); // a setter may cause the first binding of another bean
+            ChangedProperties changed = REBINDING.get();
+            REBINDING.remove(); // a setter may cause the first binding of another bean
             return changed == null ? handler : changed.handler(handler);
         };
     }
@@ -152,11 +151,11 @@ final class LiveProperties {
             bean.deleted().remove(property);
             BeanProperty.copy(trial, live, property, bean.prefix().getNumberOfElements());
         }
-        rebinding.set(bean.changed());
+        REBINDING.set(bean.changed());
         try {
             binder.postProcessBeforeInitialization(live, name);
         } finally {
-            rebinding.remove();
+            REBINDING.remove();
         }
     }
 }

@@ -241,7 +241,7 @@ class ClosingTest {
     @SuppressWarnings("LockNotBeforeTry") // the order of locking and unlocking is what this test is about
     void lockThatIsTakenWhileOlderWorkKeepsTheClientOpenKeepsItOpenToo() {
         instance.withPropertyValues("spring.application.name=lingering").run(context -> {
-            LockRegistry locks = context.getBean(LockRegistry.class);
+            var locks = context.getBean(LockRegistry.class);
             PinfoldClient client = context.getBean(PinfoldClient.class);
             Lock older = locks.obtain("older");
             older.lock();

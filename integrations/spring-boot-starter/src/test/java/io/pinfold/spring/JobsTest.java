@@ -59,6 +59,7 @@ class JobsTest {
         }
 
         @Bean
+        @SuppressWarnings("deprecation") // the constructor is deprecated only in the Micrometer of Spring Boot 4
         ObservationRegistry observations(MeterRegistry meters) {
             ObservationRegistry registry = ObservationRegistry.create();
             registry.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
