@@ -2,7 +2,9 @@ package io.pinfold.client.session;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The order in which servers are tried, and the pauses. Servers are tried one after the other without delay, in a
@@ -34,12 +36,18 @@ final class ServerList {
     /** The attempts that timed out after that. */
     private int unanswered;
 
+    /** The servers of those attempts. */
+    private final Set<ServerAddress> silent = new HashSet<>();
+
+    private ServerAddress current;
+
     ServerList(List<ServerAddress> servers, SeededRandom random) {
         this.servers = new ArrayList<>(servers);
         this.random = random;
         for (int i = servers.size() - 1; i > 0; i--) {
             Collections.swap(this.servers, i, random.nextInt(i + 1));
         }
+        this.current = this.servers.get(0);
     }
 
     int size() {
@@ -48,10 +56,10 @@ final class ServerList {
 
     /** {@return the server to try now} */
     ServerAddress next() {
-        ServerAddress server = servers.get(position);
+        current = servers.get(position);
         position = (position + 1) % servers.size();
         triedInRound++;
-        return server;
+        return current;
     }
 
     /** {@return how long the first attempt may take, so that the other servers can be tried before T/3} */
@@ -69,11 +77,13 @@ final class ServerList {
 
     /**
      * {@return how long a server that accepted the connection may take to accept the session} It has to commit a write for this.
+     * Slow disks delay all servers. If only one is silent, it is more likely frozen, so its timeout grows as slowly as that for connecting.
      *
      * @param hasSession whether there is a session, for which time must be left to try another server
      */
     long handshakeTimeoutNanos(long sessionTimeoutNanos, boolean hasSession) {
-        long grown = timeoutNanos(sessionTimeoutNanos) << Math.min(unanswered, MAX_DOUBLINGS);
+        int doublings = silent.equals(Set.of(current)) ? unanswered / servers.size() : unanswered;
+        long grown = timeoutNanos(sessionTimeoutNanos) << Math.min(doublings, MAX_DOUBLINGS);
         return Math.min(grown, hasSession ? sessionTimeoutNanos / 2 : MAX_NEW_SESSION_NANOS);
     }
 
@@ -81,6 +91,7 @@ final class ServerList {
     void timedOut(boolean wasConnected) {
         if (wasConnected) {
             unanswered++;
+            silent.add(current);
         } else {
             unreachable++;
         }
@@ -92,6 +103,7 @@ final class ServerList {
             beginRound();
             unreachable = 0;
             unanswered = 0;
+            silent.clear();
         }
     }
 

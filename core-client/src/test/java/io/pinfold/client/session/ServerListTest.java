@@ -19,6 +19,7 @@ class ServerListTest {
     private List<Long> attempts(int count, boolean isConnected, LongSupplier timeout) {
         List<Long> millis = new ArrayList<>();
         for (int i = 0; i < count; i++) {
+            servers.next();
             millis.add(timeout.getAsLong() / 1_000_000);
             servers.timedOut(isConnected);
         }
@@ -57,5 +58,17 @@ class ServerListTest {
 
         assertEquals(SECOND, servers.connectTimeoutNanos(SESSION));
         assertEquals(SECOND, servers.handshakeTimeoutNanos(SESSION, true));
+    }
+
+    @Test
+    void oneSilentServerDoesNotGetLongerWithEachRound() {
+        List<Long> millis = new ArrayList<>();
+        for (int round = 0; round < 4; round++) {
+            millis.addAll(attempts(1, true, () -> servers.handshakeTimeoutNanos(SESSION, true)));
+            servers.next(); // the other two close their connections at once
+            servers.next();
+        }
+
+        assertEquals(List.of(1_000L, 1_000L, 1_000L, 2_000L), millis);
     }
 }
