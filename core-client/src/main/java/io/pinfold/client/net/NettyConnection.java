@@ -40,6 +40,12 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Serv
         }
     }
 
+    void resolving(boolean isUnderWay) {
+        if (!closed) {
+            listener.resolving(isUnderWay);
+        }
+    }
+
     void failed(String why) {
         if (!closed) {
             closed = true;

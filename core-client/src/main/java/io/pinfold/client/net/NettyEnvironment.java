@@ -15,7 +15,6 @@ import io.pinfold.tls.netty.ReloadingSslContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
@@ -44,12 +43,6 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
     private static final ThreadLocal<ByteBuffer> RANDOM_BYTES =
             ThreadLocal.withInitial(() -> ByteBuffer.allocate(256).limit(0));
 
-    /** Resolves host names. */
-    @FunctionalInterface
-    interface Resolver {
-        List<InetAddress> resolve(String host) throws UnknownHostException;
-    }
-
     private final EventLoop loop;
     private final Executor callbacks;
     private final Executor workers;
@@ -57,7 +50,7 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
     /** Confined to the callback threads; used by one of them at a time, because connections are opened one at a time. */
     private volatile @Nullable ReloadingSslContext tls;
 
-    private final Resolver resolver;
+    private final HostLookups lookups;
     /** The first address of the last attempt to reach each host; confined to the loop. */
     private final Map<String, InetAddress> beganWith = new HashMap<>();
 
@@ -71,11 +64,11 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
 
     /** Like {@link #NettyEnvironment(Executor)}, with TLS on each connection unless it is null. */
     public NettyEnvironment(@Nullable Executor callbacks, @Nullable TlsConfig tls) {
-        this(callbacks, tls, host -> List.of(InetAddress.getAllByName(host)));
+        this(callbacks, tls, HostLookups.Resolver.SYSTEM);
     }
 
-    NettyEnvironment(@Nullable Executor callbacks, @Nullable TlsConfig tls, Resolver resolver) {
-        this.resolver = resolver;
+    NettyEnvironment(@Nullable Executor callbacks, @Nullable TlsConfig tls, HostLookups.Resolver resolver) {
+        this.lookups = new HostLookups(resolver, sharedCallbacks(), this::nanoTime);
         this.tlsConfig = tls;
         this.loop = SharedThreads.ofThisJvm().acquire().next();
         this.callbacks = callbacks == null ? sharedCallbacks() : callbacks;
@@ -150,12 +143,25 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
     private void lookUp(NettyConnection connection, String host, int port) {
         try {
             loadKeys();
-            List<InetAddress> addresses = resolver.resolve(host);
-            onLoop(() -> open(connection, host, inTurn(host, addresses), port, ""));
-        } catch (UnknownHostException e) {
-            onLoop(() -> connection.failed("the host name is unknown"));
         } catch (IOException e) {
             onLoop(() -> connection.failed(describe(e)));
+            return;
+        }
+        onLoop(() -> connection.resolving(true));
+        var unused = lookups.resolve(host)
+                .thenAccept(addresses -> onLoop(() -> resolved(connection, host, addresses, port)));
+    }
+
+    private void resolved(NettyConnection connection, String host, List<InetAddress> addresses, int port) {
+        if (connection.isClosed()) {
+            return;
+        }
+        lookups.used(host);
+        connection.resolving(false);
+        if (addresses.isEmpty()) {
+            connection.failed(UNKNOWN_HOST);
+        } else {
+            open(connection, host, inTurn(host, addresses), port, "");
         }
     }
 

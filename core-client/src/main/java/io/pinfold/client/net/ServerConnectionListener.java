@@ -2,6 +2,9 @@ package io.pinfold.client.net;
 
 /** Receives the events of one connection. Called on the loop. */
 public interface ServerConnectionListener {
+    /** The lookup of the server's name has begun or ended. */
+    default void resolving(boolean isUnderWay) {}
+
     /** The connection is open. */
     void connected();
 

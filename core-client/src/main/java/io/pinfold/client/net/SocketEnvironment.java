@@ -5,7 +5,9 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -24,6 +26,8 @@ public final class SocketEnvironment extends SystemEnvironment {
     private final ScheduledThreadPoolExecutor loop = new ScheduledThreadPoolExecutor(
             1, new DaemonThreads("pinfold-client-io"), new ThreadPoolExecutor.DiscardPolicy());
     private final Executor blocking = Executors.newCachedThreadPool(new DaemonThreads("pinfold-client-callback"));
+
+    private final HostLookups lookups = new HostLookups(HostLookups.Resolver.SYSTEM, blocking, this::nanoTime);
 
     /** Creates the environment for one client. */
     public SocketEnvironment() {}
@@ -114,15 +118,16 @@ public final class SocketEnvironment extends SystemEnvironment {
 
         /** Tries one address after the other. */
         private void open(String host, int port) throws IOException {
-            InetAddress[] addresses = InetAddress.getAllByName(host);
+            List<InetAddress> addresses = resolve(host);
             for (int i = 0; !closed; i++) {
-                boolean isLast = i == addresses.length - 1;
+                boolean isLast = i == addresses.size() - 1;
                 Socket next = new Socket();
                 socket = next;
                 try {
                     next.setTcpNoDelay(true);
                     next.connect(
-                            new InetSocketAddress(addresses[i], port), isLast ? GIVE_UP_MILLIS : NEXT_ADDRESS_MILLIS);
+                            new InetSocketAddress(addresses.get(i), port),
+                            isLast ? GIVE_UP_MILLIS : NEXT_ADDRESS_MILLIS);
                     if (closed) {
                         next.close(); // close() may have seen only the socket before this one
                     }
@@ -133,6 +138,25 @@ public final class SocketEnvironment extends SystemEnvironment {
                         throw e;
                     }
                 }
+            }
+        }
+
+        private List<InetAddress> resolve(String host) throws UnknownHostException {
+            loop.execute(() -> resolving(true));
+            List<InetAddress> addresses = lookups.resolve(host).join();
+            loop.execute(() -> resolving(false));
+            if (!closed) {
+                lookups.used(host);
+            }
+            if (addresses.isEmpty()) {
+                throw new UnknownHostException(UNKNOWN_HOST);
+            }
+            return addresses;
+        }
+
+        private void resolving(boolean isUnderWay) {
+            if (!closed) {
+                listener.resolving(isUnderWay);
             }
         }
 

@@ -9,6 +9,8 @@ public abstract class SystemEnvironment implements ClientEnvironment {
     /** The time that one address of a host has to answer before the next one is tried. */
     protected static final int NEXT_ADDRESS_MILLIS = 1_000;
 
+    static final String UNKNOWN_HOST = "the host name is unknown";
+
     /** For subclasses. */
     protected SystemEnvironment() {}
 
