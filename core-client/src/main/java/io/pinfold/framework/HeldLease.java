@@ -241,6 +241,7 @@ final class HeldLease implements Lease {
                 giveBack(); // the znode or its session no longer exists
             }
             callbacks.execute(() -> lost.settle(why));
+            LostLeaseLog.report(runtime, why);
         }
         return finalState();
     }
