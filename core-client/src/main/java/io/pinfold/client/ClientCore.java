@@ -2,12 +2,10 @@ package io.pinfold.client;
 
 import io.pinfold.client.net.ClientEnvironment;
 import io.pinfold.client.net.NettyEnvironment;
-import io.pinfold.client.net.ServerConnection;
-import io.pinfold.client.net.ServerConnectionListener;
+import io.pinfold.client.session.AbandonedSession;
 import io.pinfold.client.session.ClientSession;
 import io.pinfold.client.session.SaslExchange;
 import io.pinfold.client.session.ServerAddress;
-import io.pinfold.client.session.SessionEffects;
 import io.pinfold.client.session.SessionOptions;
 import io.pinfold.internal.core.InlineBudget;
 import io.pinfold.internal.shutdown.Shutdown;
@@ -15,6 +13,7 @@ import io.pinfold.internal.shutdown.ShutdownHook;
 import io.pinfold.mistakes.MistakeLog;
 import io.pinfold.wire.Request;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -66,13 +65,9 @@ final class ClientCore {
     private boolean hasBacklog;
 
     private boolean blockReported;
-    private @Nullable ServerConnection serverConnection;
+    private final List<AbandonedSessionCloser> closers = new ArrayList<>();
     private ClientEnvironment.Cancellable timer = () -> {};
     private long timerNanos = NOT_ARMED;
-    /** The connection that is opened when the login is prepared; 0 for none. */
-    private int preparing;
-
-    private boolean unprepared;
 
     ClientCore(ClientSettings settings, ClientEnvironment environment) {
         this.settings = settings;
@@ -98,7 +93,8 @@ final class ClientCore {
                 environment.randomLong(),
                 login,
                 settings.readOnly());
-        this.session = new ClientSession(options, new Effects(), sessionNotifier);
+        this.session =
+                new ClientSession(options, new ServerConnector(environment, login, new Driver()), sessionNotifier);
         ClientSettings.Resumed resumed = settings.resumed();
         if (resumed != null) {
             session.resume(resumed.sessionId(), resumed.password());
@@ -346,6 +342,7 @@ final class ClientCore {
         timer.cancel();
         runSubmitted();
         runDroppedCallbacks();
+        List.copyOf(closers).forEach(AbandonedSessionCloser::stop);
         if (login != null) {
             login.close();
         }
@@ -363,95 +360,52 @@ final class ClientCore {
     }
 
     /** A bug in the client must not stop the loop, which other clients share. */
-    private void failed(RuntimeException bug) {
+    void failed(RuntimeException bug) {
         LOG.error("client-failed client={}", settings.name(), bug);
     }
 
-    /** Receives the events of one connection for the session. */
-    private final class ConnectionEvents implements ServerConnectionListener {
-        private final int connection;
+    /** Lets the connections drive the session. */
+    private final class Driver implements ServerConnector.Driver {
+        @Override
+        public ClientSession session() {
+            return session;
+        }
 
-        ConnectionEvents(int connection) {
-            this.connection = connection;
+        @Override
+        public void submit(Runnable task) {
+            ClientCore.this.submit(task);
+        }
+
+        @Override
+        public void endTurn() {
+            ClientCore.this.endTurn();
+        }
+
+        @Override
+        public void failed(RuntimeException bug) {
+            ClientCore.this.failed(bug);
+        }
+
+        @Override
+        public void connecting(ServerAddress address, String state) {
+            sessionNotifier.connecting(address, state);
         }
 
         @Override
         public void connected() {
             sessionNotifier.connected();
-            guarded(() -> session.connected(connection, environment.nanoTime()));
-        }
-
-        @Override
-        public void received(byte[] bytes, int offset, int length) {
-            try {
-                session.received(connection, environment.nanoTime(), bytes, offset, length);
-            } catch (RuntimeException e) {
-                failed(e);
-            }
-        }
-
-        @Override
-        public void turnEnded() {
-            endTurn();
-        }
-
-        @Override
-        public void disconnected(String reason) {
-            guarded(() -> session.disconnected(connection, environment.nanoTime(), reason));
-            endTurn();
-        }
-    }
-
-    /** Opens and uses the session's connections. */
-    private final class Effects implements SessionEffects {
-        @Override
-        public void connect(int connection, ServerAddress address) {
-            sessionNotifier.connecting(address);
-            unprepared = login != null
-                    && login.prepare(address, problem -> submit(() -> prepared(connection, address, problem)));
-            if (unprepared) {
-                preparing = connection;
-            } else {
-                open(connection, address);
-            }
-        }
-
-        private void open(int connection, ServerAddress address) {
-            serverConnection = environment.connect(address.host(), address.port(), new ConnectionEvents(connection));
-        }
-
-        private void prepared(int connection, ServerAddress address, @Nullable String problem) {
-            if (preparing != connection) {
-                return; // it took too long
-            }
-            preparing = 0;
-            unprepared = false;
-            if (problem == null) {
-                open(connection, address);
-            } else {
-                session.disconnected(connection, environment.nanoTime(), problem);
-            }
-        }
-
-        @Override
-        public void send(int connection, byte[] bytes, int length) {
-            if (serverConnection != null) {
-                serverConnection.send(bytes, length);
-            }
-        }
-
-        @Override
-        public void disconnect(int connection) {
-            preparing = 0;
-            if (serverConnection != null) {
-                serverConnection.close();
-                serverConnection = null;
-            }
         }
 
         @Override
         public void unreachable(ServerAddress address, String reason) {
-            sessionNotifier.unreachable(address, unprepared ? "no KDC has answered yet" : reason);
+            sessionNotifier.unreachable(address, reason);
+        }
+
+        @Override
+        public void closeLater(AbandonedSession abandoned) {
+            var closer = new AbandonedSessionCloser(ClientCore.this, abandoned, closers::remove);
+            closers.add(closer);
+            closer.start();
         }
     }
 }

@@ -11,8 +11,10 @@ import io.pinfold.client.session.ServerAddress;
 import io.pinfold.client.session.SessionEvents;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -50,6 +52,9 @@ final class SessionNotifier implements SessionEvents {
     private volatile CompletableFuture<Void> attached = new CompletableFuture<>();
     /** The result for each server that was tried since the last session was attached. */
     private final Map<ServerAddress, String> tried = new LinkedHashMap<>();
+
+    /** Those of them at which an attempt has failed. */
+    private final Set<ServerAddress> failed = new HashSet<>();
 
     private String loss = "";
     private volatile String trouble;
@@ -181,6 +186,7 @@ final class SessionNotifier implements SessionEvents {
         }
         troubleLogged = false;
         tried.clear();
+        failed.clear();
         attached.complete(null);
         notifyListeners(state);
     }
@@ -204,8 +210,11 @@ final class SessionNotifier implements SessionEvents {
         current.bytesReceived(nowNanos);
     }
 
-    void connecting(ServerAddress address) {
-        tried.putIfAbsent(address, "has not answered yet");
+    /** How an earlier attempt failed says more than what the present one waits for. */
+    void connecting(ServerAddress address, String state) {
+        if (!failed.contains(address)) {
+            tried.put(address, state);
+        }
         updateTrouble();
     }
 
@@ -223,6 +232,7 @@ final class SessionNotifier implements SessionEvents {
         current.socket(false);
         unanswered.clear();
         tried.put(address, reason);
+        failed.add(address);
         updateTrouble();
         if (troubleLogged) {
             LOG.debug("server-unreachable client={} server={} reason={}", settings.name(), address, reason);

@@ -117,6 +117,11 @@ public final class ClientSession {
         identity.resume(sessionId, password);
     }
 
+    /** Authenticates with the credentials that another session has sent; before {@link #start}. */
+    public void copyCredentials(ClientSession other) {
+        other.credentials.all().stream().filter(Call::isSettled).forEach(credentials::add);
+    }
+
     /** Starts to connect. */
     public void start(long nowNanos) {
         connect(nowNanos);
@@ -140,7 +145,7 @@ public final class ClientSession {
             return;
         }
         if (heartbeat.isSessionExpired(nowNanos)) {
-            expire(nowNanos, "this process was paused for longer than the session timeout");
+            abandon(nowNanos, "this process was paused for longer than the session timeout");
             return;
         }
         try {
@@ -257,16 +262,24 @@ public final class ClientSession {
         }
     }
 
+    /** Stops at once, without telling a server. */
+    public void abort() {
+        if (phase != Phase.ENDED) {
+            end(Loss.CLOSED, "the client was closed");
+        }
+    }
+
     /** Handles timeouts; called at {@link #wakeAtNanos}. */
     public void tick(long nowNanos) {
         if (phase == Phase.ENDED) {
             return;
         }
         pending.tick(nowNanos);
+        heartbeat.advance(nowNanos);
         if (closing && nowNanos - closeByNanos >= 0) {
             end(Loss.CLOSED, "no server confirmed the end of the session in time");
         } else if (heartbeat.isSessionExpired(nowNanos)) {
-            expire(nowNanos, "no server answered for longer than the session timeout");
+            abandon(nowNanos, "no server answered for longer than the session timeout");
         } else if (phase == Phase.PAUSING) {
             if (nowNanos - phaseEndsNanos >= 0) {
                 connect(nowNanos);
@@ -627,6 +640,15 @@ public final class ClientSession {
     }
 
     // ---- ends --------------------------------------------------------------------------------------------------
+
+    private void abandon(long nowNanos, String reason) {
+        heartbeat.advance(nowNanos);
+        if (!identity.isLocal() && !refusesCalls) {
+            effects.closeLater(new AbandonedSession(
+                    identity.id(), identity.password(), identity.timeoutMillis(), heartbeat.closableAtNanos()));
+        }
+        expire(nowNanos, reason);
+    }
 
     private void expire(long nowNanos, String reason) {
         if (phase != Phase.PAUSING) {

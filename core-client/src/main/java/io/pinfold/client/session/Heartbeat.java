@@ -12,7 +12,7 @@ import java.util.ArrayDeque;
  *
  * <p>The client drops a connection that was silent for T/3, which leaves time to reach another server. After 4/3 T of
  * silence it treats the session as expired: the server received our last message at most T/3 after we received its last
- * one. Confined to the client's loop.
+ * one. All leases are lost after T of silence at the latest. Confined to the client's loop.
  */
 final class Heartbeat {
     static final long NEVER = Long.MAX_VALUE;
@@ -26,6 +26,10 @@ final class Heartbeat {
     private long timeoutNanos;
     private long lastContactNanos;
     private long lastPingNanos;
+
+    /** When this process noticed that the silence had lasted for T, which is later than that if it was paused. */
+    private long lapsedNanos = NEVER;
+
     private boolean known;
     private boolean attached;
 
@@ -35,6 +39,7 @@ final class Heartbeat {
         attached = true;
         timeoutNanos = newTimeoutNanos;
         lastContactNanos = nowNanos;
+        lapsedNanos = NEVER;
         lastPingNanos = sentNanos;
         pings.clear();
     }
@@ -52,6 +57,19 @@ final class Heartbeat {
 
     void bytesReceived(long nowNanos) {
         lastContactNanos = nowNanos;
+        lapsedNanos = NEVER;
+    }
+
+    /** This process is running at the given time. */
+    void advance(long nowNanos) {
+        if (known && lapsedNanos == NEVER && nowNanos - (lastContactNanos + timeoutNanos) >= 0) {
+            lapsedNanos = nowNanos;
+        }
+    }
+
+    /** {@return the time at which the holders of an expired session's leases have known of their loss for T/2} */
+    long closableAtNanos() {
+        return lapsedNanos + timeoutNanos / 2;
     }
 
     void pinged(long nowNanos) {
@@ -107,7 +125,7 @@ final class Heartbeat {
             return NEVER;
         }
         if (!attached) {
-            return overAtNanos();
+            return lapsedNanos == NEVER ? lastContactNanos + timeoutNanos : overAtNanos();
         }
         long silent = silentAtNanos();
         long ping = lastPingNanos + timeoutNanos / 6;

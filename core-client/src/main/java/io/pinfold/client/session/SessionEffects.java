@@ -37,4 +37,11 @@ public interface SessionEffects {
      * @param reason the reason, as the end of a sentence
      */
     void unreachable(ServerAddress address, String reason);
+
+    /**
+     * Closes, on another connection, a session that may still exist although it has expired for this client.
+     *
+     * @param session the session
+     */
+    void closeLater(AbandonedSession session);
 }

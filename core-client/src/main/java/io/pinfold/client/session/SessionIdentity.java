@@ -92,6 +92,11 @@ final class SessionIdentity {
         return readOnly;
     }
 
+    /** {@return whether only the server of the present connection knows the session} */
+    boolean isLocal() {
+        return local;
+    }
+
     /** {@return whether the session ended with the connection, as one does that a server without a quorum created} */
     boolean endWithConnection() {
         if (!local) {

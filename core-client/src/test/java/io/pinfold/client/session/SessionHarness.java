@@ -39,6 +39,7 @@ final class SessionHarness implements SessionEffects, SessionEvents {
     final List<Long> bytesReceived = new ArrayList<>();
     final List<ServerAddress> tried = new ArrayList<>();
     final List<Long> triedAt = new ArrayList<>();
+    final List<AbandonedSession> abandoned = new ArrayList<>();
     final ArrayDeque<Seen> seen = new ArrayDeque<>();
     int sends;
     long now = 5_000_000_000L;
@@ -259,6 +260,11 @@ final class SessionHarness implements SessionEffects, SessionEvents {
     public void disconnect(int number) {
         assertEquals(connection, number);
         open = false;
+    }
+
+    @Override
+    public void closeLater(AbandonedSession session) {
+        abandoned.add(session);
     }
 
     @Override

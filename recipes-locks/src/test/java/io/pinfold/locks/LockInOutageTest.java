@@ -1,0 +1,103 @@
+package io.pinfold.locks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.Lease;
+import io.pinfold.framework.LeaseState;
+import io.pinfold.testing.junit.SimulatedTest;
+import io.pinfold.testing.kit.SimulatedEnsemble;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.slf4j.LoggerFactory;
+
+@Isolated("reads the log")
+class LockInOutageTest {
+    private static final Duration SESSION = Duration.ofSeconds(18);
+
+    private static PinfoldClient client(SimulatedEnsemble ensemble, String name) {
+        return ensemble.client(name, builder -> builder.sessionTimeout(SESSION));
+    }
+
+    @SimulatedTest(members = 1)
+    void holderDoesNotWaitBehindTheSessionThatItGaveUp(SimulatedEnsemble ensemble) throws Exception {
+        DistributedLock lock = DistributedLock.at(client(ensemble, "holder"), "/lock");
+        Lease lost = lock.acquire();
+        ensemble.faults().kill(1);
+        ensemble.advance(SESSION.multipliedBy(2));
+        lost.close();
+
+        ensemble.faults().restart(1);
+        CompletableFuture<Lease> again = lock.acquireAsync();
+        ensemble.advance(SESSION.dividedBy(3));
+
+        assertTrue(again.isDone());
+        again.join().close();
+    }
+
+    @SimulatedTest(members = 1)
+    void holderThatWasPausedHasHalfATimeoutToStopBeforeItsSessionIsClosed(SimulatedEnsemble ensemble) throws Exception {
+        PinfoldClient holder = client(ensemble, "holder");
+        Lease lost = DistributedLock.at(holder, "/lock").acquire();
+        ensemble.faults().kill(1);
+        ensemble.faults().pause(holder, SESSION.multipliedBy(2));
+        ensemble.advance(SESSION.multipliedBy(2));
+        ensemble.faults().restart(1);
+
+        ensemble.advance(SESSION.dividedBy(3));
+        assertEquals(LeaseState.LOST, lost.state());
+        assertTrue(ensemble.read(lost.path()).isPresent());
+        ensemble.advance(SESSION.dividedBy(3));
+        assertFalse(ensemble.read(lost.path()).isPresent());
+        lost.close();
+    }
+
+    @SimulatedTest(members = 3)
+    void leasesSurviveAShortLossOfTheQuorumBesideAFrozenMember(SimulatedEnsemble ensemble) throws Exception {
+        List<Lease> leases = new ArrayList<>();
+        ensemble.faults().pause(1);
+        for (int i = 0; i < 12; i++) {
+            leases.add(DistributedLock.at(client(ensemble, "holder" + i), "/lock" + i)
+                    .acquire());
+        }
+
+        ensemble.faults().kill(2);
+        ensemble.advance(Duration.ofSeconds(6));
+        ensemble.faults().restart(2);
+        ensemble.advance(SESSION);
+
+        assertEquals(List.of(), leases.stream().filter(Lease::isOver).toList());
+        leases.forEach(Lease::close);
+    }
+
+    @SimulatedTest(members = 1)
+    void lostLeasesAreLoggedAtALimitedRate(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        List<Lease> leases = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            leases.add(DistributedLock.at(client, "/lock" + i).acquire());
+        }
+        Logger logger = (Logger) LoggerFactory.getLogger(Lease.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            ensemble.faults().kill(1);
+            ensemble.until(() -> leases.stream().allMatch(Lease::isOver));
+        } finally {
+            logger.detachAppender(log);
+        }
+
+        assertEquals(10, log.list.size());
+        String first = log.list.get(0).getFormattedMessage();
+        assertTrue(first.matches("lease-lost path=/lock.* reason=no server confirmed its session in time"), first);
+        leases.forEach(Lease::close);
+    }
+}
