@@ -36,6 +36,7 @@ final class ConfigCheck {
         checkLogins(config.security(), config.policy().values().login());
         conflicts(config).forEach(conflict -> LOG.warn("settings-conflict reason={}", conflict.getMessage()));
         warnOfMisspelled(config);
+        OwnHost.warnIfLoopback(config);
         warnOfDisabledProtections(config);
         if (!LiveMoveHost.tookOver(config)) {
             checkMove(config);

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Waits for the host name in a member's own {@code server.N} line. A container often starts while the DNS lacks its name, or still has
- * its previous address. Stateless.
+ * its previous address. Also warns of a name that resolves to an address which other machines cannot reach. Stateless.
  */
 final class OwnHost {
     private static final Logger LOG = LoggerFactory.getLogger(PinfoldServer.class);
@@ -31,6 +31,27 @@ final class OwnHost {
         return secure == null
                 ? moved
                 : moved.withSecurity(config.security().withSecureAddress(current(secure, config)));
+    }
+
+    /** Debian maps a machine's own name to 127.0.1.1, and the member would listen only there. Blocks for name lookups. */
+    static void warnIfLoopback(ServerConfig config) {
+        String host = ownName(config);
+        if (!config.peersOnAllAddresses()
+                && !host.isEmpty()
+                && isLoopback(host)
+                && !config.members().stream().map(MemberAddress::host).allMatch(OwnHost::isLoopback)) {
+            LOG.warn(
+                    "host-is-loopback member={} host={} reason=the host in this member's own server.N line resolves to a"
+                            + " loopback address, so the members on other machines cannot connect to it. Correct that name"
+                            + " in /etc/hosts, or set quorumListenOnAllIPs=true",
+                    config.memberId(),
+                    host);
+        }
+    }
+
+    private static boolean isLoopback(String host) {
+        InetAddress address = new InetSocketAddress(host, 0).getAddress();
+        return address != null && address.isLoopbackAddress();
     }
 
     /** {@return the host in the member's own line; empty if there is none, or it is an IP address, which waiting cannot correct} */

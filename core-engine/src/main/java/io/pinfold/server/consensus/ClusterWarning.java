@@ -4,6 +4,12 @@ package io.pinfold.server.consensus;
 public enum ClusterWarning {
     /** The leader's disk is so much slower than those of the others that it hands over. */
     DISK_BEHIND,
+    /** This member lags so far behind the committed writes that it sends its clients away. */
+    FALLEN_BEHIND,
+
+    /** This member has joined, with an empty data directory, an ensemble that has data. */
+    JOINED_EMPTY,
+
     /** The data directory lacks entries that this member once acknowledged. */
     DIRECTORY_OLDER,
     /** There has been no leader for some time, and why. */

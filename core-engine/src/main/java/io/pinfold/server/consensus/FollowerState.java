@@ -193,6 +193,7 @@ final class FollowerState extends RoleState {
 
     private void onAppend(int from, Message.Append append) {
         rest();
+        replica.lag.onCommitted(append.commitZxid());
         if (append.round() > round) {
             round = append.round();
             owesReply = true;
@@ -216,7 +217,9 @@ final class FollowerState extends RoleState {
         long matched = take(append.entries(), place);
         replica.agree(matched);
         replica.commit(agreed(append.commitZxid()));
-        if (append.entries().isEmpty() || durableAndAgreed() >= matched) {
+        // The barrier comes with a probe, and the leader sends nothing else until that is answered.
+        boolean hasBarrier = place >>> 32 < replica.epoch && matched >>> 32 == replica.epoch;
+        if (append.entries().isEmpty() || hasBarrier || durableAndAgreed() >= matched) {
             owesReply = true;
         }
     }
@@ -224,6 +227,7 @@ final class FollowerState extends RoleState {
     /** Sends no reply: the leader sends this after each single write, and already has the acknowledgement. */
     private void onCommitted(Message.Committed committed) {
         rest();
+        replica.lag.onCommitted(committed.zxid());
         if (!replica.receiver.isStoring()) {
             replica.commit(agreed(committed.zxid()));
         }
@@ -291,6 +295,7 @@ final class FollowerState extends RoleState {
 
     private void onSnapshotBlock(Message.SnapshotBlock block) {
         rest();
+        replica.lag.onCommitted(block.zxid());
         if (block.zxid() <= replica.commitZxid() || holds(block)) {
             owesReply = true; // the log already has all of it
             replica.agree(Math.max(block.zxid(), replica.commitZxid()));

@@ -21,6 +21,8 @@ final class LeaderState extends RoleState {
     /** A large batch can fill several log files, and each new file takes fsyncs of its own. */
     private static final int FSYNCS_PER_COMMIT = 12;
 
+    private static final int STUCK_ELECTIONS = 20;
+
     private final TreeMap<Integer, LogReplicator> peers = new TreeMap<>();
     final ReadIndexTracker readIndexes;
     final MembershipChange change;
@@ -28,6 +30,10 @@ final class LeaderState extends RoleState {
     final LeadershipHandover handover;
     private final long barrierZxid;
     private final Set<Integer> founders;
+
+    /** The backoff from an earlier leadership. A handover that fails in this one is tried again without it. */
+    private final long toleratesDiskUntilNanos;
+
     private List<LogEntry> batch = new ArrayList<>();
 
     private boolean rolling;
@@ -49,6 +55,7 @@ final class LeaderState extends RoleState {
         super(replica);
         this.founders = founders;
         this.barrierZxid = barrierZxid;
+        this.toleratesDiskUntilNanos = replica.toleratesDiskUntilNanos;
         this.readIndexes =
                 new ReadIndexTracker(replica.effects, () -> reachedByQuorum(Long.MAX_VALUE, peer -> peer.round));
         this.change = new MembershipChange(replica, this, peers);
@@ -119,6 +126,7 @@ final class LeaderState extends RoleState {
     private void put(LogEntry entry) {
         replica.append(entry);
         batch.add(entry);
+        slowDiskDetector.onAppended(entry.payload().length + ReplicatedLog.ENTRY_OVERHEAD);
     }
 
     @Override
@@ -267,9 +275,8 @@ final class LeaderState extends RoleState {
         change.advance();
         handover.advanceDiskSpace();
         sharedStallNanos = Math.min(replica.status().diskSilenceNanos(), Math.max(sharedStallNanos, stuckNanos()));
-        if (slowDiskDetector.isTooSlow(replica.now, replica.durableZxid(), replica.commitZxid())
-                && hasFasterQuorum()
-                && handover.begin()) {
+        if (isDiskTooSlow() && hasFasterQuorum() && handover.begin()) {
+            replica.toleratesDiskUntilNanos = replica.now + AdaptiveElectionTimeout.BACKOFF_NANOS;
             replica.effects.notice(
                     ClusterWarning.DISK_BEHIND,
                     "this member's disk is behind those of the others, so it hands over the lead");
@@ -314,6 +321,23 @@ final class LeaderState extends RoleState {
         }
     }
 
+    /**
+     * If this member leads again soon after a handover, the other disks stall too, and further handovers would only restart the
+     * timeouts of all sessions. It then stays unless its disk hangs, or the entries that wait for the disk take too much memory.
+     */
+    private boolean isDiskTooSlow() {
+        return slowDiskDetector.isTooSlow(
+                replica.now,
+                replica.durableZxid(),
+                replica.commitZxid(),
+                replica.now < toleratesDiskUntilNanos ? stuckLimitNanos() : 0,
+                replica.options.maxRecentBytes());
+    }
+
+    private long stuckLimitNanos() {
+        return STUCK_ELECTIONS * replica.options.electionNanos();
+    }
+
     /** Equally slow disks take turns at being behind, so being behind is not enough for a handover. */
     private boolean hasFasterQuorum() {
         long own = Math.max(
@@ -335,13 +359,17 @@ final class LeaderState extends RoleState {
         if (stuckSinceNanos == Long.MAX_VALUE) {
             stuckSinceNanos = replica.now;
         }
-        long overdue = replica.now - stuckSinceNanos - replica.options.electionNanos() * 20;
+        long overdue = replica.now - stuckSinceNanos - stuckLimitNanos();
         return overdue > 0 && overdue > FSYNCS_PER_COMMIT * replica.fsyncNanos() && mayOthersCommit();
     }
 
-    /** {@return whether a quorum remains without this member and those that answer but store nothing} */
+    /** {@return whether a quorum remains without this member and those that answer but do not store what they are sent} */
     private boolean mayOthersCommit() {
-        return replica.membership().isQuorum(id -> id != replica.self && !(isHeard(id) && lacksNextCommit(id)));
+        return replica.membership().isQuorum(id -> id != replica.self && !withholdsNextCommit(id));
+    }
+
+    private boolean withholdsNextCommit(int id) {
+        return isHeard(id) && lacksNextCommit(id) && !peer(id).waitsForLeadersDisk();
     }
 
     @Override

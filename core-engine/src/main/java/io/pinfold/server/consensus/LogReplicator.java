@@ -138,6 +138,11 @@ final class LogReplicator {
         return mode == Mode.STREAMING && matchedZxid >= log.sendableZxid();
     }
 
+    /** {@return whether the peer has stored all that it was sent, and the rest has to come from this member's disk} */
+    boolean waitsForLeadersDisk() {
+        return mode == Mode.SNAPSHOT ? snapshot.waitsForDisk() : reading && window.isEmpty();
+    }
+
     // ---- sending ----
 
     /** Sends what is due at the end of a turn, but no entries after {@code last}. */
@@ -147,6 +152,9 @@ final class LogReplicator {
         }
         if (mode == Mode.STREAMING && stream(last)) {
             keepInTouch();
+            return;
+        }
+        if (mode == Mode.PROBING && !answered && probedZxid == Long.MAX_VALUE && probeWithEntries(last)) {
             return;
         }
         if (mode == Mode.SNAPSHOT) {
@@ -173,6 +181,17 @@ final class LogReplicator {
         }
     }
 
+    /** The first probe carries a new leader's barrier, which saves a round trip. {@return whether there are entries to send} */
+    private boolean probeWithEntries(long last) {
+        List<LogEntry> entries = sentZxid < last ? nextInMemory(last) : List.of();
+        if (!entries.isEmpty()) {
+            heartbeatNanos = replica.now;
+            probed(sentZxid);
+            send(sentZxid, log.chainAt(sentZxid), entries);
+        }
+        return !entries.isEmpty();
+    }
+
     /** A follower answers entries only after its fsync, which may take longer than the leader's timeout. It answers heartbeats at once. */
     private void keepInTouch() {
         if (replica.now - heartbeatNanos >= 2 * replica.options.heartbeatNanos()) {
@@ -188,9 +207,7 @@ final class LogReplicator {
                 sendReadAhead(last);
                 continue;
             }
-            List<LogEntry> entries = sentZxid < log.sendableZxid()
-                    ? List.of()
-                    : log.slice(sentZxid, last, replica.options.maxBatchBytes());
+            List<LogEntry> entries = nextInMemory(last);
             if (entries.isEmpty()) {
                 read(); // does nothing while a read for an earlier link is under way
                 break;
@@ -198,6 +215,11 @@ final class LogReplicator {
             send(sentZxid, log.chainAt(sentZxid), entries);
         }
         return sentZxid != from;
+    }
+
+    /** {@return the next batch for the peer; none if it has to come from the disk} */
+    private List<LogEntry> nextInMemory(long last) {
+        return sentZxid < log.sendableZxid() ? List.of() : log.slice(sentZxid, last, replica.options.maxBatchBytes());
     }
 
     private boolean hasRoom() {
@@ -220,7 +242,7 @@ final class LogReplicator {
         } else {
             // This entry is not in memory, but the log of a follower is equal up to its own commit point.
             askedRound = readIndexes.current();
-            post(new Message.Append(replica.epoch, 0, 0, List.of(), 0, askedRound));
+            post(new Message.Append(replica.epoch, 0, 0, List.of(), replica.commitZxid(), askedRound));
         }
     }
 

@@ -26,6 +26,11 @@ public final class ReplicaStatus {
 
     private static final long REPEAT_NANOS = 60_000_000_000L;
 
+    /** A member may lag for so many election timeouts and round trips, as a joining one may make no progress. */
+    private static final int LAG_ELECTIONS = 30;
+
+    private static final int LAG_ROUND_TRIPS = 12;
+
     private final Replica replica;
     private long followedByLog;
     private long followedBySnapshot;
@@ -43,6 +48,9 @@ public final class ReplicaStatus {
 
     /** Warns from time to time: of why there is no leader, or else of how this member's file differs from the agreed members. */
     void advance() {
+        if (replica.lag.advance(replica.now, replica.commitZxid(), maxLagNanos())) {
+            replica.effects.notice(ClusterWarning.FALLEN_BEHIND, whyBehind());
+        }
         boolean hasLeader = replica.leader != 0;
         if (hasLeader != hadLeader) {
             hadLeader = hasLeader;
@@ -184,6 +192,27 @@ public final class ReplicaStatus {
     /** {@return for how long the disk has stored nothing although changes wait for it; 0 if none does} */
     public long diskSilenceNanos() {
         return replica.durableZxid() < replica.lastZxid() ? replica.now - replica.diskProgressNanos : 0;
+    }
+
+    /** {@return for how long the clients of this member may miss a committed write} */
+    private long maxLagNanos() {
+        return LAG_ELECTIONS * replica.options.electionNanos() + LAG_ROUND_TRIPS * replica.roundTripNanos();
+    }
+
+    /** {@return whether this member has lagged for too long, and has not caught up since} */
+    public boolean isBehind() {
+        return replica.lag.isBehind();
+    }
+
+    /** {@return what {@link #isBehind} means for an operator, as one sentence without its end} */
+    public String whyBehind() {
+        return "this member lacks writes that were committed more than " + maxLagNanos() / 1_000_000_000
+                + " seconds ago, so it accepts no clients until it has caught up";
+    }
+
+    /** {@return whether a majority has begun an election whose winner has not committed anything yet} */
+    public boolean isElecting() {
+        return replica.commitZxid() >>> 32 < replica.epoch;
     }
 
     /** {@return why there is no leader, as one sentence without its end; only useful while there is none} */

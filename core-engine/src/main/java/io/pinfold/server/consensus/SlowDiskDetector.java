@@ -13,6 +13,7 @@ final class SlowDiskDetector {
     private final long limitNanos;
     private long markZxid;
     private long markedNanos;
+    private long bytesSinceMark;
     /** When the first of the marks was set that were all reached too late; {@code Long.MAX_VALUE} if there is none. */
     private long slowSinceNanos = Long.MAX_VALUE;
 
@@ -21,8 +22,17 @@ final class SlowDiskDetector {
         this.limitNanos = limitNanos;
     }
 
+    void onAppended(int bytes) {
+        bytesSinceMark += bytes;
+    }
+
     /** {@return whether the disk was slow for too long} Then the limit starts again. The caller checks this often. */
     boolean isTooSlow(long now, long durableZxid, long commitZxid) {
+        return isTooSlow(now, durableZxid, commitZxid, 0, 0);
+    }
+
+    /** As the other method, but a slow disk is tolerated while it lags by less than this time and this many bytes. */
+    boolean isTooSlow(long now, long durableZxid, long commitZxid, long toleratedNanos, long toleratedBytes) {
         boolean late = now - markedNanos > limitNanos / MARKS;
         if (durableZxid >= commitZxid || durableZxid >= markZxid && !late) {
             slowSinceNanos = Long.MAX_VALUE;
@@ -33,7 +43,11 @@ final class SlowDiskDetector {
                 mark(now, commitZxid);
             }
         }
-        boolean tooSlow = limitNanos != 0 && slowSinceNanos != Long.MAX_VALUE && now - slowSinceNanos > limitNanos;
+        boolean isTolerated = now - markedNanos < toleratedNanos && bytesSinceMark < toleratedBytes;
+        boolean tooSlow = limitNanos != 0
+                && !isTolerated
+                && slowSinceNanos != Long.MAX_VALUE
+                && now - slowSinceNanos > limitNanos;
         if (tooSlow) {
             slowSinceNanos = Long.MAX_VALUE;
             mark(now, commitZxid);
@@ -44,5 +58,6 @@ final class SlowDiskDetector {
     private void mark(long now, long commitZxid) {
         markZxid = commitZxid;
         markedNanos = now;
+        bytesSinceMark = 0;
     }
 }

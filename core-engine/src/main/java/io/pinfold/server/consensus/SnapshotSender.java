@@ -45,6 +45,11 @@ final class SnapshotSender {
         return acknowledged;
     }
 
+    /** {@return whether the peer has stored all blocks that the disk has delivered so far} */
+    boolean waitsForDisk() {
+        return reading && unsent.isEmpty() && inFlight.isEmpty();
+    }
+
     /** Forgets the attempt that is under way. */
     void reset() {
         zxid = 0;

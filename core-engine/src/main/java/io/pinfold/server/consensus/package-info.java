@@ -115,6 +115,8 @@
  * they do not split the votes. A member that refused a pre-vote because its leader was alive grants it as soon as it
  * loses the leader.
  *
+ * <p>A new leader sends its barrier with its first probe, so an election takes three round trips and three fsyncs.
+ *
  * <p>A vote takes two fsyncs, which may be longer than any timeout. So a candidate's timeout only begins another pre-vote, and the
  * votes of its epoch still count. Members refuse pre-votes while they store a vote, and for two round trips after that. Timeouts
  * also grow by the measured round trips and fsyncs; {@code docs/operations/slow-hardware.md} lists them.
@@ -127,7 +129,7 @@
  *
  * <p>On an overloaded machine, live members can seem silent. So a follower processes all waiting messages before it
  * acts on a timeout. A member that suspected a live leader or follower doubles its timeout, up to 2.4 s, and halves it
- * after 6 s without a long silence ({@code AdaptiveElectionTimeout}).
+ * after 6 s without a long silence, or after five minutes if such mistakes recur ({@code AdaptiveElectionTimeout}).
  *
  * <p>A leader steps down if it hears from no quorum for two timeouts, or commits nothing for twenty although requests
  * wait and the others could commit. If it is stopped, or its disk is slower than those of the majority ({@code SlowDiskDetector}), it hands over:
@@ -146,6 +148,9 @@
  * collection expensive. It first finds the last common entry, and then sends up to 4 MiB ahead of the acknowledgements,
  * or up to 16 MiB from the disk, as far as the link has room. {@code SnapshotSender} does the same with snapshot blocks.
  * The log stays on disk as far back as a member is still reading it.
+ *
+ * <p>Every heartbeat has the leader's commit point, so a member knows when it lacks committed entries. If that lasts for nine seconds,
+ * it is behind ({@code ReplicationLag}), and the engine sends its clients away.
  *
  * <p>After a start, a member does not know how much of its log is committed. It keeps the zxids and hashes of these
  * entries in memory, but no more payloads than usual, and reads the others from disk when it applies them

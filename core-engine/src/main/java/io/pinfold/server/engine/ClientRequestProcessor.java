@@ -72,7 +72,7 @@ final class ClientRequestProcessor {
         ReadResponder reads = new ReadResponder(tree, watches, replies, options, limits);
         this.responder = new RequestResponder(tree, replies, reads, authentication, handshakes, audit, latencies);
         this.commits = new CommitProcessor(tree, effects, replies, connections, handshakes, responder, outstanding);
-        this.leaderChannel = new LeaderChannel(options, tree, commits, connections);
+        this.leaderChannel = new LeaderChannel(context, commits, connections);
     }
 
     WatchManager watches() {
@@ -199,6 +199,8 @@ final class ClientRequestProcessor {
             handshakes.reject(connection, request.sessionId());
         } else if (request.readOnly() && leaderChannel.isReadOnly() && isReadable(request)) {
             handshakes.welcomeToReadsOnly(connection, request.sessionId());
+        } else if (leaderChannel.isBehind()) {
+            replies.close(connection, LeaderChannel.BEHIND);
         } else if (request.sessionId() == 0
                 && tree.sessions().size() >= memory.capacity().sessions()
                 && !connection.link.isOperator()) {

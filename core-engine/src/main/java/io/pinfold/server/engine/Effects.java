@@ -49,6 +49,14 @@ public interface Effects {
     /** Reports that requests or clients are rejected at a limit, and how many were since the start. */
     default void limitReached(Limit limit, long rejections) {}
 
+    /**
+     * Reports that the leader ends a session, because its client was silent for too long.
+     *
+     * @param ephemerals the number of its ephemeral znodes
+     * @param firstPath one of these znodes; empty if there is none
+     */
+    default void sessionExpired(long sessionId, long timeoutMillis, int ephemerals, String firstPath) {}
+
     /** A client's request caused an unexpected exception. Only that client is affected, and developers should know. */
     default void requestFailed(String client, Throwable cause) {}
 

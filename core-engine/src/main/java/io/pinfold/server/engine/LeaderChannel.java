@@ -1,5 +1,6 @@
 package io.pinfold.server.engine;
 
+import io.pinfold.server.consensus.ReplicaStatus;
 import io.pinfold.server.engine.PendingRequest.Kind;
 import io.pinfold.server.tree.DataTree;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderChannel {
     private static final long NANOS_PER_MILLI = 1_000_000;
+    static final String BEHIND = "this server is too far behind the others";
 
     private enum State {
         /** There is no leader, or no link to it. */
@@ -33,6 +35,7 @@ final class LeaderChannel {
     }
 
     private final EngineOptions options;
+    private final ReplicaStatus replica;
     private final DataTree tree;
     private final CommitProcessor commits;
     private final ClientConnections connections;
@@ -51,9 +54,10 @@ final class LeaderChannel {
     /** When this member last knew all that its leader had committed; {@code Long.MIN_VALUE} before it did. */
     private long upToDateNanos = Long.MIN_VALUE;
 
-    LeaderChannel(EngineOptions options, DataTree tree, CommitProcessor commits, ClientConnections connections) {
-        this.options = options;
-        this.tree = tree;
+    LeaderChannel(EngineContext context, CommitProcessor commits, ClientConnections connections) {
+        this.options = context.options();
+        this.replica = context.replica().status();
+        this.tree = context.tree();
         this.commits = commits;
         this.connections = connections;
     }
@@ -78,7 +82,7 @@ final class LeaderChannel {
         return state == State.OPEN && durableZxid >= catchUpZxid;
     }
 
-    // ---- time without a leader ----
+    // ---- time without a leader, or behind it ----
 
     void advance(long nowNanos) {
         upToDateNanos = isOpen() ? now : upToDateNanos; // the last turn: the process may have stood still since then
@@ -87,27 +91,34 @@ final class LeaderChannel {
             leaderlessSinceNanos = Long.MAX_VALUE;
         } else if (leaderlessSinceNanos == Long.MAX_VALUE) {
             leaderlessSinceNanos = now;
-        } else if (isLeaderlessForLong()) {
-            connections.closeWaiting("there is no leader");
+        }
+        if (isBehind() || isLeaderlessFor(leaderlessNanos())) {
+            connections.closeWaiting(isBehind() ? BEHIND : "there is no leader");
             held.removeIf(pending -> !pending.connection.isOpen()); // their clients come again and again
         }
     }
 
-    /** Clients go to other members in time to keep their sessions. */
-    private boolean isLeaderlessForLong() {
-        return now - leaderlessSinceNanos > leaderlessNanos();
+    /** {@return whether this member accepts no clients, because it lags too far behind the committed writes} */
+    boolean isBehind() {
+        return replica.isBehind();
     }
 
+    private boolean isLeaderlessFor(long nanos) {
+        return leaderlessSinceNanos != Long.MAX_VALUE && now - leaderlessSinceNanos > nanos;
+    }
+
+    /** Clients go to other members in time to keep their sessions. During a slow election, those cannot serve them either. */
     private long leaderlessNanos() {
-        return options.minSessionMillis() * NANOS_PER_MILLI / 2;
+        return replica.isElecting() ? minSessionNanos() : minSessionNanos() / 2;
+    }
+
+    private long minSessionNanos() {
+        return options.minSessionMillis() * NANOS_PER_MILLI;
     }
 
     /** {@return whether there has been no leader for so long that clients that accept this are served reads only} */
     boolean isReadOnly() {
-        return options.policy().readOnlyMode()
-                && !isServed()
-                && leaderlessSinceNanos != Long.MAX_VALUE
-                && isLeaderlessForLong();
+        return options.policy().readOnlyMode() && !isServed() && isLeaderlessFor(minSessionNanos() / 2);
     }
 
     long nextDeadlineNanos() {

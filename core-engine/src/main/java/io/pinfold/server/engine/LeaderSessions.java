@@ -4,8 +4,10 @@ import io.pinfold.ErrorCode;
 import io.pinfold.server.consensus.Replica;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.PrepareResult;
+import io.pinfold.server.tree.SessionTable;
 import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.TxnPreparer;
+import io.pinfold.server.tree.Znode;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,8 @@ final class LeaderSessions {
 
     private final int self;
     private final Replica replica;
+    private final Effects effects;
+    private final SessionTable sessions;
     private final TxnPreparer preparer;
     private final DecisionSender decisions;
     private final Latencies latencies;
@@ -41,6 +45,8 @@ final class LeaderSessions {
         DataTree tree = context.tree();
         this.self = options.memberId();
         this.replica = context.replica();
+        this.effects = context.effects();
+        this.sessions = tree.sessions();
         this.preparer = preparer;
         this.decisions = decisions;
         this.latencies = context.latencies();
@@ -167,10 +173,20 @@ final class LeaderSessions {
                     tracker.renew(lease, lease.timeoutNanos, returnedNanos);
                 } else {
                     latencies.increment(Latencies.Event.SESSION_EXPIRED);
+                    reportExpiry(lease);
                     end(lease, wallMillis);
                 }
             });
         }
+    }
+
+    private void reportExpiry(SessionLease lease) {
+        Znode first = sessions.ephemeralAfter(lease.id, null);
+        effects.sessionExpired(
+                lease.id,
+                lease.timeoutNanos / NANOS_PER_MILLI,
+                sessions.ephemeralCount(lease.id),
+                first == null ? "" : first.path());
     }
 
     /**

@@ -71,9 +71,7 @@ public final class Readiness {
 
     /** {@return why this member is not ready, as one sentence without a full stop; empty if it is} */
     public String reason() {
-        return hasBeenReady && leaderChannel.isServed() && !replica.status().isRelearning()
-                ? diskObstacle()
-                : obstacle();
+        return hasBeenReady && leaderChannel.isServed() && !replica.status().isRelearning() ? slowness() : obstacle();
     }
 
     private String obstacle() {
@@ -95,15 +93,20 @@ public final class Readiness {
         if (replica.status().isRelearning()) {
             return "this member learns from member " + replica.leader() + " and has no vote yet";
         }
-        String disk = diskObstacle();
-        if (!disk.isEmpty()) {
-            return disk;
+        String slowness = slowness();
+        if (!slowness.isEmpty()) {
+            return slowness;
         }
         if (!leaderChannel.isCaughtUp(replica.durableZxid())) {
             return "this member does not have everything yet that member " + replica.leader() + " has";
         }
         List<Integer> learning = replica.status().relearningPeers();
         return learning.isEmpty() ? "" : "the members " + learning + " learn what they lost and have no vote yet";
+    }
+
+    private String slowness() {
+        String disk = diskObstacle();
+        return disk.isEmpty() && replica.status().isBehind() ? replica.status().whyBehind() : disk;
     }
 
     /** A member whose disk hangs still answers, but acknowledges nothing. */

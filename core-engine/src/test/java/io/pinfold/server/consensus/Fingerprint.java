@@ -21,8 +21,17 @@ final class Fingerprint {
     static final long HORIZON_MILLIS = 10_000;
 
     /** Constants, the clock itself, diagnostics, and the log's index, which follows from its entries. */
-    private static final Set<String> SKIPPED =
-            Set.of("effects", "options", "now", "status", "diskProgressNanos", "sharedStallNanos", "zxids", "chains");
+    private static final Set<String> SKIPPED = Set.of(
+            "effects",
+            "options",
+            "now",
+            "status",
+            "diskProgressNanos",
+            "sharedStallNanos",
+            "lag",
+            "bytesSinceMark",
+            "zxids",
+            "chains");
 
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override

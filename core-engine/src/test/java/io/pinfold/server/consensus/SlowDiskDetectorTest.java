@@ -1,6 +1,7 @@
 package io.pinfold.server.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
@@ -60,5 +61,21 @@ class SlowDiskDetectorTest {
         for (long at = 1; at < 10_000; at++) {
             assertEquals(false, borne.isTooSlow(at, 0, at));
         }
+    }
+
+    @Test
+    void toleratedStallEndsAtItsDuration() {
+        while (!disk.isTooSlow(++now, 0, 5, 3_000, 100)) {
+            assertTrue(now < 10_000);
+        }
+        assertEquals(3_000, now, 10);
+    }
+
+    @Test
+    void toleratedStallEndsWhenTooManyBytesWaitForTheDisk() {
+        while (!disk.isTooSlow(++now, 0, 5, 3_000, 2_000)) {
+            disk.onAppended(1);
+        }
+        assertEquals(2_000, now, 10);
     }
 }
