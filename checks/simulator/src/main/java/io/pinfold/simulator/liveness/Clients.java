@@ -15,12 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The programs of a run, and what they experience. They use the real client. Confined to the simulation thread. */
 final class Clients {
     static final Duration DEFAULT_SESSION = Duration.ofSeconds(30);
     static final long WRITE_INTERVAL = 50 * MILLI;
     private static final int MAX_IN_FLIGHT = 400;
+    private static final int BURST_VALUE_BYTES = 100_000;
 
     private final SimCluster cluster;
     private final List<CompletableFuture<Lease>> leases = new ArrayList<>();
@@ -38,12 +40,19 @@ final class Clients {
     }
 
     PinfoldClient connect(List<Integer> members, Duration sessionTimeout) {
-        String name = "client" + ++clients;
+        return connect(members, sessionTimeout, newProcess());
+    }
+
+    SimClientEnvironment newProcess() {
+        return new SimClientEnvironment(cluster, "client" + ++clients);
+    }
+
+    PinfoldClient connect(List<Integer> members, Duration sessionTimeout, SimClientEnvironment process) {
         return PinfoldClient.builder(SimClientEnvironment.connectString(members))
-                .name(name)
+                .name(process.processName())
                 .sessionTimeout(sessionTimeout)
                 .operationTimeout(Duration.ofMinutes(10))
-                .build(new SimClientEnvironment(cluster, name));
+                .build(process);
     }
 
     /** Starts a client that acquires a lock of its own, and never releases it. */
@@ -64,6 +73,15 @@ final class Clients {
         byte[] data = new byte[bytes];
         return CompletableFuture.allOf(IntStream.range(0, count)
                 .mapToObj(i -> client.create(prefix + i, data, CreateOptions.PERSISTENT))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Overwrites one znode with so many megabytes in total, and leaves it empty. */
+    static CompletableFuture<?> burst(AsyncClient client, int megabytes) {
+        byte[] data = new byte[BURST_VALUE_BYTES];
+        Stream<byte[]> values = Stream.generate(() -> data).limit(megabytes * 1_000_000L / BURST_VALUE_BYTES);
+        return CompletableFuture.allOf(Stream.concat(values, Stream.of(new byte[0]))
+                .map(value -> client.set("/", value, -1))
                 .toArray(CompletableFuture<?>[]::new));
     }
 

@@ -15,7 +15,12 @@ import java.util.stream.IntStream;
  * @param fsyncMicros the fsync time of each member, in the order of their server IDs
  * @param isSlowFromStart whether the ensemble is founded on the slow disks; otherwise they become slow later
  */
-record Conditions(Incident incident, List<Integer> fsyncMicros, List<Link> links, boolean isSlowFromStart) {
+record Conditions(
+        Incident incident,
+        Complication complication,
+        List<Integer> fsyncMicros,
+        List<Link> links,
+        boolean isSlowFromStart) {
     private static final int[] FSYNC_MICROS = {100, 2_000, 20_000, 150_000, 300_000, 500_000, 1_200_000, 2_000_000};
     private static final int[] ROUND_TRIP_MILLIS = {0, 0, 1, 30, 100, 200, 300, 600};
     private static final int[] MEGABITS = {10, 10, 100, 1_000};
@@ -27,10 +32,16 @@ record Conditions(Incident incident, List<Integer> fsyncMicros, List<Link> links
         }
     }
 
-    @SuppressWarnings("EnumOrdinal") // successive seeds take the incidents in turn
+    @SuppressWarnings("EnumOrdinal") // successive seeds take the incidents and their complications in turn
     static Conditions of(long seed) {
-        SplittableRandom random = new SplittableRandom(seed);
         Incident incident = Incident.values()[Math.floorMod(seed, Incident.values().length)];
+        int round = Math.floorMod(seed / Incident.values().length, Complication.values().length);
+        return of(seed, incident, incident.needsCatchUp() ? Complication.NONE : Complication.values()[round]);
+    }
+
+    /** {@return these incidents on the hardware of a seed} */
+    static Conditions of(long seed, Incident incident, Complication complication) {
+        SplittableRandom random = new SplittableRandom(seed);
         int voters = random.nextInt(4) == 0 ? 5 : 3;
         IntSupplier fsyncs = choices(random, FSYNC_MICROS);
         IntSupplier roundTrips = choices(random, ROUND_TRIP_MILLIS);
@@ -43,6 +54,7 @@ record Conditions(Incident incident, List<Integer> fsyncMicros, List<Link> links
         }
         return new Conditions(
                 incident,
+                complication,
                 IntStream.generate(fsyncs).limit(voters).boxed().toList(),
                 links,
                 !incident.needsCatchUp() && random.nextInt(4) == 0);
@@ -73,7 +85,7 @@ record Conditions(Incident incident, List<Integer> fsyncMicros, List<Link> links
 
     @Override
     public String toString() {
-        return incident + ", fsync in microseconds " + fsyncMicros + (isSlowFromStart ? " from the start" : "")
-                + ", links " + links;
+        return incident + " with " + complication + ", fsync in microseconds " + fsyncMicros
+                + (isSlowFromStart ? " from the start" : "") + ", links " + links;
     }
 }

@@ -23,7 +23,19 @@ enum Incident {
     /** A member comes back with an empty disk, and needs a snapshot. */
     NEW_DISK(false),
     /** A member comes back after many writes, and needs the log. */
-    LONG_ABSENCE(false);
+    LONG_ABSENCE(false),
+
+    /** No fsync of the leader returns any more, nor one of another member outside the core. */
+    LEADER_DISK_HANGS(true),
+
+    /** Only the core is left, and one of its members is paused so rarely that the timeouts could shrink in between. */
+    OCCASIONAL_PAUSES(false),
+
+    /** Every ten seconds, the disk of the member that leads at that time stalls for a few seconds. */
+    LEADER_DISKS_STALL(false),
+
+    /** No member runs for so long that the clients give up their sessions. */
+    OUTAGE(false);
 
     /** Whether the leader is outside the core, so that another one has to be elected. */
     final boolean replacesLeader;

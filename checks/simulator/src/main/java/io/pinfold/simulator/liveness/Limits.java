@@ -44,6 +44,11 @@ record Limits(Hardware hardware, List<Integer> members, List<Integer> usable) {
         return SECOND / 5 + 3 * fsync() + 3 * roundTrip();
     }
 
+    /** The additional time of the write that fills a log file: that file, the next one and the directory are forced. */
+    long newLogFile() {
+        return 3 * fsync() + fsync() / 2;
+    }
+
     /** From the loss of a leader until the next one serves. A vote takes two fsyncs, and there may be a second election. */
     long election() {
         return 2 * SECOND + 9 * fsync() + 10 * roundTrip();
@@ -59,9 +64,20 @@ record Limits(Hardware hardware, List<Integer> members, List<Integer> usable) {
         return 2 * SECOND + 4 * write();
     }
 
-    /** {@return whether the hardware leaves time for so many elections in a row within a session timeout} */
-    boolean allowsLeases(int elections) {
-        return recovery() + (elections - 1) * election() < Clients.DEFAULT_SESSION.toNanos();
+    /** {@return whether the hardware leaves time for a delay and so many elections in a row within a session timeout} */
+    boolean allowsLeases(long delay, int elections) {
+        return delay + recovery() + (elections - 1) * election() < Clients.DEFAULT_SESSION.toNanos();
+    }
+
+    /** From a commit until each connected client sees it. */
+    long staleness() {
+        return 10 * SECOND + 15 * roundTrip();
+    }
+
+    /** From the moment when the leader's disk hangs until it gives up the leadership. */
+    long hungLeader() {
+        return 7 * SECOND
+                + 13 * members.stream().mapToLong(hardware::fsyncNanos).max().orElseThrow();
     }
 
     /**

@@ -112,6 +112,15 @@ public final class ClusterView {
     }
 
     /**
+     * {@return the name of the log file that a member writes; empty if it has none}
+     *
+     * @param member its number
+     */
+    public String logFile(int member) {
+        return cluster.host(member).disk().lastName("log-");
+    }
+
+    /**
      * {@return whether a member runs, and knows that its vote counts}
      *
      * @param member its number

@@ -1,7 +1,9 @@
 package io.pinfold.testing.sim;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The lasting speeds of the disks and of the links between the members. With these, each fsync takes its time, and so does each
@@ -23,6 +25,7 @@ public final class Hardware {
     /** When each direction of a link has transmitted everything that it was given. */
     private final Map<Way, Long> busyUntil = new HashMap<>();
 
+    private final Set<Integer> hungDisks = new HashSet<>();
     private long stalledUntil;
 
     /** Creates hardware on which everything is fast. */
@@ -46,6 +49,20 @@ public final class Hardware {
     /** Lets no fsync of any member return before this time. */
     public void stallDisksUntil(long nanos) {
         stalledUntil = nanos;
+    }
+
+    /** Lets no fsync of a member return until {@link #resumeDisk}. */
+    public void hangDisk(int member) {
+        hungDisks.add(member);
+    }
+
+    /** Lets the fsyncs of a member return again. */
+    public void resumeDisk(int member) {
+        hungDisks.remove(member);
+    }
+
+    boolean isDiskHung(int member) {
+        return hungDisks.contains(member);
     }
 
     /** {@return how long each fsync of a member takes} */

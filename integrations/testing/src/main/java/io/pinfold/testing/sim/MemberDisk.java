@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  */
 final class MemberDisk {
     private static final long FULL_PAUSE_NANOS = 20 * SimCluster.MILLI;
+    private static final long HUNG_PAUSE_NANOS = 100 * SimCluster.MILLI;
 
     private final SimMachine machine;
     private final SimCluster simCluster;
@@ -80,7 +81,16 @@ final class MemberDisk {
         } else {
             long nanos = hardware.syncNanos(machine.id, count, simCluster.nowNanos());
             long jitter = nanos / 1000 * simCluster.below("fsync" + machine.id, 100);
-            simCluster.after(nanos + Math.min(jitter, hardware.fsyncNanos(machine.id)), () -> guarded(next));
+            simCluster.after(
+                    nanos + Math.min(jitter, hardware.fsyncNanos(machine.id)), () -> unlessHung(hardware, next));
+        }
+    }
+
+    private void unlessHung(Hardware hardware, Work next) {
+        if (hardware.isDiskHung(machine.id) && !member.isDead()) {
+            simCluster.after(HUNG_PAUSE_NANOS, () -> unlessHung(hardware, next));
+        } else {
+            guarded(next);
         }
     }
 

@@ -93,6 +93,12 @@ public final class SimDisk implements Disk {
         changes.clear();
     }
 
+    /** {@return the last name with this prefix in alphabetical order; empty if there is none} */
+    String lastName(String prefix) {
+        String last = names.floorKey(prefix + Character.MAX_VALUE);
+        return last != null && last.startsWith(prefix) ? last : "";
+    }
+
     /** Simulates a power failure during a later operation, after the given number of others. */
     void cutPowerAfter(int calls) {
         callsLeft = calls;

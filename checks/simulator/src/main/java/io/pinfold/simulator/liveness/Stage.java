@@ -1,0 +1,164 @@
+package io.pinfold.simulator.liveness;
+
+import static io.pinfold.testing.sim.SimCluster.MILLI;
+
+import io.pinfold.client.AsyncClient;
+import io.pinfold.testing.sim.EnsembleSetup;
+import io.pinfold.testing.sim.FaultInjector;
+import io.pinfold.testing.sim.Hardware;
+import io.pinfold.testing.sim.SimCluster;
+import io.pinfold.testing.sim.oracle.Violation;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ensemble and the clients of one run, and what may be expected of them at present. It advances the time, and meanwhile checks
+ * what must hold at every moment. Confined to one thread.
+ */
+final class Stage {
+    static final long SECOND = 1_000 * MILLI;
+    static final long STEP = 20 * MILLI;
+
+    /** The limit for steps that only prepare the run. */
+    static final long SETUP = 120 * SECOND;
+
+    static final int SNAPSHOT_EVERY = 60;
+
+    final Conditions conditions;
+    final Hardware hardware = new Hardware();
+    final SimCluster cluster;
+    final FaultInjector faults;
+    final Clients clients;
+    final Readers readers;
+    private final long stalenessLimit;
+    Limits limits;
+    int lastElected;
+
+    /** How much longer everything may take, because the majority includes a member that has to catch up first. */
+    long catchUpNanos;
+
+    /** Whether the ensemble has a leader that it has no reason to replace. */
+    boolean isStable;
+
+    boolean isPausing;
+
+    /** Pauses about as long as the timeout may cause their first election late, and only then does the timeout grow. */
+    int electionsDuringPauses;
+
+    Stage(long seed, Conditions conditions, @Nullable Consumer<String> story) {
+        this.conditions = conditions;
+        conditions.applyDistances(hardware);
+        if (conditions.isSlowFromStart()) {
+            conditions.applyThrottles(hardware);
+        }
+        // A member that needs the log must find it, and the leader must read it from the disk.
+        int snapshotEvery = conditions.incident() == Incident.LONG_ABSENCE ? 100_000 : SNAPSHOT_EVERY;
+        EnsembleSetup setup = new EnsembleSetup(
+                conditions.voters(), 0, 256 << 10, 4 << 20, 32 << 20, 3L << 30, snapshotEvery, 1, 4 << 20, 500, 0);
+        this.cluster = SimCluster.on(hardware, seed, setup);
+        this.faults = new FaultInjector(cluster);
+        this.clients = new Clients(cluster);
+        this.readers = new Readers(cluster);
+        this.limits = new Limits(hardware, cluster.members(), cluster.members());
+        this.stalenessLimit = limits.staleness();
+        if (story != null) {
+            cluster.narrate(story);
+        }
+        cluster.onNextElection(this::onElected);
+    }
+
+    /** From now on, only these members count for the limits. */
+    void limitTo(List<Integer> usable) {
+        limits = new Limits(hardware, cluster.members(), usable);
+    }
+
+    /** Throttles the hardware, and gives a leader with a slow disk the time to hand over. */
+    void slowDown(List<Integer> usable) {
+        conditions.applyThrottles(hardware);
+        limitTo(usable);
+        if (limits.isSlowLeader(leader())) {
+            AsyncClient client =
+                    clients.connect(usable, Clients.DEFAULT_SESSION).async();
+            long end = cluster.nowNanos() + 4 * limits.slowestFsync() + limits.recovery();
+            for (int i = 0; cluster.nowNanos() < end; i++) {
+                var unused = Clients.store(client, "/early" + i + "-", 1, 0);
+                pass(2 * Clients.WRITE_INTERVAL);
+            }
+            await("LeaderElected", "complete a handover", limits.recovery(), this::isServed);
+        }
+    }
+
+    /** Waits until the writes that piled up are answered. From then on, the leader has to stay. */
+    void settle() {
+        int leader;
+        do {
+            leader = lastElected;
+            long now = cluster.nowNanos();
+            await("CommitRate", "answer the waiting writes", limits.recovery(), () -> clients.hasWrittenSince(now));
+            isStable = true;
+        } while (leader != lastElected); // more writes have piled up during a handover
+    }
+
+    void keepOnly(List<Integer> core, List<Integer> others, Consumer<Integer> fault) {
+        limitTo(core);
+        others.forEach(fault);
+        isStable = catchUpNanos == 0 && core.contains(leader()); // it may just have handed over
+        settle();
+    }
+
+    int leader() {
+        return cluster.view().leader().orElse(lastElected);
+    }
+
+    boolean isServed() {
+        return cluster.view().leader().isPresent() && cluster.view().isServing(leader());
+    }
+
+    void pass(long nanos) {
+        cluster.run(cluster.nowNanos() + nanos);
+        long staleness = readers.maxStalenessNanos();
+        if (staleness > stalenessLimit) {
+            fail(
+                    "Timeliness",
+                    "member " + readers.stalestMember() + " answered a read without a write that was "
+                            + staleness / MILLI + " ms old");
+        }
+    }
+
+    void await(String check, String goal, long usualLimitNanos, BooleanSupplier isReached) {
+        long begun = cluster.nowNanos();
+        long limitNanos = usualLimitNanos + catchUpNanos;
+        while (!isReached.getAsBoolean()) {
+            if (cluster.nowNanos() - begun > limitNanos) {
+                fail(check, "the members do not " + goal + " within " + limitNanos / MILLI + " ms");
+            }
+            pass(STEP);
+        }
+        cluster.say("the members " + goal + " in " + (cluster.nowNanos() - begun) / MILLI + " of " + limitNanos / MILLI
+                + " ms");
+    }
+
+    void require(String check, boolean holds, String problem) {
+        if (!holds) {
+            fail(check, problem);
+        }
+    }
+
+    private void fail(String check, String problem) {
+        throw new Violation(
+                check, problem + " (" + conditions + ")" + cluster.view().describe());
+    }
+
+    private void onElected(int member) {
+        int former = lastElected;
+        lastElected = member;
+        cluster.onNextElection(this::onElected);
+        electionsDuringPauses += isPausing ? 1 : 0;
+        require(
+                "LeaderKept",
+                !isStable || (isPausing && electionsDuringPauses == 1) || limits.isSlowLeader(former),
+                "member " + member + " was elected although member " + former + " was healthy");
+    }
+}
