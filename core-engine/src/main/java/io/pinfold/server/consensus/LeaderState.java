@@ -363,13 +363,17 @@ final class LeaderState extends RoleState {
         return overdue > 0 && overdue > FSYNCS_PER_COMMIT * replica.fsyncNanos() && mayOthersCommit();
     }
 
-    /** {@return whether a quorum remains without this member and those that answer but do not store what they are sent} */
+    /**
+     * {@return whether a quorum remains without this member and those that answer but store nothing} A member that only waits for this
+     * disk may belong to it, but then the whole quorum must be known to be alive.
+     */
     private boolean mayOthersCommit() {
-        return replica.membership().isQuorum(id -> id != replica.self && !withholdsNextCommit(id));
+        return replica.membership().isQuorum(id -> id != replica.self && !(isHeard(id) && lacksNextCommit(id)))
+                || replica.membership().isQuorum(id -> id != replica.self && isHeard(id) && storesWhatItGets(id));
     }
 
-    private boolean withholdsNextCommit(int id) {
-        return isHeard(id) && lacksNextCommit(id) && !peer(id).waitsForLeadersDisk();
+    private boolean storesWhatItGets(int id) {
+        return !lacksNextCommit(id) || peer(id).waitsForLeadersDisk();
     }
 
     @Override

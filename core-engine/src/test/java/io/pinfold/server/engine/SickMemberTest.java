@@ -95,6 +95,20 @@ class SickMemberTest {
     }
 
     @Test
+    void leaderWhoseDiskStallsStaysIfNoMajorityCouldReplaceIt() throws IOException {
+        team.kill(3);
+        writeMuch();
+        team.slow.add(1);
+        write(10);
+        team.start(3);
+        team.kill(2);
+
+        team.run(15_000);
+
+        assertEquals(1, team.member(3).engine.status().leader());
+    }
+
+    @Test
     void clientsStayForTwiceAsLongWhileAnElectionWaitsForDisks() {
         team.slow.add(3);
         team.kill(1);
