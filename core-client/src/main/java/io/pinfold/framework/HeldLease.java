@@ -8,6 +8,7 @@ import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.LeaseLost.Reason;
+import io.pinfold.internal.LostLeaseLog;
 import io.pinfold.internal.shutdown.Shutdown;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -241,9 +242,23 @@ final class HeldLease implements Lease {
                 giveBack(); // the znode or its session no longer exists
             }
             callbacks.execute(() -> lost.settle(why));
-            LostLeaseLog.report(runtime, why);
+            logLoss(reason);
         }
         return finalState();
+    }
+
+    /** Closing the client is the application's own decision, and is not logged. */
+    private void logLoss(Reason reason) {
+        String explanation = switch (reason) {
+            case TIME_RAN_OUT ->
+                session.remaining().isZero() ? "no server confirmed its session in time" : LostLeaseLog.HELD_TOO_LONG;
+            case SESSION_EXPIRED -> "its session expired";
+            case NODE_DELETED -> "its znode was deleted";
+            case CLIENT_CLOSED -> null;
+        };
+        if (explanation != null) {
+            LostLeaseLog.report(runtime, path, czxid, explanation);
+        }
     }
 
     private LeaseState finalState() {

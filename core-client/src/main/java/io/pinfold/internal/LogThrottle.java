@@ -1,6 +1,7 @@
 package io.pinfold.internal;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /** Limits how many lines of one kind are logged in a minute, for events that can happen by the thousand. Thread-safe. */
@@ -20,8 +21,9 @@ public final class LogThrottle {
     }
 
     private final LongSupplier nanoTime;
+    private final ReentrantLock lock = new ReentrantLock();
 
-    // Guarded by this.
+    // Guarded by the lock.
     private long minuteStartNanos;
     private int linesInMinute;
     private long suppressed;
@@ -40,7 +42,16 @@ public final class LogThrottle {
      *
      * @param line the line
      */
-    public synchronized void log(Line line) {
+    public void log(Line line) {
+        lock.lock();
+        try {
+            writeUnlessTooMany(line);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void writeUnlessTooMany(Line line) {
         long now = nanoTime.getAsLong();
         if (linesInMinute == 0 || now - minuteStartNanos >= TimeUnit.MINUTES.toNanos(1)) {
             minuteStartNanos = now;

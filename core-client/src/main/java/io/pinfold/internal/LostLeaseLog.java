@@ -1,13 +1,16 @@
-package io.pinfold.framework;
+package io.pinfold.internal;
 
 import io.pinfold.client.ClientRuntime;
-import io.pinfold.internal.LogThrottle;
+import io.pinfold.client.PinfoldClient;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs why the leases of one client are lost, at a limited rate, because they are usually all lost at once. Thread-safe. */
-final class LostLeaseLog {
-    private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
+public final class LostLeaseLog {
+    /** The reason if a lease has a time limit of its own. */
+    public static final String HELD_TOO_LONG = "it was held for longer than its time limit";
+
+    private static final Logger LOG = LoggerFactory.getLogger(PinfoldClient.class);
 
     private final LogThrottle throttle;
 
@@ -15,24 +18,20 @@ final class LostLeaseLog {
         this.throttle = new LogThrottle(runtime::nanoTime);
     }
 
-    /** Closing the client is the application's own decision, and is not logged. */
-    static void report(ClientRuntime runtime, LeaseLost loss) {
-        String reason = switch (loss.reason()) {
-            case TIME_RAN_OUT -> "no server confirmed its session in time";
-            case SESSION_EXPIRED -> "its session expired";
-            case NODE_DELETED -> "its znode was deleted";
-            case CLIENT_CLOSED -> null;
-        };
-        if (reason != null) {
-            runtime.shared(LostLeaseLog.class, () -> new LostLeaseLog(runtime)).log(loss, reason);
-        }
-    }
-
-    private void log(LeaseLost loss, String reason) {
+    /**
+     * Logs the loss of a lease.
+     *
+     * @param runtime the runtime of the holder's client
+     * @param path the lease's znode
+     * @param fencingToken the lease's token
+     * @param reason the reason, as the end of a sentence
+     */
+    public static void report(ClientRuntime runtime, String path, long fencingToken, String reason) {
+        LogThrottle throttle = runtime.shared(LostLeaseLog.class, () -> new LostLeaseLog(runtime)).throttle;
         throttle.log((suppressed, isLast) -> LOG.warn(
                 "lease-lost path={} token={} suppressed={} reason={}{}",
-                loss.path(),
-                loss.fencingToken(),
+                path,
+                fencingToken,
                 suppressed,
                 reason,
                 isLast ? " (further lost leases are not logged for up to a minute)" : ""));

@@ -8,6 +8,7 @@ import io.pinfold.framework.LeaseLost;
 import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.SharedFuture;
+import io.pinfold.internal.LostLeaseLog;
 import io.pinfold.internal.lease.LeaseRunner;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -69,6 +70,9 @@ final class DerivedLease extends ForwardingLease {
      * while later.
      */
     void timeUp() {
+        if (end.compareAndSet(null, LeaseState.LOST) && !inner().isOver()) {
+            LostLeaseLog.report(runtime, path(), fencingToken(), LostLeaseLog.HELD_TOO_LONG);
+        }
         lose(new LeaseLost(path(), fencingToken(), LeaseLost.Reason.TIME_RAN_OUT));
     }
 

@@ -2,10 +2,10 @@ package io.pinfold.client.net;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -34,7 +34,7 @@ final class HostLookups {
     private final LongSupplier clock;
 
     /** The lookups whose results no attempt has used yet. */
-    private final Map<String, Lookup> unused = new HashMap<>();
+    private final Map<String, Lookup> unused = new ConcurrentHashMap<>();
 
     HostLookups(Resolver resolver, Executor blocking, LongSupplier clock) {
         this.resolver = resolver;
@@ -43,18 +43,18 @@ final class HostLookups {
     }
 
     /** {@return the addresses of a host; there are none if the name is unknown} The caller reports their use with {@link #used}. */
-    synchronized CompletableFuture<List<InetAddress>> resolve(String host) {
-        Lookup lookup = unused.get(host);
+    CompletableFuture<List<InetAddress>> resolve(String host) {
         long now = clock.getAsLong();
-        if (lookup == null || now - lookup.begunNanos > MAX_AGE_NANOS) {
-            lookup = new Lookup(now, CompletableFuture.supplyAsync(() -> addressesOf(host), blocking));
-            unused.put(host, lookup);
-        }
-        return lookup.addresses;
+        return unused.compute(
+                        host,
+                        (name, earlier) -> earlier != null && now - earlier.begunNanos <= MAX_AGE_NANOS
+                                ? earlier
+                                : new Lookup(now, CompletableFuture.supplyAsync(() -> addressesOf(host), blocking)))
+                .addresses;
     }
 
     /** An attempt has used the result for this host, so the next one resolves the name again. */
-    synchronized void used(String host) {
+    void used(String host) {
         unused.remove(host);
     }
 
@@ -62,7 +62,7 @@ final class HostLookups {
         try {
             return resolver.resolve(host);
         } catch (UnknownHostException e) {
-            return List.of();
+            return List.of(); // the caller reports that the name is unknown
         }
     }
 }
