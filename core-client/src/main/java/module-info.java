@@ -48,7 +48,8 @@ module io.pinfold.client {
     exports io.pinfold.internal.core to
             io.pinfold.config,
             io.pinfold.locks,
-            io.pinfold.queue;
+            io.pinfold.queue,
+            io.pinfold.watchdog;
     exports io.pinfold.internal.jfr to
             io.pinfold.election;
     exports io.pinfold.internal.lease to

@@ -403,6 +403,9 @@ final class ClientCore {
 
         @Override
         public void closeLater(AbandonedSession abandoned) {
+            if (sessionNotifier.isShared()) {
+                return; // closing it could end the leases of another client before their time
+            }
             var closer = new AbandonedSessionCloser(ClientCore.this, abandoned, closers::remove);
             closers.add(closer);
             closer.start();

@@ -1,13 +1,14 @@
 package io.pinfold.client;
 
 import io.pinfold.client.net.ClientEnvironment;
+import io.pinfold.internal.core.ClosingSecret;
 import io.pinfold.internal.core.OpeningSession;
 import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** One session of a client. Thread-safe: only the loop writes, through volatile fields; any thread may read. */
-final class LiveSession implements Session, OpeningSession {
+final class LiveSession implements Session, ClosingSecret, OpeningSession {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long SMALLEST_DEFAULT_MARGIN_NANOS = 1000 * NANOS_PER_MILLI;
     /** The clocks may differ by this much without being a jump, whatever the lease margin is. */
@@ -28,6 +29,7 @@ final class LiveSession implements Session, OpeningSession {
     private final long id;
     private final @Nullable Duration margin;
     private volatile byte[] password = new byte[0];
+    private volatile boolean isShared;
     private volatile TimedState lastState;
     private volatile long timeoutNanos;
     private volatile @Nullable Proof proof;
@@ -103,7 +105,18 @@ final class LiveSession implements Session, OpeningSession {
 
     @Override
     public byte[] password() {
+        isShared = true;
         return password.clone();
+    }
+
+    @Override
+    public byte[] passwordForClosing() {
+        return password.clone();
+    }
+
+    /** {@return whether the application has read the password, so that another client may have taken the session over} */
+    boolean isShared() {
+        return isShared;
     }
 
     @Override

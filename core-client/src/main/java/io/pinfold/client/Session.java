@@ -12,7 +12,8 @@ public interface Session {
 
     /**
      * {@return the secret with which another client can {@linkplain ClientBuilder#resume take the session over}; empty if
-     * there is none}
+     * there is none} Once this has been called, the client does not close the session if it gives it up after an outage,
+     * because another client may be using it.
      */
     default byte[] password() {
         return new byte[0];

@@ -116,6 +116,12 @@ final class SessionNotifier implements SessionEvents {
         return current;
     }
 
+    /** {@return whether another client may be using the current session} */
+    boolean isShared() {
+        ClientSettings.Resumed resumed = settings.resumed();
+        return current.isShared() || (resumed != null && resumed.sessionId() == current.id());
+    }
+
     /** {@return why the client is not connected, as the end of a sentence: the servers it tried, and how each failed} */
     String trouble() {
         return trouble;

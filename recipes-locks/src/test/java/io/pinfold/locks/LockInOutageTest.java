@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.client.Session;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
 import io.pinfold.testing.junit.SimulatedTest;
@@ -16,12 +17,35 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 @Isolated("reads the log")
 class LockInOutageTest {
     private static final Duration SESSION = Duration.ofSeconds(18);
+
+    private final Logger logger = (Logger) LoggerFactory.getLogger(PinfoldClient.class);
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+    @BeforeEach
+    void readLog() {
+        log.start();
+        logger.addAppender(log);
+    }
+
+    @AfterEach
+    void stopReadingLog() {
+        logger.detachAppender(log);
+    }
+
+    private List<String> losses() {
+        return log.list.stream()
+                .map(ILoggingEvent::getFormattedMessage)
+                .filter(line -> line.startsWith("lease-lost path=/lock"))
+                .toList();
+    }
 
     private static PinfoldClient client(SimulatedEnsemble ensemble, String name) {
         return ensemble.client(name, builder -> builder.sessionTimeout(SESSION));
@@ -60,6 +84,23 @@ class LockInOutageTest {
         lost.close();
     }
 
+    @SimulatedTest(members = 1)
+    void sessionThatAnotherClientHasTakenOverIsNotClosed(SimulatedEnsemble ensemble) throws Exception {
+        PinfoldClient first = client(ensemble, "first");
+        first.awaitConnected(SESSION);
+        Session session = first.session();
+        ensemble.faults().pause(first, SESSION.multipliedBy(2));
+        PinfoldClient second = ensemble.client(
+                "second", builder -> builder.sessionTimeout(SESSION).resume(session.id(), session.password()));
+
+        try (Lease lease = DistributedLock.at(second, "/lock").acquire()) {
+            ensemble.advance(SESSION.multipliedBy(4));
+
+            assertEquals(session.id(), second.session().id());
+            assertEquals(LeaseState.HELD, lease.state());
+        }
+    }
+
     @SimulatedTest(members = 3)
     void leasesSurviveAShortLossOfTheQuorumBesideAFrozenMember(SimulatedEnsemble ensemble) throws Exception {
         List<Lease> leases = new ArrayList<>();
@@ -84,20 +125,27 @@ class LockInOutageTest {
         for (int i = 0; i < 30; i++) {
             leases.add(DistributedLock.at(client, "/lock" + i).acquire());
         }
-        Logger logger = (Logger) LoggerFactory.getLogger(Lease.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
-        try {
-            ensemble.faults().kill(1);
-            ensemble.until(() -> leases.stream().allMatch(Lease::isOver));
-        } finally {
-            logger.detachAppender(log);
+
+        ensemble.faults().kill(1);
+        ensemble.until(() -> leases.stream().allMatch(Lease::isOver));
+
+        assertEquals(10, losses().size());
+        assertTrue(losses().get(0).endsWith("reason=no server confirmed its session in time"), losses()::toString);
+        leases.forEach(Lease::close);
+    }
+
+    @SimulatedTest(members = 1)
+    void leaseThatIsHeldForTooLongIsLoggedWithThatReason(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        DistributedLock lock = DistributedLock.builder(client, "/lock")
+                .maxHold(Duration.ofSeconds(1))
+                .build();
+        lock.acquire().close();
+        try (Lease lease = lock.acquire()) {
+            ensemble.until(lease::isOver);
         }
 
-        assertEquals(10, log.list.size());
-        String first = log.list.get(0).getFormattedMessage();
-        assertTrue(first.matches("lease-lost path=/lock.* reason=no server confirmed its session in time"), first);
-        leases.forEach(Lease::close);
+        assertEquals(1, losses().size());
+        assertTrue(losses().get(0).endsWith("reason=it was held for longer than its time limit"), losses()::toString);
     }
 }

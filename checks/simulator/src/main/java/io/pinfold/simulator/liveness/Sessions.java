@@ -46,7 +46,8 @@ final class Sessions {
     /** @param period the time between the faults that go on, each of which may cause an election; 0 if there are none */
     void requireEndOfHolder(long period) {
         long session = Objects.requireNonNull(holder).session;
-        long untilBackoff = period * ELECTIONS_PER_MEMBER * stage.limits.usable().size();
+        long untilBackoff =
+                period * ELECTIONS_PER_MEMBER * stage.limits.usable().size();
         // A new leader restarts the timeout when the last live client is back. Its pauses do not count, and take up to
         // 60 % of the time.
         long timeout = TIMEOUT.toNanos() * (stage.isPausing ? 4 : 2);
