@@ -111,6 +111,11 @@ public final class ConfigSnapshot {
                 && tree.unreadable().stream().anyMatch(hidden -> path.equals(hidden) || path.startsWith(hidden + '/'));
     }
 
+    /** {@return whether it is inexact, although the client may read all of its keys} */
+    boolean isTorn() {
+        return !exact && entries().stream().map(ConfigEntry::key).noneMatch(this::isUnreadable);
+    }
+
     /** {@return whether it contains keys from an earlier process that this one has never read} */
     boolean hasSaved() {
         return !saved.isEmpty();

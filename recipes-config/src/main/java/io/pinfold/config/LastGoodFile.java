@@ -128,13 +128,14 @@ final class LastGoodFile {
 
     /**
      * Saves a configuration unless a newer one arrives first. An inexact one never replaces an exact one, because it may
-     * have half of a transaction. The modification time of the file records its age. Does not block.
+     * have half of a transaction. One with an unreadable key is saved anyway, because it may stay inexact indefinitely. The
+     * modification time of the file records its age. Does not block.
      */
     void save(ConfigSnapshot snapshot, Freshness age) {
         Instant now = Instant.now();
         Instant since = age.isWithin(Duration.between(Instant.EPOCH, now)) ? now.minus(age.staleFor()) : Instant.EPOCH;
         Optional<Pending> next = Optional.of(new Pending(snapshot, age.live() ? null : since));
-        newest.updateAndGet(unsaved -> !snapshot.exact()
+        newest.updateAndGet(unsaved -> snapshot.isTorn()
                         && unsaved.isPresent()
                         && unsaved.get().snapshot().exact()
                 ? unsaved
@@ -178,7 +179,7 @@ final class LastGoodFile {
     private void write(Pending pending) {
         ConfigSnapshot snapshot = pending.snapshot();
         Instant staleSince = pending.staleSince();
-        if (staleSince != null && isOvertaken(snapshot, staleSince) || !snapshot.exact() && isExact()) {
+        if ((staleSince != null && isOvertaken(snapshot, staleSince)) || (snapshot.isTorn() && isExact())) {
             return;
         }
         // Other configurations and processes may save the same one at this moment.

@@ -307,6 +307,22 @@ class ConfigTreeTest extends RecipeScene {
     }
 
     @Test
+    void unreadableKeyDoesNotKeepOtherChangesOutOfTheFile() throws Exception {
+        Path file = directory.resolve("config");
+        publish("token", "old", "size", "1");
+        ConfigTree config = open(ConfigTree.builder(client, path).lastGood(file).build());
+        eventually(() -> saved(file).entry("token").isPresent() && saved(file).exact());
+        other.setAcl(path + "/token", List.of(new Acl(Acl.ADMIN | Acl.WRITE, "world", "anyone")));
+        other.set(path + "/token", Codec.TEXT.encode("new"));
+        eventually(() -> config.snapshot().isUnreadable("token"));
+
+        other.set(path + "/size", Codec.TEXT.encode("2"));
+
+        eventually(() -> new String(saved(file).entry("size").orElseThrow().data(), UTF_8).equals("2"));
+        assertEquals("old", new String(saved(file).entry("token").orElseThrow().data(), UTF_8));
+    }
+
+    @Test
     void asynchronousChangesHaveTheSameEffect() throws Exception {
         ConfigTree config = open(ConfigTree.at(client, path));
 
