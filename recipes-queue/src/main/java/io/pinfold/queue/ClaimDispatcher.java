@@ -13,7 +13,6 @@ import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.internal.shutdown.Admission;
 import io.pinfold.internal.shutdown.Admission.Operation;
 import io.pinfold.internal.shutdown.Admission.RecipeState;
-import io.pinfold.internal.shutdown.Admission.Verdict;
 import io.pinfold.internal.shutdown.RecipeLifetime;
 import io.pinfold.internal.shutdown.Shutdown;
 import io.pinfold.queue.Waiters.Kind;
@@ -122,7 +121,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
     /** Applies a new state of the queue or its client to the waits, and returns the items that wait for a handler. */
     void stopTaking() {
         waiters.review(closed());
-        if (handOut.verdict() == Verdict.REFUSE) {
+        if (lifetime.state() != RecipeState.OPEN || shutdown.phase().isStopped()) {
             waiters.failParked(closed());
         }
         heldClaims.forEach(Claim::returnIfQueued);

@@ -1,6 +1,7 @@
 package io.pinfold.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import io.pinfold.framework.ForwardingLease;
 import io.pinfold.framework.Lease;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
+import io.pinfold.internal.shutdown.Phase;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
@@ -124,6 +126,40 @@ class QueueShutdownTest {
         ensemble.until(workers::isClosed);
         assertTrue(workers.failure().orElseThrow() instanceof ClientClosedException);
         ensemble.await(workers.closeAsync());
+    }
+
+    @SimulatedTest(members = 1)
+    void workThatWaitsForIdleWorkersFinishesBeforeTheClientStops(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        Consumption workers = orders(client).consume(2, order -> {});
+        shipments(client).put("batch");
+        Consumption supervisor = shipments(client)
+                .consume(1, task -> ensemble.start(client, "handler", task::run), batch -> {
+                    begun.add(batch.item());
+                    ensemble.until(workers::isClosed);
+                    client.create("/checkpoint", new byte[0]);
+                });
+        ensemble.until(() -> !begun.isEmpty());
+
+        client.close();
+
+        assertTrue(ensemble.read("/checkpoint").isPresent());
+        ensemble.await(supervisor.closeAsync());
+    }
+
+    @SimulatedTest(members = 1)
+    void takeThatWaitsInTheGracePeriodFailsOnlyWhenTheClientStops(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        var next = orders(client).takeAsync();
+        for (Phase phase : List.of(Phase.GRACE, Phase.FINISHING)) {
+            LeaseRunner.shutdown(client.runtime()).advanceTo(phase);
+            ensemble.advance(Duration.ofSeconds(1));
+            assertFalse(next.isDone());
+        }
+
+        client.close();
+
+        assertThrows(ClientClosedException.class, () -> ensemble.await(next));
     }
 
     @SimulatedTest(members = 1)

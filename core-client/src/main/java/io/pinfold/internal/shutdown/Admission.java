@@ -49,7 +49,7 @@ public interface Admission {
     enum Verdict {
         /** The operation proceeds. */
         START,
-        /** It gets no work, and fails only when {@link Operation#HAND_OUT} is refused too. */
+        /** It gets no work, and fails only when its recipe is closed or the client stops. */
         WAIT,
         /** It fails with a {@link ClientClosedException}. */
         REFUSE
@@ -92,13 +92,10 @@ public interface Admission {
         if (phase == Phase.OPEN || operation == Operation.CALL) { // a stopping client refuses the call's requests
             return Verdict.START;
         }
-        if (!phase.isBefore(Phase.STOPPING)) {
+        if (phase.isStopped()) {
             return Verdict.REFUSE;
         }
-        if (operation == Operation.HAND_OUT) {
-            return Verdict.WAIT;
-        }
-        if (caller != Caller.OTHER) {
+        if (caller != Caller.OTHER && operation != Operation.HAND_OUT) {
             return Verdict.START;
         }
         if (operation == Operation.LOCKED_WORK) { // the thread may be helping the work from before the signal

@@ -22,6 +22,11 @@ public enum Phase {
         return this == GRACE || this == DRAINING;
     }
 
+    /** {@return whether the client's calls fail} */
+    public boolean isStopped() {
+        return !isBefore(STOPPING);
+    }
+
     boolean isBefore(Phase other) {
         return compareTo(other) < 0;
     }
