@@ -38,7 +38,7 @@ final class LiveSession implements Session, ClosingSecret, OpeningSession {
 
     private final Runnable confirmation;
     private volatile long lastContactNanos;
-    private volatile boolean hasSocket;
+    private volatile boolean isUnreachable;
 
     /**
      * Creates a session.
@@ -55,14 +55,14 @@ final class LiveSession implements Session, ClosingSecret, OpeningSession {
         this.lastContactNanos = clock.nanoTime();
     }
 
-    /** A connection to a server was established, or has ended before the server accepted a session. */
-    void socket(boolean isOpen) {
-        hasSocket = isOpen;
+    /** Records whether the latest attempt to connect has found no server that could be opening the session. */
+    void setUnreachable(boolean unreachable) {
+        isUnreachable = unreachable;
     }
 
     @Override
     public boolean isOpening() {
-        return id == 0 && hasSocket;
+        return id == 0 && !isUnreachable;
     }
 
     /** A server accepted the session; the state is {@code CONNECTED} or {@code READ_ONLY}. */

@@ -7,6 +7,7 @@ import io.pinfold.PinfoldException;
 import io.pinfold.client.LiveSession.Proof;
 import io.pinfold.client.net.ClientEnvironment;
 import io.pinfold.client.session.Call.Loss;
+import io.pinfold.client.session.ClientSession;
 import io.pinfold.client.session.ServerAddress;
 import io.pinfold.client.session.SessionEvents;
 import java.time.Duration;
@@ -225,7 +226,7 @@ final class SessionNotifier implements SessionEvents {
     }
 
     void connected() {
-        current.socket(true);
+        current.setUnreachable(false);
     }
 
     private void updateTrouble() {
@@ -235,7 +236,7 @@ final class SessionNotifier implements SessionEvents {
     }
 
     void unreachable(ServerAddress address, String reason) {
-        current.socket(false);
+        current.setUnreachable(!reason.equals(ClientSession.NO_ANSWER));
         unanswered.clear();
         tried.put(address, reason);
         failed.add(address);

@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The timeout limits the wait for the caller's turn, not the wait for the server: with a timeout of zero the server
  * is asked once, and its answer counts. That takes at most the client's operation timeout. Without a connection the
  * wait ends earlier: after the caller's timeout, or after a second if that is longer, so that the client can connect
- * first. A new client has a connection as soon as a server has accepted it, because a slow ensemble needs longer than
- * that to open a session.
+ * first.
  *
  * <p>Thread-safe: {@code outcome} completes once; the first thread wins.
  *
@@ -48,6 +47,9 @@ public final class PendingAcquire<T> {
     private final Consumer<? super T> release;
     private final Runnable withdrawal;
     private final long begunNanos;
+    /** Whether a new client counts as connected while it opens its first session. */
+    private final boolean awaitsFirstSession;
+
     private final CompletableFuture<Optional<T>> outcome = new CompletableFuture<>();
     /** Written by the recipe. */
     private volatile boolean isAnswered;
@@ -66,6 +68,16 @@ public final class PendingAcquire<T> {
      *     Runs in any thread, at most once, and must not block
      */
     public PendingAcquire(RecipeClient client, String path, Consumer<? super T> release, Runnable withdrawal) {
+        this(client, path, release, withdrawal, false);
+    }
+
+    PendingAcquire(
+            RecipeClient client,
+            String path,
+            Consumer<? super T> release,
+            Runnable withdrawal,
+            boolean awaitsFirstSession) {
+        this.awaitsFirstSession = awaitsFirstSession;
         this.client = client;
         this.runtime = client.runtime();
         this.path = path;
@@ -339,7 +351,7 @@ public final class PendingAcquire<T> {
         SessionState state = session.state();
         return state == SessionState.CONNECTED
                 || state == SessionState.READ_ONLY
-                || session instanceof OpeningSession first && first.isOpening();
+                || (awaitsFirstSession && session instanceof OpeningSession first && first.isOpening());
     }
 
     /** A thread that waits without a timeout hangs while all servers are down; this log line explains it. */

@@ -55,7 +55,8 @@ public final class Waiting {
 
     /**
      * Waits for an event of other processes, with a timeout that follows the rule of {@link PendingAcquire}: with a
-     * timeout of zero the server is asked once, and its answer counts.
+     * timeout of zero the server is asked once, and its answer counts. A new client counts as connected unless it has
+     * found the servers unreachable, because a slow ensemble needs several seconds to open a session.
      *
      * @param client its operation timeout limits the wait for the server's answer
      * @param path the path for messages
@@ -110,7 +111,7 @@ public final class Waiting {
             RecipeClient client, String path, Duration timeout, Function<Runnable, CompletableFuture<T>> begin)
             throws InterruptedException {
         requireNonNull(timeout, "timeout"); // before anything is sent
-        PendingAcquire<Boolean> wait = new PendingAcquire<>(client, path, nothing -> {}, () -> {});
+        PendingAcquire<Boolean> wait = new PendingAcquire<>(client, path, nothing -> {}, () -> {}, true);
         CompletableFuture<T> event = begin.apply(wait::queued);
         event.whenComplete((result, failure) -> wait.grant(true));
         long begunNanos = client.runtime().nanoTime();

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the client's loop.
  */
 public final class ClientSession {
+    /** The reason for a failed attempt whose server had accepted the connection, and may just be slow. */
+    public static final String NO_ANSWER = "it does not answer";
+
     private enum Phase {
         /** Between two attempts to connect. */
         PAUSING,
@@ -288,7 +291,7 @@ public final class ClientSession {
             tickAttached(nowNanos);
         } else if (nowNanos - phaseEndsNanos >= 0) {
             servers.timedOut(phase != Phase.CONNECTING);
-            drop(nowNanos, phase == Phase.CONNECTING ? "it does not accept connections" : "it does not answer");
+            drop(nowNanos, phase == Phase.CONNECTING ? "it does not accept connections" : NO_ANSWER);
         }
     }
 

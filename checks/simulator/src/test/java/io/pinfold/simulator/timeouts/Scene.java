@@ -1,5 +1,6 @@
 package io.pinfold.simulator.timeouts;
 
+import io.pinfold.client.ClientBuilder;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.Waiting;
@@ -11,6 +12,7 @@ import io.pinfold.testing.sim.SimClientEnvironment;
 import io.pinfold.testing.sim.SimCluster;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** One simulated server that can be silent, absent or slow, and clients with the default timeouts. */
 final class Scene {
@@ -43,7 +45,11 @@ final class Scene {
 
     /** {@return a client that has only begun to connect} */
     PinfoldClient newClient() {
-        return PinfoldClient.builder(SimClientEnvironment.connectString(cluster))
+        return newClient(UnaryOperator.identity());
+    }
+
+    PinfoldClient newClient(UnaryOperator<ClientBuilder> settings) {
+        return settings.apply(PinfoldClient.builder(SimClientEnvironment.connectString(cluster)))
                 .build(new SimClientEnvironment(cluster, "client-" + ++clients));
     }
 

@@ -13,6 +13,7 @@ import io.pinfold.ConnectionLostException;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.groups.DistributedBarrier;
+import io.pinfold.locks.DistributedLock;
 import io.pinfold.simulator.timeouts.TimedCalls.Row;
 import io.pinfold.simulator.timeouts.TimedCalls.Rule;
 import java.io.IOException;
@@ -124,6 +125,42 @@ class TimeoutsTest {
             scene.setFsync(Duration.ofSeconds(3));
 
             assertTrue(DistributedBarrier.at(scene.newClient(), "/barrier").awaitRaised(TIMEOUT));
+        });
+    }
+
+    @Test
+    void newClientWaitsAtABarrierWhileItsFirstAttemptToConnectIsUnderWay() throws Exception {
+        Scene.run(scene -> {
+            scene.pauseServer(Duration.ofSeconds(3));
+
+            assertTrue(DistributedBarrier.at(scene.newClient(), "/barrier").awaitRaised(TIMEOUT));
+        });
+    }
+
+    /** The first attempt to open the session times out, and some of these timeouts fall into the pause after it. */
+    @Test
+    void newClientWaitsAtABarrierBetweenItsAttemptsToOpenASession() throws Exception {
+        for (int millis = 1300; millis < 1400; millis += 5) {
+            Duration timeout = Duration.ofMillis(millis);
+            Scene.run(scene -> {
+                scene.setFsync(Duration.ofMillis(3500));
+                PinfoldClient client = scene.newClient(builder -> builder.sessionTimeout(Duration.ofSeconds(10)));
+
+                assertTrue(DistributedBarrier.at(client, "/barrier").awaitRaised(timeout));
+            });
+        }
+    }
+
+    @Test
+    void lockOfANewClientKeepsItsTimeoutIfTheServerOpensNoSession() throws Exception {
+        Scene.run(scene -> {
+            scene.setFsync(Duration.ofHours(1));
+            DistributedLock lock = DistributedLock.at(scene.newClient(), "/lock");
+            Duration start = scene.now();
+
+            assertThrows(ConnectionLostException.class, () -> lock.tryAcquire(TIMEOUT));
+
+            assertEquals(TIMEOUT.toSeconds(), scene.now().minus(start).toSeconds());
         });
     }
 
