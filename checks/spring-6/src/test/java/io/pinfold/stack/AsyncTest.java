@@ -16,11 +16,15 @@ import io.pinfold.testing.junit.PinfoldTest;
 import io.pinfold.testing.kit.LiveEnsemble;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
@@ -98,6 +102,17 @@ class AsyncTest {
             context.getBean(Exports.class).nightly(isProtected);
 
             assertThat(isProtected.get()).isTrue();
+        });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void withoutEnableAsyncTheCallerDoesNotWaitAndIsWarned(CapturedOutput log) {
+        Stack.with(Exports.class).run(context -> {
+            var unused = work.completeOnTimeout("the caller has waited", 1, TimeUnit.MINUTES);
+
+            assertThat(context.getBean(Exports.class).start(holder, work)).isNotDone();
+            assertThat(log.getAll()).contains("lock-ends-before-future", "Exports.start");
         });
     }
 

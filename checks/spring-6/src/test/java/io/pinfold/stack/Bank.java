@@ -7,6 +7,8 @@ import io.pinfold.spring.Leaders;
 import io.pinfold.spring.OncePer;
 import io.pinfold.spring.OncePerRun;
 import io.pinfold.spring.WithLock;
+import jakarta.persistence.AttributeConverter;
+import jakarta.persistence.Convert;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.PreUpdate;
@@ -37,10 +39,28 @@ class Bank {
 
         int balance;
 
+        @Convert(converter = Note.Text.class)
+        Note note;
+
         @PreUpdate
         void validate() {
             if (balance < 0) {
                 throw new OverdrawnException();
+            }
+        }
+    }
+
+    /** Has no {@code equals}, so Hibernate finds that it has changed at each flush. */
+    static class Note {
+        static class Text implements AttributeConverter<Note, String> {
+            @Override
+            public String convertToDatabaseColumn(Note note) {
+                return note == null ? null : "note";
+            }
+
+            @Override
+            public Note convertToEntityAttribute(String text) {
+                return text == null ? null : new Note();
             }
         }
     }
@@ -54,6 +74,9 @@ class Bank {
         default String lockOf(long id) {
             return CurrentLock.lease().orElseThrow().path();
         }
+
+        @WithLock(value = "accounts", key = "#typo")
+        default void misspelled(long id) {}
 
         @OncePer(value = "P100Y", key = "#id")
         default void audit(long id, Consumer<Lease> work) {

@@ -14,6 +14,7 @@ import io.pinfold.stack.Bank.Updates;
 import io.pinfold.testing.junit.PinfoldTest;
 import io.pinfold.testing.kit.LiveEnsemble;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.RollbackException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,9 @@ import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.TransactionSystemException;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The three annotations with each way in which an application writes to its database. */
@@ -169,6 +172,42 @@ class JpaTest {
     }
 
     @Test
+    void entityThatAlwaysLooksChangedIsUpdatedOnce() {
+        jdbc.update("update account set note = 'note' where id = ?", id);
+        AtomicInteger updates = new AtomicInteger();
+        try {
+            teller.locked(id, lease -> {
+                countUpdates(updates);
+                deposit(Write.DIRTY_CHECKING);
+            });
+        } finally {
+            Updates.BEFORE_NEXT.remove();
+        }
+
+        assertThat(updates).hasValue(1);
+        assertThat(balance()).isOne();
+    }
+
+    @Test
+    void laterTransactionOfAnOpenPersistenceContextIsFlushed() {
+        EntityManagerFactory factory = entities.getEntityManagerFactory();
+        try (EntityManager ofRequest = factory.createEntityManager()) {
+            TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(ofRequest));
+            teller.locked(id, lease -> deposit(Write.DIRTY_CHECKING));
+            transactions.executeWithoutResult(later -> deposit(Write.DIRTY_CHECKING));
+        } finally {
+            TransactionSynchronizationManager.unbindResource(factory);
+        }
+
+        assertThat(balance()).isEqualTo(2);
+    }
+
+    @Test
+    void invalidKeyOnARepositoryMethodFailsOnlyItsCalls() {
+        assertThatThrownBy(() -> accounts.misspelled(7)).hasMessageContaining("uses #typo");
+    }
+
+    @Test
     void failedFlushLooksTheSameWithAndWithoutALock() {
         Runnable overdraw = () -> {
             jdbc.update("update account set balance = 5 where id = ?", id);
@@ -213,6 +252,13 @@ class JpaTest {
             case ONCE_PER -> teller.job(id, work);
             case LEADER_ONLY -> teller.led(work);
         }
+    }
+
+    private static void countUpdates(AtomicInteger updates) {
+        Updates.BEFORE_NEXT.set(() -> {
+            updates.incrementAndGet();
+            countUpdates(updates);
+        });
     }
 
     private void deposit(Write write) {

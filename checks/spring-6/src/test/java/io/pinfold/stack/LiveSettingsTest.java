@@ -53,9 +53,28 @@ class LiveSettingsTest {
     @ConfigurationProperties("limits")
     record Limits(int items) {}
 
+    /** Its preset overwrites the timeout, which the binder sets afterwards. */
+    @ConfigurationProperties("http")
+    static class Http {
+        volatile int timeout;
+        volatile int version;
+
+        public void setPreset(String preset) {
+            timeout = preset.equals("fast") ? 1 : 60;
+        }
+
+        public void setTimeout(int timeout) {
+            this.timeout = timeout;
+        }
+
+        public void setVersion(int version) {
+            this.version = version;
+        }
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ImportAutoConfiguration(PinfoldAutoConfiguration.class)
-    @EnableConfigurationProperties(Limits.class)
+    @EnableConfigurationProperties({Limits.class, Http.class})
     static class Shop {
         @Bean
         @ConfigurationProperties("pool")
@@ -92,6 +111,26 @@ class LiveSettingsTest {
             assertThat(log.getAll()).doesNotContain("config-rejected");
             set("pool/pool-name", "renamed");
             await().until(() -> log.getAll().contains("config-rejected"));
+        }
+    }
+
+    @Test
+    void unchangedSettingStillOverridesWhatAnotherSetterImplies() {
+        try (ConfigurableApplicationContext shop = start(servers, "http.timeout=5")) {
+            Http http = shop.getBean(Http.class);
+
+            set("http/preset", "fast");
+            set("http/version", "2");
+            await().until(() -> http.version == 2);
+
+            assertThat(http.timeout).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void circularPlaceholderThatNoBeanReadsIsHarmless() {
+        try (ConfigurableApplicationContext shop = start(servers, "http.token=${http.token:}")) {
+            assertThat(shop.isActive()).isTrue();
         }
     }
 

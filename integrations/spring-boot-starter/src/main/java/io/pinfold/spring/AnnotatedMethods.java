@@ -31,6 +31,7 @@ abstract class AnnotatedMethods<A extends Annotation> extends AbstractBeanFactor
     private final Class<A> type;
     private final ConfigurableBeanFactory beans;
     private final PointcutAdvisor outer;
+    private volatile boolean used;
 
     AnnotatedMethods(Class<A> type, BeanFactory beans) {
         this.type = type;
@@ -75,8 +76,10 @@ abstract class AnnotatedMethods<A extends Annotation> extends AbstractBeanFactor
     /** Prepares for a method of a bean that has just been created. */
     abstract void found(Class<?> beanType, Method method, A annotation);
 
-    /** Prepares for a method that only an interface of the bean declares, as in a Spring Data repository. */
-    void foundInInterface(Method method, A annotation) {}
+    /** {@return whether a bean that has been created so far has a method with the annotation} */
+    boolean isUsed() {
+        return used;
+    }
 
     /** {@return the advice that runs inside all other advice of the methods, if any} */
     @Nullable
@@ -91,15 +94,9 @@ abstract class AnnotatedMethods<A extends Annotation> extends AbstractBeanFactor
     public final Object postProcessAfterInitialization(Object bean, String beanName) {
         Class<?> beanType = AopUtils.getTargetClass(bean);
         find(beanType, type).forEach((method, annotation) -> found(beanType, method, annotation));
-        if (Proxy.isProxyClass(bean.getClass())) {
-            for (Class<?> declared : bean.getClass().getInterfaces()) {
-                if (!declared.isAssignableFrom(beanType)) {
-                    find(declared, type).forEach(this::foundInInterface);
-                }
-            }
-        }
         Object result = super.postProcessAfterInitialization(bean, beanName);
         if (result instanceof Advised proxy && proxy.indexOf(outer) >= 0) {
+            used = true;
             AdviceChain.moveInsideAsync(proxy, outer);
             MethodInterceptor innermost = innermostAdvice();
             if (innermost != null) {

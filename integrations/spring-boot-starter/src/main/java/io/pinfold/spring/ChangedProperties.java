@@ -43,13 +43,26 @@ final class ChangedProperties {
                     ConfigurationProperty setting = source.getConfigurationProperty(name);
                     if (setting != null) {
                         settings.computeIfAbsent(name.chop(prefix.getNumberOfElements() + 1), first -> new HashMap<>())
-                                .putIfAbsent(
-                                        name, String.valueOf(placeholders.resolvePlaceholders(setting.getValue())));
+                                .putIfAbsent(name, textOf(setting, placeholders));
                     }
                 }
             }
         }
         return settings;
+    }
+
+    private static String textOf(ConfigurationProperty setting, PlaceholdersResolver placeholders) {
+        try {
+            return String.valueOf(placeholders.resolvePlaceholders(setting.getValue()));
+        } catch (IllegalArgumentException circular) {
+            return String.valueOf(setting.getValue()); // the binder reports it if the bean uses this setting
+        }
+    }
+
+    /** Records that a binding has called all setters. */
+    void recordAll() {
+        applied.clear();
+        applied.putAll(read());
     }
 
     /** A bean that is a list has elements instead, and needs all of them. */

@@ -1,5 +1,8 @@
 package io.pinfold.spring;
 
+import io.pinfold.LeaseLostException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -15,28 +18,48 @@ import org.springframework.transaction.TransactionStatus;
 /**
  * Makes the application's transaction managers roll back instead of committing if a {@link LeaseScope} of the thread has lost
  * its lease. A listener sees the transactions that begin anywhere inside an annotated method, and runs after all
- * synchronizations, as the last step before the commit. JPA would send its changes even later, so the listener flushes them
- * and checks again. It also informs the {@link RollbackWatch}. Stateless.
+ * synchronizations, as the last step before the commit. JPA would send its changes even later, so the leases are checked
+ * again after its flush. The listener also informs the {@link RollbackWatch}. Thread-safe.
  */
 record CommitGuard(ListableBeanFactory beans) implements BeanPostProcessor, SmartInitializingSingleton {
-    private record Listener(ConfigurableTransactionManager manager) implements TransactionExecutionListener {
+    /** @param losses for each transaction that has not ended, the exception of a failed check after its flush */
+    private record Listener(
+            ConfigurableTransactionManager manager, Map<TransactionExecution, LeaseLostException> losses)
+            implements TransactionExecutionListener {
         @Override
         public void beforeCommit(TransactionExecution transaction) {
             if (transaction.isNewTransaction() && LeaseScope.isAnyOpen()) { // a savepoint commits nothing
                 LeaseScope.ensureNoneLost();
                 if (transaction instanceof TransactionStatus status) {
-                    flush(status);
-                    LeaseScope.ensureNoneLost();
+                    checkAfterFlush(status);
                 }
             }
         }
 
-        private void flush(TransactionStatus transaction) {
+        private void checkAfterFlush(TransactionStatus transaction) {
             try {
-                PersistenceContexts.flushForCommit(manager, transaction);
+                PersistenceContexts.checkAfterFlush(manager, transaction, () -> check(transaction));
             } catch (TransactionException e) {
                 RollbackWatch.ended(transaction, false); // Spring calls no further listener for this type
                 throw e;
+            }
+        }
+
+        private void check(TransactionExecution transaction) {
+            try {
+                LeaseScope.ensureNoneLost();
+            } catch (LeaseLostException e) {
+                losses.put(transaction, e);
+                throw e;
+            }
+        }
+
+        /** Reports a loss as itself, because Hibernate and Spring have wrapped the exception of the check. */
+        private void ended(TransactionExecution transaction, boolean committed) {
+            RollbackWatch.ended(transaction, committed);
+            LeaseLostException loss = losses.remove(transaction);
+            if (loss != null) {
+                throw loss;
             }
         }
 
@@ -49,12 +72,12 @@ record CommitGuard(ListableBeanFactory beans) implements BeanPostProcessor, Smar
 
         @Override
         public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
-            RollbackWatch.ended(transaction, failure == null);
+            ended(transaction, failure == null);
         }
 
         @Override
         public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
-            RollbackWatch.ended(transaction, false);
+            ended(transaction, false);
         }
     }
 
@@ -63,7 +86,7 @@ record CommitGuard(ListableBeanFactory beans) implements BeanPostProcessor, Smar
         if (bean instanceof PlatformTransactionManager
                 && bean instanceof ConfigurableTransactionManager manager
                 && manager.getTransactionExecutionListeners().stream().noneMatch(Listener.class::isInstance)) {
-            manager.addListener(new Listener(manager));
+            manager.addListener(new Listener(manager, new ConcurrentHashMap<>()));
         }
         return bean;
     }

@@ -151,11 +151,16 @@ final class LiveProperties {
             bean.deleted().remove(property);
             BeanProperty.copy(trial, live, property, bean.prefix().getNumberOfElements());
         }
-        REBINDING.set(bean.changed());
         try {
-            binder.postProcessBeforeInitialization(live, name);
-        } finally {
-            REBINDING.remove();
+            binder.postProcessBeforeInitialization(live, name); // all setters, because one may depend on another
+            bean.changed().recordAll();
+        } catch (RuntimeException refusedInUse) {
+            REBINDING.set(bean.changed());
+            try {
+                binder.postProcessBeforeInitialization(live, name);
+            } finally {
+                REBINDING.remove();
+            }
         }
     }
 }

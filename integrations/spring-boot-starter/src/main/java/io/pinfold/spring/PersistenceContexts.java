@@ -1,7 +1,8 @@
 package io.pinfold.spring;
 
-import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityTransaction;
 import jakarta.persistence.RollbackException;
+import jakarta.transaction.Synchronization;
 import java.lang.reflect.Method;
 import org.springframework.dao.DataAccessException;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -17,6 +18,7 @@ final class PersistenceContexts {
     private static final ClassLoader LOADER = PersistenceContexts.class.getClassLoader();
     private static final boolean SUPPORTED = ClassUtils.isPresent("jakarta.persistence.EntityManager", LOADER)
             && ClassUtils.isPresent("org.springframework.orm.jpa.JpaTransactionManager", LOADER);
+    private static final boolean HAS_HIBERNATE = ClassUtils.isPresent("org.hibernate.Transaction", LOADER);
 
     private PersistenceContexts() {}
 
@@ -25,10 +27,13 @@ final class PersistenceContexts {
         return SUPPORTED && SpringOrm.isOpen();
     }
 
-    /** Sends the changes now that JPA would otherwise send as a part of the commit of a transaction. */
-    static void flushForCommit(Object manager, TransactionStatus transaction) {
+    /**
+     * Has a check run when JPA has sent the changes of a transaction that is about to commit, either now or as a part of the
+     * commit. If the check throws an exception, the transaction is rolled back.
+     */
+    static void checkAfterFlush(Object manager, TransactionStatus transaction, Runnable check) {
         if (SUPPORTED && !transaction.isReadOnly()) {
-            SpringOrm.flush(manager, transaction);
+            SpringOrm.checkAfterFlush(manager, transaction, check);
         }
     }
 
@@ -39,33 +44,54 @@ final class PersistenceContexts {
                     .anyMatch(EntityManagerHolder.class::isInstance);
         }
 
-        static void flush(Object manager, TransactionStatus transaction) {
+        static void checkAfterFlush(Object manager, TransactionStatus transaction, Runnable check) {
             if (manager instanceof JpaTransactionManager jpa
                     && TransactionSynchronizationManager.getResource(jpa.getResourceFactory())
-                            instanceof EntityManagerHolder holder
-                    && !isFlushedManually(holder.getEntityManager())) {
-                try {
-                    transaction.flush();
-                } catch (DataAccessException e) {
-                    throw e;
-                } catch (RuntimeException e) {
-                    // Fails as the commit would have, because applications look for validation errors in this
-                    // exception.
-                    holder.getEntityManager().getTransaction().rollback();
-                    throw new TransactionSystemException(
-                            "Could not commit JPA transaction",
-                            new RollbackException("Error while committing the transaction", e));
+                            instanceof EntityManagerHolder holder) {
+                EntityTransaction ofProvider = holder.getEntityManager().getTransaction();
+                if (!(HAS_HIBERNATE && HibernateCheck.register(ofProvider, check))) {
+                    flush(transaction, ofProvider);
+                    check.run();
                 }
             }
         }
 
-        /** In this mode of Hibernate, which JPA reports as {@code COMMIT}, a commit does not send the pending changes. */
-        private static boolean isFlushedManually(EntityManager entities) {
-            Object session = entities.getDelegate();
-            Method mode = ReflectionUtils.findMethod(session.getClass(), "getHibernateFlushMode");
-            return mode != null
-                    && String.valueOf(ReflectionUtils.invokeMethod(mode, session))
-                            .equals("MANUAL");
+        private static void flush(TransactionStatus transaction, EntityTransaction ofProvider) {
+            try {
+                transaction.flush();
+            } catch (DataAccessException e) {
+                throw e;
+            } catch (RuntimeException e) {
+                // Fails as the commit would have, because applications look for validation errors in this exception.
+                ofProvider.rollback();
+                throw new TransactionSystemException(
+                        "Could not commit JPA transaction",
+                        new RollbackException("Error while committing the transaction", e));
+            }
         }
+    }
+
+    /**
+     * Hibernate calls it between the flush and the commit. An additional flush would update those entities twice that
+     * always look changed. Is loaded only if the library is present.
+     */
+    private record HibernateCheck(Runnable check) implements Synchronization {
+        /** {@return whether the transaction accepts synchronizations, as those of Hibernate do} */
+        static boolean register(EntityTransaction transaction, Runnable check) {
+            Method register = ReflectionUtils.findMethod(
+                    transaction.getClass(), "registerSynchronization", Synchronization.class);
+            if (register != null) {
+                ReflectionUtils.invokeMethod(register, transaction, new HibernateCheck(check));
+            }
+            return register != null;
+        }
+
+        @Override
+        public void beforeCompletion() {
+            check.run();
+        }
+
+        @Override
+        public void afterCompletion(int status) {}
     }
 }

@@ -18,6 +18,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -26,6 +28,8 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.AsyncAnnotationBeanPostProcessor;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Runs the methods with {@link WithLock} under their locks. Thread-safe. */
 @SuppressWarnings("serial")
@@ -35,12 +39,21 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> implements SmartI
     /** Identifies a lock among those that a thread holds. */
     private record LockId(PinfoldClient client, String path) {}
 
+    private static final Logger LOG = LoggerFactory.getLogger(WithLockMethods.class);
+
     private final Map<Method, Definition> definitions = new ConcurrentHashMap<>();
     private final StaleEntityWarnings warnings = new StaleEntityWarnings();
+    /** If not, a method with {@code @Async} is locked in the thread of its caller, who does not expect to wait. */
+    private final SingletonSupplier<Boolean> asyncEnabled;
 
     WithLockMethods(BeanFactory beans) {
         super(WithLock.class, beans);
         setOrder(getOrder() - 1); // inside the other annotations, so that a call that is skipped takes no lock
+        this.asyncEnabled = SingletonSupplier.of(() -> {
+            String[] names = ((ListableBeanFactory) beans)
+                    .getBeanNamesForType(AsyncAnnotationBeanPostProcessor.class, true, false);
+            return names.length > 0;
+        });
     }
 
     @Override
@@ -57,17 +70,19 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> implements SmartI
                     method + " has @WithLock, but its work may continue after it has returned and"
                             + " the lock is released. Use DistributedLock.withLockAsync instead");
         }
-        definitions.put(method, define(method, annotation));
-    }
-
-    @Override
-    void foundInInterface(Method method, WithLock annotation) {
+        if (isFuture && !asyncEnabled.obtain()) {
+            LOG.warn(
+                    "lock-ends-before-future method={} reason=Spring's proxies do not apply its @Async, so the lock is"
+                            + " released when the method returns, even if its future is not complete. Add @EnableAsync,"
+                            + " or use DistributedLock.withLockAsync",
+                    type.getName() + '.' + method.getName());
+        }
         definitions.put(method, define(method, annotation));
     }
 
     @Override
     public void afterSingletonsInstantiated() {
-        if (!definitions.isEmpty()) {
+        if (isUsed()) {
             warnings.checkApplication((ListableBeanFactory) beans());
         }
     }
@@ -133,11 +148,11 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> implements SmartI
         }
     }
 
-    private static @Nullable Object callIn(LeaseScope scope, Method method, Work work) throws Exception {
+    private @Nullable Object callIn(LeaseScope scope, Method method, Work work) throws Exception {
         return scope.work()
                 .call(() -> {
                     Object result = CurrentLock.call(scope.lease(), work);
-                    if (result instanceof Future<?> future && isAsync(method, work.type())) {
+                    if (result instanceof Future<?> future && isAsync(method, work.type()) && asyncEnabled.obtain()) {
                         awaitEnd(future, scope.work());
                     }
                     return Optional.ofNullable(result);
