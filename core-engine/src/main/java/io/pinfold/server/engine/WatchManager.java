@@ -21,6 +21,7 @@ import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,9 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
 
     /** Clients restore their watches in batches of about 128 KiB, so a much smaller batch is the last one. */
     private static final int MIN_FULL_BATCH_CHARACTERS = 16 * 1024;
+
+    /** A watch that has fired keeps its room for at least this long, and for at most twice as long. */
+    private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final int PERSISTENT = 0;
     private static final int PERSISTENT_RECURSIVE = 1;
@@ -69,6 +73,7 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     private int allowance = SWEPT_AT_ONCE;
 
     private long now;
+    private long nextFreeingNanos = Long.MIN_VALUE;
 
     WatchManager(EngineContext context, ReplyBuffer replies, WatchIndex<Connection> index, ClientMemory memory) {
         this.tree = context.tree();
@@ -87,25 +92,34 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     void advance(long nowNanos) {
         now = nowNanos;
         refused.expire(now);
+        if (now >= nextFreeingNanos) {
+            nextFreeingNanos = now + KEPT_NANOS;
+            index.freeUnused();
+        }
     }
 
     /**
-     * {@return whether the limit does not allow a new watch} A watch that has fired has kept its room. After a move, the client may
-     * also set watches that fired at the former member, so it can use the reserve for failover for one session timeout.
+     * {@return whether the limit does not allow a new watch} A watch that has fired has kept its room, or can use the reserve for
+     * failover if that room was freed. After a move, the client may also set watches that fired at the former member, so it can use the
+     * reserve for one session timeout.
      */
     private boolean isBeyondLimit(Connection connection, String path) {
         long growth = index.growth(path, connection);
-        return growth > 0 && isBeyondLimit(connection, List.of(path), growth, now < connection.movingUntilNanos);
+        if (growth == 0) {
+            return false;
+        }
+        boolean isReturning = now < connection.movingUntilNanos || growth <= index.freedOf(connection);
+        return isBeyondLimit(connection, List.of(path), growth, isReturning);
     }
 
     /** Before it refuses, this frees the room of closed connections: a client that reconnects may need that of its old one. */
-    private boolean isBeyondLimit(Connection connection, List<String> paths, long growth, boolean isMoving) {
+    private boolean isBeyondLimit(Connection connection, List<String> paths, long growth, boolean isReturning) {
         if (index.weight() + growth <= memory.baseWatches()) {
             return false;
         }
         boolean isModest = index.sizeOf(connection) + paths.size() <= FEW_WATCHES
                 && paths.stream().allMatch(path -> path.length() <= MAX_RESERVED_PATH);
-        while (index.weight() + growth > limit(isModest, isMoving)) {
+        while (index.weight() + growth > limit(isModest, isReturning)) {
             if (!index.isSweeping()) {
                 limits.reject(Limit.WATCHES);
                 return true;
@@ -115,12 +129,12 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
         return false;
     }
 
-    private long limit(boolean isModest, boolean isMoving) {
+    private long limit(boolean isModest, boolean isReturning) {
         Capacity capacity = memory.capacity();
         if (isModest) {
             return capacity.allWatches() + memory.baseWatches() / 16;
         }
-        return isMoving ? capacity.allWatches() : capacity.newWatches();
+        return isReturning ? capacity.allWatches() : capacity.newWatches();
     }
 
     /** Sets a one-shot watch for a read, or refuses the read at the limit. {@return whether the read may be answered} */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * path in the order in which they came.
  *
  * <p>The limit for watches applies to their <i>weight</i>. Each of these objects weighs one, and more if its path is long. When an event
- * ends it, the weight stays reserved for its watcher, so that setting the watch again adds nothing.
+ * ends it, the weight stays reserved for its watcher, so that setting the watch again adds nothing, until {@link #freeUnused} frees it.
  *
  * <p>Confined to the node loop.
  *
@@ -67,7 +67,10 @@ public final class WatchIndex<W> {
             table.add(watch);
             long reused = Math.min(entry.reserved, weightOf(path));
             entry.reserved -= reused;
-            addWeight(entry, weightOf(path) - reused);
+            entry.unused = Math.min(entry.unused, entry.reserved);
+            long growth = weightOf(path) - reused;
+            entry.freed = Math.max(0, entry.freed - growth);
+            addWeight(entry, growth);
         }
         if ((watch.kinds & kind) == 0) {
             watch.kinds |= kind;
@@ -86,6 +89,22 @@ public final class WatchIndex<W> {
             entry.reserved += room;
             addWeight(entry, room);
         }
+    }
+
+    /** Frees the reserved weight that has stayed unused since the previous call. Otherwise each watcher would hold its peak forever. */
+    public void freeUnused() {
+        for (WatcherEntry<W> entry : watchers.values()) {
+            addWeight(entry, -entry.unused);
+            entry.freed += entry.unused;
+            entry.reserved -= entry.unused;
+            entry.unused = entry.reserved;
+        }
+    }
+
+    /** {@return the weight of a watcher's fired watches that was freed, and that it has not set again} */
+    public long freedOf(W watcher) {
+        WatcherEntry<W> entry = watchers.get(watcher);
+        return entry == null ? 0 : entry.freed;
     }
 
     private WatcherEntry<W> entryOf(W watcher) {
@@ -271,7 +290,7 @@ public final class WatchIndex<W> {
         return paths.size();
     }
 
-    /** {@return the number of those who watch, or for whom weight is reserved} */
+    /** {@return the number of those who watch, or whose watches have fired} */
     public int watcherCount() {
         return watchers.size();
     }
@@ -319,6 +338,7 @@ public final class WatchIndex<W> {
     /** {@return the watcher with the largest weight, or null if there is none} */
     public @Nullable W heaviest() {
         return watchers.values().stream()
+                .filter(entry -> entry.weight > 0)
                 .max(Comparator.comparingLong(entry -> entry.weight))
                 .map(entry -> entry.watcher)
                 .orElse(null);
@@ -354,7 +374,7 @@ public final class WatchIndex<W> {
     private void release(Watch<W> watch, int kinds) {
         if (drop(watch, kinds)) {
             addWeight(watch.watcher, -weightOf(watch.path.path));
-            if (watch.watcher.weight == 0) {
+            if (watch.watcher.weight == 0 && watch.watcher.freed == 0) {
                 watchers.remove(watch.watcher.watcher, watch.watcher);
             }
         }

@@ -15,6 +15,10 @@ final class WatcherEntry<W> {
     long weight;
     /** The weight of its watches that have fired, which its next ones use up. */
     long reserved;
+    /** The part of {@link #reserved} that it has not needed since the last call of {@link WatchIndex#freeUnused}. */
+    long unused;
+    /** The weight of its fired watches that is no longer reserved, and that it has not set again. */
+    long freed;
     /** How many of its watches operators see. */
     int listed;
     /** Whether the watcher is gone, so that it is told of nothing while its watches are removed. */

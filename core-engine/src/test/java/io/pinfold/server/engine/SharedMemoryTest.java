@@ -133,6 +133,46 @@ class SharedMemoryTest {
     }
 
     @Test
+    void roomOfFiredWatchesIsFreedIfTheirClientLeavesItUnused() {
+        Client worker = harness.session();
+        watchAndFire(worker, 500);
+
+        idle(120_000, worker, writer);
+
+        assertEquals(0, harness.engine.inspect().use(Limit.WATCHES).used());
+        assertEquals(DATA_LIMIT, harness.engine.inspect().dataLimit());
+        assertEquals(3_000, watchUntilRefused(harness.session()));
+    }
+
+    @Test
+    void firedWatchesKeepTheirRoomForAtLeastAMinute() {
+        Client cache = harness.session();
+        idle(55_000, cache, writer);
+        watchAndFire(cache, 500);
+
+        idle(60_000, cache, writer);
+
+        assertEquals(500, harness.engine.inspect().use(Limit.WATCHES).used());
+    }
+
+    @Test
+    void firedWatchesWhoseRoomWasFreedCanBeSetAgainAtTheLimit() {
+        Client cache = harness.session();
+        watchAndFire(cache, 200);
+        idle(120_000, cache, writer);
+        watchUntilRefused(harness.session());
+        fillData();
+        cache.received();
+
+        for (int i = 0; i <= 200; i++) {
+            cache.send(new Request.Exists("/task-" + i, true));
+        }
+        harness.settle();
+
+        assertEquals(List.of("401 -7"), refusals(cache));
+    }
+
+    @Test
     void dataAndChildWatchesCanBeSetAgainAboveTheLimitForNewOnes() {
         Client cache = harness.session();
         for (int i = 0; i < 100; i++) {
@@ -256,6 +296,28 @@ class SharedMemoryTest {
         member.turn(() -> client.send(new Request.Exists("/another", true)));
 
         assertFalse(member.engine.inspect().use(Limit.WATCHES).survivesFailover());
+    }
+
+    private void watchAndFire(Client client, int count) {
+        for (int i = 0; i < count; i++) {
+            client.send(new Request.Exists("/task-" + i, true));
+        }
+        harness.settle();
+        for (int i = 0; i < count; i++) {
+            writer.create("/task-" + i);
+            harness.settle();
+        }
+    }
+
+    /** Lets time pass, and keeps the sessions of these clients alive. */
+    private void idle(long millis, Client... clients) {
+        for (long passed = 0; passed < millis; passed += 5_000) {
+            harness.at(harness.nowMillis + 5_000);
+            for (Client client : clients) {
+                client.send(-2, new Request.Exists("/", false)); // unnumbered, like a ping
+            }
+            harness.settle();
+        }
     }
 
     private static Request restoring(long seen, int count) {
