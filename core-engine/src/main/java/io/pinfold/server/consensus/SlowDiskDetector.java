@@ -26,12 +26,10 @@ final class SlowDiskDetector {
         bytesSinceMark += bytes;
     }
 
-    /** {@return whether the disk was slow for too long} Then the limit starts again. The caller checks this often. */
-    boolean isTooSlow(long now, long durableZxid, long commitZxid) {
-        return isTooSlow(now, durableZxid, commitZxid, 0, 0);
-    }
-
-    /** As the other method, but a slow disk is tolerated while it lags by less than this time and this many bytes. */
+    /**
+     * {@return whether the disk was slow for too long} Then the limit starts again. The caller checks this often. A slow disk is
+     * tolerated while it lags by less than the given time and the given number of bytes.
+     */
     boolean isTooSlow(long now, long durableZxid, long commitZxid, long toleratedNanos, long toleratedBytes) {
         boolean late = now - markedNanos > limitNanos / MARKS;
         if (durableZxid >= commitZxid || durableZxid >= markZxid && !late) {

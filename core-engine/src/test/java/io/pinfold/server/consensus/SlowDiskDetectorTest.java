@@ -15,7 +15,7 @@ class SlowDiskDetectorTest {
     /** {@return after how many milliseconds it is too slow, 0 if never} */
     private long tooSlow(long behind, long millis) {
         for (long start = now; now - start < millis; now++) {
-            if (disk.isTooSlow(now, now - behind, now)) {
+            if (disk.isTooSlow(now, now - behind, now, 0, 0)) {
                 return now - start;
             }
         }
@@ -36,7 +36,7 @@ class SlowDiskDetectorTest {
     void diskThatMakesNoProgressIsTooSlow() {
         long slow = 0;
         while (slow == 0) {
-            slow = disk.isTooSlow(++now, 0, 5) ? now : 0;
+            slow = disk.isTooSlow(++now, 0, 5, 0, 0) ? now : 0;
         }
         assertEquals(1_001, slow, 10);
     }
@@ -59,7 +59,7 @@ class SlowDiskDetectorTest {
     void slowDiskIsNotReportedWithoutALimit() {
         SlowDiskDetector borne = new SlowDiskDetector(0);
         for (long at = 1; at < 10_000; at++) {
-            assertEquals(false, borne.isTooSlow(at, 0, at));
+            assertEquals(false, borne.isTooSlow(at, 0, at, 0, 0));
         }
     }
 
