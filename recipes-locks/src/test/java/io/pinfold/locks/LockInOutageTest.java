@@ -111,7 +111,7 @@ class LockInOutageTest {
         }
 
         ensemble.faults().kill(2);
-        ensemble.advance(Duration.ofSeconds(6));
+        ensemble.advance(Duration.ofMillis(6_500));
         ensemble.faults().restart(2);
         ensemble.advance(SESSION);
 

@@ -391,7 +391,7 @@ public final class ClientSession {
         address = servers.next();
         connection++;
         phase = Phase.CONNECTING;
-        phaseEndsNanos = nowNanos + servers.connectTimeoutNanos(expectedTimeoutNanos());
+        phaseEndsNanos = nowNanos + servers.connectTimeoutNanos(expectedTimeoutNanos(), identity.exists());
         effects.connect(connection, address);
     }
 

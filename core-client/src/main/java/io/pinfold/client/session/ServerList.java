@@ -32,12 +32,10 @@ final class ServerList {
     private int triedInRound;
     private int failedRounds;
     /** The attempts that timed out before the server accepted the connection. */
-    private int unreachable;
-    /** The attempts that timed out after that. */
-    private int unanswered;
+    private final Timeouts unreachable = new Timeouts();
 
-    /** The servers of those attempts. */
-    private final Set<ServerAddress> silent = new HashSet<>();
+    /** The attempts that timed out after that. */
+    private final Timeouts unanswered = new Timeouts();
 
     private ServerAddress current;
 
@@ -70,40 +68,32 @@ final class ServerList {
     }
 
     /** {@return how long a server may take to accept the connection} It grows only when each server may have timed out. */
-    long connectTimeoutNanos(long sessionTimeoutNanos) {
-        int doublings = Math.min(unreachable / servers.size(), MAX_DOUBLINGS);
+    long connectTimeoutNanos(long sessionTimeoutNanos, boolean hasSession) {
+        int doublings = unreachable.doublings(servers.size(), hasSession);
         return Math.min(timeoutNanos(sessionTimeoutNanos) << doublings, LONGEST_PATIENCE_NANOS);
     }
 
     /**
      * {@return how long a server that accepted the connection may take to accept the session} It has to commit a write for this.
-     * Slow disks delay all servers. If only one is silent, it is more likely frozen, so its timeout grows as slowly as that for connecting.
      *
      * @param hasSession whether there is a session, for which time must be left to try another server
      */
     long handshakeTimeoutNanos(long sessionTimeoutNanos, boolean hasSession) {
-        int doublings = silent.equals(Set.of(current)) ? unanswered / servers.size() : unanswered;
-        long grown = timeoutNanos(sessionTimeoutNanos) << Math.min(doublings, MAX_DOUBLINGS);
+        long grown = timeoutNanos(sessionTimeoutNanos) << unanswered.doublings(1, hasSession);
         return Math.min(grown, hasSession ? sessionTimeoutNanos / 2 : MAX_NEW_SESSION_NANOS);
     }
 
     /** @param wasConnected whether the server had accepted the connection */
     void timedOut(boolean wasConnected) {
-        if (wasConnected) {
-            unanswered++;
-            silent.add(current);
-        } else {
-            unreachable++;
-        }
+        (wasConnected ? unanswered : unreachable).add();
     }
 
     /** Starts a new round if the lost connection had lasted. */
     void lost(long lifetimeNanos) {
         if (lifetimeNanos >= GOOD_CONNECTION_NANOS) {
             beginRound();
-            unreachable = 0;
-            unanswered = 0;
-            silent.clear();
+            unreachable.clear();
+            unanswered.clear();
         }
     }
 
@@ -124,5 +114,30 @@ final class ServerList {
         long pause = Math.min(LONGEST_PAUSE_NANOS, FIRST_PAUSE_NANOS << Math.min(failedRounds, 10));
         failedRounds++;
         return random.jittered(pause);
+    }
+
+    /** The attempts that have timed out at one of the two steps. */
+    private final class Timeouts {
+        private final Set<ServerAddress> silent = new HashSet<>();
+        private int count;
+
+        void add() {
+            count++;
+            silent.add(current);
+        }
+
+        void clear() {
+            count = 0;
+            silent.clear();
+        }
+
+        /**
+         * Slow disks and links delay several servers. If only one is silent, it is more likely frozen, so its timeout stays short
+         * for the two thirds of T that the leases of a session can last.
+         */
+        int doublings(int timeoutsPerDoubling, boolean hasSession) {
+            boolean isFrozen = hasSession && servers.size() > 1 && silent.equals(Set.of(current));
+            return Math.min(count / (isFrozen ? 2 * servers.size() : timeoutsPerDoubling), MAX_DOUBLINGS);
+        }
     }
 }

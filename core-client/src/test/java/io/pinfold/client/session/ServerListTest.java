@@ -30,7 +30,7 @@ class ServerListTest {
     void deadAddressesAreSkippedQuicklyInTheFirstRound() {
         assertEquals(
                 List.of(1_000L, 1_000L, 1_000L, 2_000L, 2_000L, 2_000L, 4_000L, 4_000L, 4_000L, 5_000L),
-                attempts(10, false, () -> servers.connectTimeoutNanos(SESSION)));
+                attempts(10, false, () -> servers.connectTimeoutNanos(SESSION, true)));
     }
 
     @Test
@@ -38,7 +38,7 @@ class ServerListTest {
         assertEquals(
                 List.of(1_000L, 2_000L, 4_000L, 8_000L, 16_000L, 20_000L),
                 attempts(6, true, () -> servers.handshakeTimeoutNanos(SESSION, false)));
-        assertEquals(SECOND, servers.connectTimeoutNanos(SESSION));
+        assertEquals(SECOND, servers.connectTimeoutNanos(SESSION, true));
     }
 
     @Test
@@ -56,19 +56,19 @@ class ServerListTest {
 
         servers.lost(SECOND);
 
-        assertEquals(SECOND, servers.connectTimeoutNanos(SESSION));
+        assertEquals(SECOND, servers.connectTimeoutNanos(SESSION, true));
         assertEquals(SECOND, servers.handshakeTimeoutNanos(SESSION, true));
     }
 
     @Test
-    void oneSilentServerDoesNotGetLongerWithEachRound() {
+    void oneSilentServerGetsNoLongerWhileLeasesCanLast() {
         List<Long> millis = new ArrayList<>();
-        for (int round = 0; round < 4; round++) {
+        for (int round = 0; round < 7; round++) {
             millis.addAll(attempts(1, true, () -> servers.handshakeTimeoutNanos(SESSION, true)));
             servers.next(); // the other two close their connections at once
             servers.next();
         }
 
-        assertEquals(List.of(1_000L, 1_000L, 1_000L, 2_000L), millis);
+        assertEquals(List.of(1_000L, 1_000L, 1_000L, 1_000L, 1_000L, 1_000L, 2_000L), millis);
     }
 }
