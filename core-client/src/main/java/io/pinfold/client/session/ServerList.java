@@ -132,11 +132,11 @@ final class ServerList {
         }
 
         /**
-         * Slow disks and links delay several servers. If only one is silent, it is more likely frozen, so its timeout stays short
-         * for the two thirds of T that the leases of a session can last.
+         * Slow disks and links delay several servers. If only a minority of one is silent, it is more likely frozen, so its timeout
+         * stays short for the two thirds of T that the leases of a session can last.
          */
         int doublings(int timeoutsPerDoubling, boolean hasSession) {
-            boolean isFrozen = hasSession && servers.size() > 1 && silent.equals(Set.of(current));
+            boolean isFrozen = hasSession && servers.size() > 2 && silent.equals(Set.of(current));
             return Math.min(count / (isFrozen ? 2 * servers.size() : timeoutsPerDoubling), MAX_DOUBLINGS);
         }
     }

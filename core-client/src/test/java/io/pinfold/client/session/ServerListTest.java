@@ -71,4 +71,16 @@ class ServerListTest {
 
         assertEquals(List.of(1_000L, 1_000L, 1_000L, 1_000L, 1_000L, 1_000L, 2_000L), millis);
     }
+
+    @Test
+    void onlyRunningServerOfTwoMayBeSlowRatherThanFrozen() {
+        ServerList two =
+                new ServerList(List.of(new ServerAddress("m1", 1), new ServerAddress("m2", 1)), new SeededRandom(1));
+        two.next();
+        two.timedOut(true);
+        two.next(); // refuses the connection
+        two.next();
+
+        assertEquals(3 * SECOND, two.handshakeTimeoutNanos(SESSION, true));
+    }
 }
