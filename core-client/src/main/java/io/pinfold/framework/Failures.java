@@ -1,6 +1,7 @@
 package io.pinfold.framework;
 
 import io.pinfold.ErrorCode;
+import io.pinfold.LeaseLostException;
 import io.pinfold.PinfoldException;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.internal.FailureKind;
@@ -57,12 +58,13 @@ public final class Failures {
     }
 
     /**
-     * {@return whether the same call may succeed later}
+     * {@return whether the same call may succeed later} After a {@link LeaseLostException}, it needs a new lease.
      *
      * @param cause the exception of the call
      */
     public static boolean mayPass(PinfoldException cause) {
         return FailureKind.of(cause).isOutage()
+                || cause instanceof LeaseLostException
                 || cause instanceof TransactionFailedException && cause.code() == ErrorCode.NO_ROOM;
     }
 

@@ -2,6 +2,7 @@ package io.pinfold.internal;
 
 import io.pinfold.AuthFailedException;
 import io.pinfold.ClientClosedException;
+import io.pinfold.LeaseLostException;
 import io.pinfold.OperationTimeoutException;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
@@ -15,7 +16,7 @@ public enum FailureKind {
     OUTCOME_UNKNOWN,
     /** The server is full, or a quota or another limit is reached. The request had no effect. */
     NO_ROOM,
-    /** The server has refused the request for another reason, or the user's code has thrown an exception. */
+    /** The server has refused the request for another reason, its lease is lost, or the user's code has failed. */
     REFUSED,
     /** The client is closed or its credentials were rejected, so no further request can succeed. */
     FINAL;
@@ -34,6 +35,9 @@ public enum FailureKind {
         }
         if (cause instanceof OutcomeUnknownException) {
             return OUTCOME_UNKNOWN;
+        }
+        if (cause instanceof LeaseLostException) {
+            return REFUSED; // it has the code of an expired session, but a new session does not bring the lease back
         }
         return switch (cause.code()) {
             case CONNECTION_LOSS, REQUEST_TIMEOUT, SESSION_EXPIRED, SESSION_MOVED, THROTTLED, NOT_READ_ONLY ->

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pinfold.ClientClosedException;
 import io.pinfold.ErrorCode;
+import io.pinfold.LeaseLostException;
 import io.pinfold.OperationTimeoutException;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
@@ -30,6 +31,12 @@ class FailureKindTest {
     void lostReplyAndLostConnectionDifferAlthoughTheyShareACode() {
         assertEquals(FailureKind.OUTCOME_UNKNOWN, FailureKind.of(new OutcomeUnknownException("/a", "No reply")));
         assertEquals(FailureKind.TRANSIENT, kindOf(ErrorCode.CONNECTION_LOSS));
+    }
+
+    @Test
+    void lostLeaseAndExpiredSessionDifferAlthoughTheyShareACode() {
+        assertEquals(FailureKind.REFUSED, FailureKind.of(new LeaseLostException("/a", "Lost")));
+        assertEquals(FailureKind.TRANSIENT, kindOf(ErrorCode.SESSION_EXPIRED));
     }
 
     @Test

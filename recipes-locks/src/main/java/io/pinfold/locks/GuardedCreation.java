@@ -19,6 +19,7 @@ import io.pinfold.client.SessionState;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.internal.Attempts;
+import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,7 +137,7 @@ final class GuardedCreation {
         SessionState state = session.state();
         boolean sessionIsOver = state == SessionState.EXPIRED || state == SessionState.CLOSED;
         boolean isHidden = cause instanceof NoAuthException; // a read was refused; the transaction has other exceptions
-        return !sessionIsOver && (isHidden || Failures.mayPass(cause));
+        return !sessionIsOver && (isHidden || FailureKind.of(cause).isOutage());
     }
 
     private CompletableFuture<Made> identify(List<String> paths) {

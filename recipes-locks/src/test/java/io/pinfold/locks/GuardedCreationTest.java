@@ -42,6 +42,26 @@ class GuardedCreationTest {
     }
 
     @SimulatedTest
+    void waiterQueuesAgainIfItLostItsTurnDuringTheOutage(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        DistributedSemaphore semaphore =
+                DistributedSemaphore.builder(client, "/semaphore").permits(1).build();
+        ensemble.await(semaphore.acquire().closeAsync());
+        CompletableFuture<Void> lost = ensemble.faults()
+                .dropRequestOf(client, OpType.MULTI)
+                .once()
+                .thenRun(() -> ensemble.faults().isolate(client));
+        CompletableFuture<Permits> waiting = semaphore.acquireAsync();
+        ensemble.await(lost);
+
+        PinfoldClient other = ensemble.client("other");
+        other.delete("/semaphore/locks/" + other.children("/semaphore/locks").get(0));
+        ensemble.faults().restore(client);
+
+        assertTrue(ensemble.await(waiting).isHeld());
+    }
+
+    @SimulatedTest
     void znodeFromAnOldServerIsNotForgottenInAnOutage(SimulatedEnsemble ensemble) throws Exception {
         PinfoldClient client = ensemble.client(
                 "impatient",
