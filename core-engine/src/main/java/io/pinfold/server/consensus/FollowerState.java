@@ -15,6 +15,9 @@ final class FollowerState extends RoleState {
     private static final int UNKNOWN_VOTERS_ELECTIONS = 10;
 
     private long electionAtNanos;
+
+    /** The part of the timeout, in nanoseconds, that allows for the round trips of an election; 0 if there is none. */
+    private long electionAllowance;
     /** Whether the timeout has passed, and only messages that have already arrived are still processed. */
     private boolean graceGiven;
 
@@ -66,6 +69,7 @@ final class FollowerState extends RoleState {
                 + replica.after(replica.options.electionNanos())
                 + replica.electionTimeout.nanos(replica.options)
                 - replica.options.electionNanos();
+        electionAllowance = replica.leader == 0 ? distance : 0;
         graceGiven = false;
         blocksCandidate = false;
     }
@@ -74,6 +78,7 @@ final class FollowerState extends RoleState {
 
     @Override
     void advance() {
+        followMeasuredDistance();
         if (electionAtNanos <= replica.now) {
             if (!graceGiven && replica.links.containsKey(replica.leader)) {
                 graceGiven = true;
@@ -91,6 +96,15 @@ final class FollowerState extends RoleState {
             }
         } else if (isAlone()) {
             replica.become(new CandidateState(replica, false));
+        }
+    }
+
+    /** Just after a partition, the measured round trip can be seconds long. The timeout shrinks with the next measurement. */
+    private void followMeasuredDistance() {
+        if (electionAllowance > 0) {
+            long measured = Math.min(electionAllowance, 2 * replica.roundTripNanos());
+            electionAtNanos -= electionAllowance - measured;
+            electionAllowance = measured;
         }
     }
 
@@ -150,6 +164,7 @@ final class FollowerState extends RoleState {
             }
         }
         electionAtNanos = Math.min(electionAtNanos, replica.now + nanos + before * replica.options.staggerNanos());
+        electionAllowance = 0;
     }
 
     // ---- entries ----
