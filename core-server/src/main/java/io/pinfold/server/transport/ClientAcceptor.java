@@ -2,6 +2,7 @@ package io.pinfold.server.transport;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
@@ -231,10 +232,12 @@ public final class ClientAcceptor implements AutoCloseable {
         listening.forEach(Channel::close);
         keys.forEach(ReloadingSslContext::close);
         for (Channel socket : sockets) {
-            if (socket.isOpen()) {
+            try {
                 socket.config().setOption(ChannelOption.SO_LINGER, 0);
-                socket.close();
+            } catch (ChannelException e) {
+                // The socket is already closed, which its own loop can do at any moment.
             }
+            socket.close();
         }
         loops.stop();
     }
