@@ -21,7 +21,6 @@ import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +44,7 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     private static final int MIN_FULL_BATCH_CHARACTERS = 16 * 1024;
 
     /** A watch that has fired keeps its room for at least this long, and for at most twice as long. */
-    private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long KEPT_NANOS = 60_000_000_000L;
 
     private static final int PERSISTENT = 0;
     private static final int PERSISTENT_RECURSIVE = 1;
