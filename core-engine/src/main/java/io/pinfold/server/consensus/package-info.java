@@ -194,7 +194,7 @@
  *       part ({@code ReplicatedLog.lostZxid}). The package {@code storage} describes the damage.
  * </ul>
  *
- * <p>The section Ensembles of {@code docs/guarantees.md} lists the faults that these rules do not cover.
+ * <p>The exceptions in {@code docs/guarantees.md} list the faults that these rules do not cover.
  */
 @NullMarked
 package io.pinfold.server.consensus;
