@@ -183,11 +183,15 @@ final class ConfigCheck {
         }
         TransportSecurity security = config.security();
         TlsConfig admin = config.adminAddress() == null ? null : config.adminTls();
-        TlsConfig[] all = {security.clients(), security.onPlainPort(), security.peers(), admin};
+        TlsConfig[] all = {security.clients(), security.onPlainPort(), security.acceptingPeers(), admin};
         for (@Nullable TlsConfig tls : all) {
             if (tls != null) {
                 ReloadingSslContext.forServer(tls).close();
             }
+        }
+        TlsConfig dialling = security.diallingPeers();
+        if (dialling != null) {
+            ReloadingSslContext.forClient(dialling).close();
         }
     }
 

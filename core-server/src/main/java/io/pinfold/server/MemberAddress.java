@@ -15,7 +15,7 @@ import java.util.List;
  * @param peerPort port on which its peers reach it, 1 to 65535
  * @param electionPort kept because Apache ZooKeeper's format has it; nothing listens there
  * @param observer whether it only learns and has no vote
- * @param clients where clients connect, as {@code host:port} or {@code port}; empty when the ensemble need not know
+ * @param clients where clients connect, as {@code [[host:]port][;[host:]securePort]}; empty when the ensemble need not know
  * @param others further addresses of the same member, for machines with several networks
  */
 public record MemberAddress(
@@ -91,8 +91,8 @@ public record MemberAddress(
      *
      * @param id the N of the line
      * @param value {@code host:peerPort:electionPort}, then perhaps {@code |} and further addresses of this form, then perhaps
-     *     {@code :participant} or {@code :observer}, then perhaps a semicolon and {@code port} or {@code host:port} for clients;
-     *     an IPv6 address stands in brackets
+     *     {@code :participant} or {@code :observer}, then perhaps a semicolon and {@code port} or {@code host:port} for clients,
+     *     then perhaps the same for clients with TLS; an IPv6 address stands in brackets
      * @throws ConfigException if the value does not have this form
      */
     public static MemberAddress parse(int id, String value) {

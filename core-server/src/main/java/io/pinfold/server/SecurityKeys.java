@@ -57,8 +57,15 @@ final class SecurityKeys {
         return new TreeSet<>(values.get(Setting.LOGIN_SCHEMES));
     }
 
-    TransportSecurity transport() {
-        TransportSecurity security = encryption();
+    /** {@return the TLS of the client ports} Call it once, before {@link #transport}. */
+    TlsConfig clientTls() {
+        TlsConfig tls = accepting(tls("ssl."), "ssl.");
+        boolean isCompared = ConfigValues.flag(CLIENT_HOSTS, take(CLIENT_HOSTS, "false"));
+        return tls.withClientAddressesCompared(isCompared && tls.hostNamesCompared());
+    }
+
+    TransportSecurity transport(TlsConfig clients) {
+        TransportSecurity security = encryption(clients);
         if (values.has(Setting.PEER_SECRET_FILE)) {
             security = security.withPeerSecretFile(values.get(Setting.PEER_SECRET_FILE));
         }
@@ -91,11 +98,10 @@ final class SecurityKeys {
         return users;
     }
 
-    private TransportSecurity encryption() {
-        TlsConfig clients = tls("ssl.");
-        boolean isCompared = ConfigValues.flag(CLIENT_HOSTS, take(CLIENT_HOSTS, "false"));
-        clients = clients.withClientAddressesCompared(isCompared && clients.hostNamesCompared());
+    private TransportSecurity encryption(TlsConfig clients) {
         TlsConfig peers = tls("ssl.quorum.");
+        TlsConfig accepting = accepting(peers, "ssl.quorum.");
+        TlsConfig dialling = dialling(peers, "ssl.quorum.");
         TransportSecurity security = TransportSecurity.defaults();
         if (values.has(Setting.SECURE_PORT)) {
             security = security.withSecureClients(clients, values.get(Setting.SECURE_PORT))
@@ -107,33 +113,62 @@ final class SecurityKeys {
         if (values.get(Setting.TLS_ON_PLAIN_PORT)) {
             security = security.withTlsOnPlainPort(clients);
         }
-        return values.get(Setting.SECURE_PEERS) ? security.withSecurePeers(peers) : security;
+        return values.get(Setting.SECURE_PEERS) ? security.withSecurePeers(peers, accepting, dialling) : security;
+    }
+
+    /** {@return the TLS of the end that accepts connections, which may have a trust store of its own} */
+    private TlsConfig accepting(TlsConfig shared, String prefix) {
+        String store = prefix + "server.trustStore";
+        return selects(store) ? withTrust(shared, store) : shared;
+    }
+
+    /** {@return the TLS of the end that opens connections, which may have a key store of its own} */
+    private TlsConfig dialling(TlsConfig shared, String prefix) {
+        String store = prefix + "client.keyStore";
+        return selects(store) ? withIdentity(shared, store, null) : shared;
+    }
+
+    /** {@return whether a separate store replaces the shared one} As in ZooKeeper, only a location that is not empty does that. */
+    private boolean selects(String store) {
+        if (rest.getOrDefault(store + ".location", "").isEmpty()) {
+            List.of(".location", ".password", ".passwordPath", ".type").forEach(part -> rest.remove(store + part));
+            return false;
+        }
+        return true;
     }
 
     /** The same keys exist for clients and for peers. ZooKeeper does not have those that begin with {@code pinfold}. */
     private TlsConfig tls(String prefix) {
-        TlsConfig tls = TlsConfig.defaults();
-        Path store = file(prefix + "keyStore.location");
-        Supplier<String> storePassword = password(prefix + "keyStore");
-        String keyFile = rest.remove("pinfold." + prefix + "keyFile");
-        if (store != null) {
-            Path key = keyFile == null ? store : ConfigValues.file("pinfold." + prefix + "keyFile", keyFile);
-            tls = tls.withIdentity(store, key, storePassword.get());
-        }
+        TlsConfig tls = withIdentity(TlsConfig.defaults(), prefix + "keyStore", "pinfold." + prefix + "keyFile");
         Path revoked = file("pinfold." + prefix + "crlFile");
         if (revoked != null) {
             tls = tls.withRevoked(revoked);
         }
-        Path trust = file(prefix + "trustStore.location");
-        Supplier<String> trustPassword = password(prefix + "trustStore");
-        if (trust != null) {
-            tls = tls.withTrust(trust, trustPassword.get());
-        }
         String compared = prefix + "hostnameVerification";
-        tls = tls.withStoreTypes(take(prefix + "keyStore.type", ""), take(prefix + "trustStore.type", ""))
+        tls = withTrust(tls, prefix + "trustStore")
                 .withClients(clientAuth(prefix + "clientAuth"))
                 .withHostNamesCompared(ConfigValues.flag(compared, take(compared, "true")));
         return withCiphers(withProtocols(tls, prefix), prefix + "ciphersuites");
+    }
+
+    /** @param keyFile the key that may name a separate file for the private key */
+    private TlsConfig withIdentity(TlsConfig tls, String store, @Nullable String keyFile) {
+        Path location = file(store + ".location");
+        Supplier<String> password = password(store);
+        String separate = keyFile == null ? null : rest.remove(keyFile);
+        TlsConfig typed = tls.withStoreTypes(take(store + ".type", ""), tls.trustStoreType());
+        if (location == null) {
+            return typed;
+        }
+        Path key = separate == null ? location : ConfigValues.file(keyFile, separate);
+        return typed.withIdentity(location, key, password.get());
+    }
+
+    private TlsConfig withTrust(TlsConfig tls, String store) {
+        Path location = file(store + ".location");
+        Supplier<String> password = password(store);
+        TlsConfig typed = tls.withStoreTypes(tls.keyStoreType(), take(store + ".type", ""));
+        return location == null ? typed : typed.withTrust(location, password.get());
     }
 
     /** {@return what reads the password of a store} Its file need not exist if the store is not used. */

@@ -77,14 +77,15 @@ final class ServerConfigMapper {
 
     /** {@return what peers show each other; reads keys and certificates} */
     static PeerSecurity peers(TransportSecurity security) throws IOException {
-        TlsConfig tls = security.peers();
+        TlsConfig accepting = security.acceptingPeers();
+        TlsConfig dialling = security.diallingPeers();
         byte[] secret = security.peerSecret();
-        return tls == null
+        return accepting == null || dialling == null
                 ? new PeerSecurity(null, null, false, secret, security.peerKerberos())
                 : new PeerSecurity(
-                        ReloadingSslContext.forServer(tls),
-                        ReloadingSslContext.forClient(tls),
-                        tls.hostNamesCompared(),
+                        ReloadingSslContext.forServer(accepting),
+                        ReloadingSslContext.forClient(dialling),
+                        accepting.hostNamesCompared(),
                         secret,
                         security.peerKerberos());
     }

@@ -26,6 +26,8 @@ public final class TransportSecurity {
     private static final Setting<Boolean> PLAIN_PORT = withoutKey(true);
     private static final Setting<@Nullable TlsConfig> PLAIN_PORT_TLS = withoutKey(null);
     private static final Setting<@Nullable TlsConfig> PEER_TLS = withoutKey(null);
+    private static final Setting<@Nullable TlsConfig> ACCEPTING_TLS = withoutKey(null);
+    private static final Setting<@Nullable TlsConfig> DIALLING_TLS = withoutKey(null);
     private static final Setting<byte[]> PEER_SECRET = withoutKey(new byte[0]);
     private static final Setting<KerberosMembers.@Nullable Options> PEER_KERBEROS = withoutKey(null);
     private static final Setting<Boolean> PLAINTEXT_CLIENTS = withoutKey(false);
@@ -76,6 +78,18 @@ public final class TransportSecurity {
     /** {@return TLS between peers, or {@code null} for none} */
     public @Nullable TlsConfig peers() {
         return values.get(PEER_TLS);
+    }
+
+    /** {@return TLS of the links that peers open to this member; null for none} */
+    @Nullable
+    TlsConfig acceptingPeers() {
+        return values.get(ACCEPTING_TLS);
+    }
+
+    /** {@return TLS of the links that this member opens; null for none} */
+    @Nullable
+    TlsConfig diallingPeers() {
+        return values.get(DIALLING_TLS);
     }
 
     /** {@return whether peers show each other that they know a secret} */
@@ -168,12 +182,23 @@ public final class TransportSecurity {
      *     certificates
      */
     public TransportSecurity withSecurePeers(TlsConfig tls) {
-        if (tls.certificates() == null) {
+        return withSecurePeers(tls, tls, tls);
+    }
+
+    /** The same with separate stores for the two ends of a link. As in ZooKeeper, the admin port uses the shared ones. */
+    TransportSecurity withSecurePeers(TlsConfig shared, TlsConfig accepting, TlsConfig dialling) {
+        if (shared.certificates() == null) {
             throw ConfigException.of(
                     Setting.SECURE_PEERS.key, "=true needs a certificate: set ssl.quorum.keyStore.location");
         }
-        // The certificate of a peer must name its host, not its address.
-        return with(PEER_TLS, tls.withClients(TlsConfig.PeerCertificate.NEEDED).withClientAddressesCompared(false));
+        return with(PEER_TLS, mutual(shared))
+                .with(ACCEPTING_TLS, mutual(accepting))
+                .with(DIALLING_TLS, mutual(dialling));
+    }
+
+    /** The certificate of a peer must name its host, not its address. */
+    private static TlsConfig mutual(TlsConfig tls) {
+        return tls.withClients(TlsConfig.PeerCertificate.NEEDED).withClientAddressesCompared(false);
     }
 
     /**

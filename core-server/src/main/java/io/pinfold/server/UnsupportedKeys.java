@@ -81,6 +81,7 @@ final class UnsupportedKeys {
         Set<String> settings = Setting.keys();
         settings.addAll(List.of(
                 "ssl.keyStore.location", "ssl.clientAuth", "pinfold.ssl.crlFile", "pinfold.ssl.quorum.crlFile"));
+        settings.addAll(List.of("ssl.server.trustStore.location", "ssl.quorum.server.trustStore.location"));
         settings.add(ConfigFile.DYNAMIC);
         return settings;
     }
@@ -121,6 +122,7 @@ final class UnsupportedKeys {
             case UNCHECKED_CLIENTS -> isUnchecked(security.clients()) || isUnchecked(security.onPlainPort());
             case MEMBER_TLS -> security.peers() != null;
             case UNCHECKED_MEMBERS -> isUnchecked(security.peers());
+            case METRICS_PORT -> config.metricsAddress() != null;
             case UNPROVEN_MEMBERS -> !config.members().isEmpty() && !security.provesPeers();
         };
     }

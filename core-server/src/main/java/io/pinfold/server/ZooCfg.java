@@ -6,6 +6,7 @@ import io.pinfold.server.storage.FileDisk;
 import io.pinfold.server.storage.Storage;
 import io.pinfold.tls.TlsConfig;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -17,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -41,6 +43,7 @@ final class ZooCfg {
     private final Map<String, String> members = new TreeMap<>();
     private Setting.Values values = DEFAULTS;
     private boolean clientAddressNamed;
+    private TlsConfig clientTls = TlsConfig.defaults();
     private final UnsupportedKeys unsupported = new UnsupportedKeys();
 
     private ZooCfg(ConfigFile file) {
@@ -64,7 +67,10 @@ final class ZooCfg {
         ConfigFile file = ConfigFile.load(path);
         Map<String, String> lines = file.entries();
         lines.keySet().removeIf(key -> !key.startsWith(SERVER));
-        return file.located(() -> addresses(lines));
+        return file.located(() -> {
+            refuseServerZero(lines.keySet());
+            return addresses(lines);
+        });
     }
 
     private static List<MemberAddress> addresses(Map<String, String> lines) {
@@ -81,10 +87,11 @@ final class ZooCfg {
         entries.replaceAll((key, value) -> ZooKeeperSpellings.resolve(key, value, file.literal(key)));
         Map<String, String> rest = readSettings();
         SecurityKeys security = new SecurityKeys(values, rest);
+        clientTls = security.clientTls();
         ServerConfig config = new ServerConfig(values)
                 .withFileText(text)
                 .withDynamicConfigFile(file.dynamicFile())
-                .withSecurity(security.transport())
+                .withSecurity(security.transport(clientTls))
                 .withPolicy(security.policy());
         rest.forEach((key, value) -> {
             if (key.startsWith(SERVER)) {
@@ -93,6 +100,7 @@ final class ZooCfg {
                 unsupported.add(key, value);
             }
         });
+        refuseServerZero(members.keySet()); // before myid, which is 0 on that member
         Path dataDir = config.dataDir();
         if (dataDir == null) {
             throw ConfigException.of(
@@ -208,25 +216,60 @@ final class ZooCfg {
     }
 
     private static int memberId(String key) {
-        if (key.matches("server\\.0+")) {
-            throw ConfigException.of(
-                    key,
-                    " is not valid: server IDs start at 1; give this member another ID in"
-                            + " the files of all members and in its myid");
-        }
         return ConfigValues.number(key, key.substring(SERVER.length()), 1, 254);
     }
 
-    /**
-     * Behind the semicolon of the member's own line stand the port for clients and perhaps its address, which restricts it also if the
-     * file has {@code clientPort}. Neither concerns the port with TLS.
-     */
-    private ServerConfig clientsOf(ServerConfig config, String key, String value) {
-        int semicolon = value.indexOf(';');
-        if (semicolon < 0) {
-            return config;
+    /** ZooKeeper allows the ID 0, but here it means "none" in a stored vote. All members suggest the same replacement. */
+    private static void refuseServerZero(Set<String> keys) {
+        for (String key : keys) {
+            if (key.matches("server\\.0+")) {
+                int free = 1;
+                while (keys.contains(SERVER + free)) {
+                    free++;
+                }
+                throw ConfigException.of(
+                        key,
+                        " is not valid, because server IDs start at 1. Rename it to server." + free
+                                + " in the configuration of every member (ZOO_SERVERS in a container). On that member only, write "
+                                + free + " into the file myid in dataDir (and set ZOO_MY_ID=" + free
+                                + " in a container). The other members keep their IDs");
+            }
         }
-        String client = value.substring(semicolon + 1).trim();
+    }
+
+    /** The member's own line may end with {@code ;[[host:]clientPort][;[host:]secureClientPort]}. */
+    private ServerConfig clientsOf(ServerConfig config, String key, String value) {
+        String[] parts = value.split(";", 3);
+        String plain = parts.length > 1 ? parts[1].trim() : "";
+        String secure = parts.length > 2 ? parts[2].trim() : "";
+        ServerConfig withSecure = secure.isEmpty() ? config : withSecurePort(config, key, value, secure);
+        return plain.isEmpty() ? withSecure : withPlainPort(withSecure, key, value, plain);
+    }
+
+    private ServerConfig withSecurePort(ServerConfig config, String key, String value, String client) {
+        int colon = client.lastIndexOf(':');
+        int port = ConfigValues.number(key, client.substring(colon + 1), 0, 65_535);
+        TransportSecurity security = config.security();
+        if (values.has(Setting.SECURE_PORT) && port != security.securePort()) {
+            throw ConfigException.of(
+                    key,
+                    "=" + value + " has a TLS port that differs from secureClientPort=" + security.securePort()
+                            + "; correct one of them, or remove secureClientPort");
+        }
+        if (clientTls.certificates() == null) {
+            throw ConfigException.of(
+                    key, "=" + value + " has a TLS port, which needs a certificate: set ssl.keyStore.location");
+        }
+        security = security.withSecureClients(clientTls, port).withPlainPort(config.has(Setting.CLIENT_PORT));
+        InetAddress named = security.secureAddress();
+        if (colon >= 0 && (named == null || named.isAnyLocalAddress())) {
+            security = security.withSecureAddress(ConfigValues.address(key, client.substring(0, colon)));
+        }
+        return config.withSecurity(security);
+    }
+
+    /** An address in the line restricts the port also if the file has {@code clientPort}. It does not concern the port with TLS. */
+    private ServerConfig withPlainPort(ServerConfig config, String key, String value, String client) {
         int colon = client.lastIndexOf(':');
         int port = ConfigValues.number(key, client.substring(colon + 1), 0, 65_535);
         boolean portNamed = config.has(Setting.CLIENT_PORT);

@@ -284,7 +284,7 @@ class ServerConfigTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             server.1=a:1:2:observer | server.1=a:1:2:observer is an observer, and there is no other member: an observer has no vote, so no write could succeed; remove :observer, or add the lines of the voting members
-            server.0=a:1:2          | server.0 is not valid: server IDs start at 1; give this member another ID in the files of all members and in its myid
+            server.0=a:1:2          | server.0 is not valid, because server IDs start at 1. Rename it to server.1 in the configuration of every member (ZOO_SERVERS in a container). On that member only, write 1 into the file myid in dataDir (and set ZOO_MY_ID=1 in a container). The other members keep their IDs
             """)
     void onlyMemberThatCannotWorkIsRefused(String line, String message) {
         ConfigException e = assertThrows(ConfigException.class, () -> load("clientPort=1\n" + line));

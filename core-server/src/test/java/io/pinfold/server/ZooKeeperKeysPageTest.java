@@ -38,6 +38,7 @@ class ZooKeeperKeysPageTest {
     /** With these lines, each key that restricts access would count. */
     private static final String EXPOSED = """
             admin.serverAddress=0.0.0.0
+            metricsProvider.className=PrometheusMetricsProvider
             secureClientPort=0
             ssl.keyStore.location=a.pem
             server.1=localhost:2888:3888

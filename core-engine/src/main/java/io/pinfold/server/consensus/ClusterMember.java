@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param host host name or address for peers
  * @param peerPort port for peers
  * @param electionPort kept because Apache ZooKeeper's format has it; nothing listens there
- * @param clients where clients connect, as {@code host:port} or {@code port}; empty when not known
+ * @param clients where clients connect, as {@code [[host:]port][;[host:]securePort]}; empty when not known
  */
 public record ClusterMember(
         int id, long incarnation, boolean observer, String host, int peerPort, int electionPort, String clients) {
@@ -40,15 +40,22 @@ public record ClusterMember(
         return host.matches("[0.:\\[\\]]+");
     }
 
+    /** {@return where clients connect without TLS, as {@code [host:]port}; empty when not known} */
+    public String plainClients() {
+        return clients.split(";", 2)[0].trim();
+    }
+
     /** {@return the only address on which clients are served, without brackets; empty for all addresses} */
     public String clientHost() {
-        String name = clients.substring(0, Math.max(0, clients.lastIndexOf(':')));
+        String plain = plainClients();
+        String name = plain.substring(0, Math.max(0, plain.lastIndexOf(':')));
         return isWildcard(name) ? "" : name.replaceAll("[\\[\\]]", "");
     }
 
     /** {@return the client port; 0 if it is not known} */
     public int clientPort() {
-        String digits = clients.substring(clients.lastIndexOf(':') + 1);
+        String plain = plainClients();
+        String digits = plain.substring(plain.lastIndexOf(':') + 1);
         return digits.matches("\\d{1,5}") ? Integer.parseInt(digits) : 0;
     }
 

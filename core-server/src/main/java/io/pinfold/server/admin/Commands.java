@@ -315,7 +315,7 @@ final class Commands {
         json.object(Integer.toString(member.id()), () -> {
             json.put("server_addresses", List.of(member.host() + ":" + member.peerPort()));
             json.put("election_addresses", List.of(member.host() + ":" + member.electionPort()));
-            json.put("client_address", member.clients());
+            json.put("client_address", member.plainClients());
             json.put("learner_type", member.observer() ? "observer" : "participant");
         });
     }
@@ -333,7 +333,7 @@ final class Commands {
         if (self != null) {
             json.object("quorum_address", () -> address(self.host(), self.peerPort()));
             json.object("election_address", () -> address(self.host(), self.electionPort()));
-            json.put("client_address", self.clients());
+            json.put("client_address", self.plainClients());
         }
         json.put("voting", view.status().voting());
         json.put("last_zxid", hex(zxid));

@@ -27,7 +27,9 @@ public final class ZooKeeperKeys {
         /** If members use TLS, and no list says which certificates are revoked. */
         UNCHECKED_MEMBERS,
         /** If members prove nothing to each other. */
-        UNPROVEN_MEMBERS
+        UNPROVEN_MEMBERS,
+        /** If the separate metrics port is open. */
+        METRICS_PORT
     }
 
     /**
@@ -126,6 +128,12 @@ public final class ZooKeeperKeys {
 
     private static Map<String, Meaning> all() {
         Map<String, Meaning> all = new TreeMap<>();
+        putRefused(all);
+        putIgnored(all);
+        return all;
+    }
+
+    private static void putRefused(Map<String, Meaning> all) {
         put(all, Refusal.ALWAYS, "all voting members have the same weight; remove the key", "weight. group.");
         put(all, Refusal.UNPROVEN_MEMBERS, PEER_PROOF, """
             quorum.auth.enableSasl quorum.auth.serverRequireSasl quorum.auth.learnerRequireSasl\
@@ -142,7 +150,19 @@ public final class ZooKeeperKeys {
                 "ssl.quorum.crl ssl.quorum.ocsp");
         put(all, Refusal.CLIENT_TLS, OWN_TLS, "ssl.authProvider ssl.context.supplier.class");
         put(all, Refusal.MEMBER_TLS, OWN_TLS, "ssl.quorum.context.supplier.class");
+        put(
+                all,
+                Refusal.METRICS_PORT,
+                "the metrics port has no TLS; remove the metricsProvider keys, and scrape the admin port with admin.forceHttps=true",
+                "metricsProvider.httpsPort");
+        put(
+                all,
+                Refusal.ALWAYS,
+                "jute.maxbuffer limits a multiRead request, and its reply is limited to 16 MiB or less; remove the key",
+                "multiRead.maxOps multiRead.maxResponseBytes");
+    }
 
+    private static void putIgnored(Map<String, Meaning> all) {
         put(all, "members use Pinfold's replication protocol, whose timeout is pinfold.electionTimeout", """
             initLimit syncLimit connectToLearnerMasterLimit electionAlg syncEnabled version oraclePath cnxTimeout
             multiAddress. electionPortBindRetry observerMasterPort observerMaster. observer. quorum.cnxn.threads.size
@@ -167,13 +187,23 @@ public final class ZooKeeperKeys {
                 all,
                 "members always verify host names, unless ssl.quorum.hostnameVerification=false",
                 "ssl.quorum.clientHostnameVerification");
-        put(all, "the server uses the JDK's TLS; the configuration page lists its keys", "ssl. fips-mode");
+        put(all, "the server uses the JDK's TLS; the configuration page lists its keys", """
+            fips-mode ssl.sslProvider ssl.quorum.sslProvider ssl.allowReverseDnsLookup ssl.quorum.allowReverseDnsLookup
+            ssl.handshakeDetectionTimeoutMillis ssl.quorum.handshakeDetectionTimeoutMillis\
+            """);
+        put(
+                all,
+                "the key is unknown, so Pinfold cannot tell what it protects; check that you do not rely on it",
+                "ssl.");
         put(
                 all,
                 "the schemes digest, ip, x509, sasl and ensemble are built in, and others are refused",
                 "authProvider.");
-        put(all, "a server needs only its keytab, and has no tickets to renew", "jaasLoginRenew requireKerberosConfig");
-        put(all, "it applies only to clients", "sasl.");
+        put(
+                all,
+                "a server needs only its keytab, and has no tickets to renew",
+                "jaasLoginRenew requireKerberosConfig kerberos.shutdownTimeoutMs");
+        put(all, "it applies only to clients", "sasl. ssl.client.keyStore. hostProvider. shuffleDnsResponse");
         put(all, "clients whose login fails are never served", "allowSaslFailedClients");
         put(all, "users are defined in pinfold.saslUsersFile, and the user super matches every sasl entry", """
             SASLAuthenticationProvider. letAnySaslUserDoX\
@@ -214,7 +244,6 @@ public final class ZooKeeperKeys {
             watcherCleanThreshold watcherCleanIntervalInSeconds maxInProcessingDeadWatchers bitHashCacheSize
             commitProcessor. intBufferStartingSizeBytes jvm.pause.\
             """);
-        return all;
     }
 
     private static void put(Map<String, Meaning> all, String reason, String keys) {

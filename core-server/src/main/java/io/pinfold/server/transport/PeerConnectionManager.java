@@ -17,7 +17,6 @@ import io.pinfold.server.engine.AuditLine;
 import io.pinfold.server.engine.KnownMembers;
 import io.pinfold.server.engine.PeerAdmission;
 import io.pinfold.server.engine.PeerAdmission.Reason;
-import io.pinfold.tls.netty.ReloadingSslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -149,8 +148,7 @@ public final class PeerConnectionManager implements AutoCloseable {
 
     /** {@return when the certificate of this member expires; null if it has none} Any thread. */
     public @Nullable Instant certificateEnd() {
-        ReloadingSslContext keys = security.accepting();
-        return keys == null ? null : keys.certificateEnd();
+        return security.certificateEnd();
     }
 
     long process() {

@@ -10,8 +10,12 @@ import io.pinfold.tls.netty.ReloadingSslContext;
 import io.pinfold.tls.netty.TlsReadyHandler;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +85,17 @@ public record PeerSecurity(
     /** {@return the name of a host in Kerberos principals} The first call for a host only starts to resolve its canonical name. */
     String nameOf(String host) {
         return kerberos == null ? host : kerberos.nameOf(host);
+    }
+
+    /** {@return when the first of this member's certificates expires; null if it has none} */
+    @Nullable
+    Instant certificateEnd() {
+        return Stream.of(accepting, dialling)
+                .filter(Objects::nonNull)
+                .map(ReloadingSslContext::certificateEnd)
+                .filter(Objects::nonNull)
+                .min(Comparator.naturalOrder())
+                .orElse(null);
     }
 
     /** Reads keys and certificates again if they changed. Blocks. */

@@ -70,7 +70,7 @@ final class EnsembleView implements View {
 
     /** A {@code server.N} line need not have a client address, but each member tells the others its own. */
     private static ClusterMember withClientAddress(ClusterMember member, @Nullable ClientAddresses told) {
-        return !member.clients().isEmpty() || told == null || told.plain().isEmpty()
+        return !member.plainClients().isEmpty() || told == null || told.plain().isEmpty()
                 ? member
                 : new ClusterMember(
                         member.id(),
