@@ -91,9 +91,9 @@ final class LiveProperties {
         source.onUpdate(this::bindAnew);
     }
 
-    /** {@return the beans that have rejected the present configuration, with which a new instance would not start} */
+    /** {@return the beans that should follow the present configuration, but have rejected it} Immutable ones never follow. */
     List<String> rejectingBeans() {
-        return List.copyOf(rejecting);
+        return rejecting.stream().filter(beans::containsKey).toList();
     }
 
     /** {@return whether the beans have seen the present configuration, and none has rejected it} */

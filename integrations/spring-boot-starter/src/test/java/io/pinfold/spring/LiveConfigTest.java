@@ -60,10 +60,28 @@ class LiveConfigTest {
         await().until(() -> health.health().getStatus().equals(Status.UP));
     }
 
+    @Test
+    void invalidValueForARecordDoesNotAffectHealth(
+            PinfoldClient operator, @Autowired LiveProperties live, @Autowired HealthIndicator health) {
+        ConfigTree config = ConfigTree.at(operator, "/config");
+        try {
+            config.publish(Map.of("cart/items", Codec.TEXT.encode("many")));
+            await().until(() -> !live.hasAcceptedAll());
+
+            assertThat(health.health().getDetails()).doesNotContainKey("config-rejected");
+        } finally {
+            config.publish(Map.of("cart/items", Codec.INT_TEXT.encode(3)));
+            await().until(live::hasAcceptedAll);
+        }
+    }
+
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
-    @EnableConfigurationProperties({Pool.class, Limits.class})
+    @EnableConfigurationProperties({Pool.class, Limits.class, Cart.class})
     static class Application {}
+
+    @ConfigurationProperties("cart")
+    record Cart(int items) {}
 
     @ConfigurationProperties("limits")
     static class Limits implements Validator {
