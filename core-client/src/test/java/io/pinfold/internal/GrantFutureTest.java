@@ -25,7 +25,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GrantFutureTest {
-    /** The stages that {@code docs/lifecycle.md} lists as untracked. */
+    private static final Path ACQUIRABLE = Path.of("../recipes-locks/src/main/java/io/pinfold/locks/Acquirable.java");
+
+    /** The stages that the Javadoc of {@code acquireAsync} lists as untracked. */
     private static final Set<String> UNTRACKED = Set.of(
             "thenRun",
             "thenCombine",
@@ -57,7 +59,7 @@ class GrantFutureTest {
         String name = method.getName().replace("Async", "");
         if (UNTRACKED.contains(name)) {
             assertEquals(List.of(), released);
-            assertTrue(Files.readString(Path.of("../docs/lifecycle.md")).contains('`' + name + '`'));
+            assertTrue(Files.readString(ACQUIRABLE).contains("{@code " + name + '}'));
         } else {
             assertEquals(List.of(LEASE), released);
         }

@@ -178,7 +178,13 @@ public interface Acquirable<L> {
     Optional<L> tryAcquire(Duration timeout) throws InterruptedException;
 
     /**
-     * Acquires the resource without blocking.
+     * Acquires the resource without blocking. Prefer {@link #withLockAsync}, which always releases the lease.
+     *
+     * <p>After a timeout on a later stage, the lease is released as soon as it is granted, unless another stage waits
+     * for it. This does not work for a timeout behind {@code thenRun}, {@code thenCombine}, {@code thenAcceptBoth},
+     * {@code runAfterBoth}, {@code applyToEither}, {@code acceptEither}, {@code runAfterEither} or
+     * {@code toCompletableFuture}, or for an attempt that you pass to {@code allOf} or return from the function of
+     * {@code thenCompose}. In those cases, you must close the lease yourself.
      *
      * @return a future of the lease, which completes on the client's callback executor. It fails with a {@link
      *     io.pinfold.LeaseLostException} if the lease was lost before, for example while all threads were busy. Cancelling

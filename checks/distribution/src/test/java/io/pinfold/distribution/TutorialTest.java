@@ -129,6 +129,7 @@ class TutorialTest {
         assertTrue(workstation.run(sources, "./pinfold ls /").contains("shop"));
         page.assertRestQuotesASample();
         page.assertAllWasRead();
+        new Page("docs/spring-boot-reference.md").assertRestQuotesASample();
     }
 
     /** {@return the first page, read up to the command that runs its program} */

@@ -24,8 +24,11 @@ import java.lang.annotation.Target;
  * that transaction completes, and counts as done only if it commits.
  *
  * <p>The method returns nothing, can be overridden, and is called from other beans: not from the same object, and not as
- * {@code @PostConstruct} or {@code @PreDestroy}. The application does not start if the annotation would have no effect. For a
- * method with parameters and no key, a call from the same object is only logged.
+ * {@code @PostConstruct} or {@code @PreDestroy}. The application does not start if the annotation would have no effect.
+ *
+ * <p>The check for calls from the same object is weaker for methods with parameters. It misses such a call if the calling
+ * method also handles another object of its class. A call that it does find prevents the start if the method has {@link
+ * WithLock} or a key, and is otherwise only logged as {@code unprotected}.
  *
  * <p>Several beans of one class share their jobs. To run a job for each bean, give each a class of its own, which may inherit
  * the method.

@@ -41,12 +41,12 @@ import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Goes through the rows of the table in {@code docs/spring-boot.md} that says what runs where. */
+/** Goes through the rows of the table in {@code docs/spring-boot-reference.md} that says what runs where. */
 @PinfoldTest
 @Timeout(300)
 @Tag("long")
 class StatesTest {
-    private static final Path PAGE = Path.of("../../docs/spring-boot.md");
+    private static final Path PAGE = Path.of("../../docs/spring-boot-reference.md");
     private static final String HEADER = "| State |";
 
     private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
