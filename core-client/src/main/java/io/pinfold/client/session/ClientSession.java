@@ -137,6 +137,7 @@ public final class ClientSession {
         }
         phase = Phase.HANDSHAKING;
         handshakeSentNanos = nowNanos;
+        servers.connected();
         phaseEndsNanos = nowNanos + servers.handshakeTimeoutNanos(expectedTimeoutNanos(), identity.exists());
         events.heartbeatSent(nowNanos);
         out.add(identity.request());

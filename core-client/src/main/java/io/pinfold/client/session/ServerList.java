@@ -37,6 +37,9 @@ final class ServerList {
     /** The attempts that timed out after that. */
     private final Timeouts unanswered = new Timeouts();
 
+    /** The servers that have accepted a TCP connection since the last usable one. */
+    private final Set<ServerAddress> reachable = new HashSet<>();
+
     private ServerAddress current;
 
     ServerList(List<ServerAddress> servers, SeededRandom random) {
@@ -83,6 +86,11 @@ final class ServerList {
         return Math.min(grown, hasSession ? sessionTimeoutNanos / 2 : MAX_NEW_SESSION_NANOS);
     }
 
+    /** The current server has accepted the TCP connection. */
+    void connected() {
+        reachable.add(current);
+    }
+
     /** @param wasConnected whether the server had accepted the connection */
     void timedOut(boolean wasConnected) {
         (wasConnected ? unanswered : unreachable).add();
@@ -94,6 +102,7 @@ final class ServerList {
             beginRound();
             unreachable.clear();
             unanswered.clear();
+            reachable.clear();
         }
     }
 
@@ -132,11 +141,12 @@ final class ServerList {
         }
 
         /**
-         * Slow disks and links delay several servers. If only a minority of one is silent, it is more likely frozen, so its timeout
-         * stays short for the two thirds of T that the leases of a session can last.
+         * Slow disks and links delay several servers. If only one is silent and another can be reached, it is more likely frozen,
+         * so its timeout stays short for the two thirds of T that the leases of a session can last.
          */
         int doublings(int timeoutsPerDoubling, boolean hasSession) {
-            boolean isFrozen = hasSession && servers.size() > 2 && silent.equals(Set.of(current));
+            Set<ServerAddress> alone = Set.of(current);
+            boolean isFrozen = hasSession && silent.equals(alone) && !alone.containsAll(reachable);
             return Math.min(count / (isFrozen ? 2 * servers.size() : timeoutsPerDoubling), MAX_DOUBLINGS);
         }
     }

@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerListTest {
     private static final long SECOND = 1_000_000_000;
     private static final long SESSION = 9 * SECOND;
 
-    private final ServerList servers = new ServerList(
-            IntStream.range(0, 3).mapToObj(i -> new ServerAddress("m" + i, 1)).toList(), new SeededRandom(1));
+    private final ServerList servers = listOf(3);
 
     /** {@return the timeouts of so many attempts that all time out, in milliseconds} */
     private List<Long> attempts(int count, boolean isConnected, LongSupplier timeout) {
@@ -65,22 +66,34 @@ class ServerListTest {
         List<Long> millis = new ArrayList<>();
         for (int round = 0; round < 7; round++) {
             millis.addAll(attempts(1, true, () -> servers.handshakeTimeoutNanos(SESSION, true)));
-            servers.next(); // the other two close their connections at once
-            servers.next();
+            servers.next(); // has no leader, and closes the connection at once
+            servers.connected();
+            servers.next(); // refuses the connection
         }
 
         assertEquals(List.of(1_000L, 1_000L, 1_000L, 1_000L, 1_000L, 1_000L, 2_000L), millis);
     }
 
-    @Test
-    void onlyRunningServerOfTwoMayBeSlowRatherThanFrozen() {
-        ServerList two =
-                new ServerList(List.of(new ServerAddress("m1", 1), new ServerAddress("m2", 1)), new SeededRandom(1));
-        two.next();
-        two.timedOut(true);
-        two.next(); // refuses the connection
-        two.next();
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 5})
+    void onlyRunningServerMayBeSlowRatherThanFrozen(int count) {
+        ServerList list = listOf(count);
+        list.next();
+        list.connected();
+        list.timedOut(true);
+        for (int i = 0; i < count; i++) {
+            list.next(); // the others refuse the connection
+        }
+        list.connected();
 
-        assertEquals(3 * SECOND, two.handshakeTimeoutNanos(SESSION, true));
+        assertEquals(Math.min(2 * list.timeoutNanos(SESSION), SESSION / 2), list.handshakeTimeoutNanos(SESSION, true));
+    }
+
+    private static ServerList listOf(int count) {
+        return new ServerList(
+                IntStream.range(0, count)
+                        .mapToObj(i -> new ServerAddress("m" + i, 1))
+                        .toList(),
+                new SeededRandom(1));
     }
 }
