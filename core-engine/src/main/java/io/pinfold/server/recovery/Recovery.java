@@ -141,7 +141,8 @@ public final class Recovery {
         }
     }
 
-    private static DataTree restore(SnapshotReader snapshot) throws IOException {
+    /** {@return the state of a snapshot} */
+    public static DataTree restore(SnapshotReader snapshot) throws IOException {
         try {
             SnapshotRestore restore = new SnapshotRestore();
             for (byte[] block = snapshot.nextBlock(); block != null; block = snapshot.nextBlock()) {

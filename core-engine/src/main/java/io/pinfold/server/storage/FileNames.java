@@ -3,6 +3,7 @@ package io.pinfold.server.storage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** The names of the files in a data directory. Stateless. */
 public final class FileNames {
@@ -17,6 +18,19 @@ public final class FileNames {
     static final String METADATA_B = "metadata-b";
     static final String ACCEPT_LOSS = "accept-loss-from-";
     static final String DAMAGED = "damaged-";
+
+    /** The files that other parts of the server keep in a data directory. */
+    private static final Set<String> OF_OTHER_PARTS = Set.of(
+            "myid",
+            "initialize",
+            "commit-point",
+            "console-history",
+            LogOwner.ID,
+            "follows-zookeeper",
+            "import-unfinished",
+            "move.socket",
+            "took-over",
+            "zookeeper-joined");
 
     private FileNames() {}
 
@@ -79,6 +93,11 @@ public final class FileNames {
                 || isSetAside(name)
                 || number(finished, LOG).isPresent()
                 || number(finished, SNAPSHOT).isPresent();
+    }
+
+    /** {@return whether a file is the server's, but not one that {@link Storage} manages} */
+    static boolean isOfAnotherPart(String name) {
+        return OF_OTHER_PARTS.contains(finished(name));
     }
 
     /** {@return whether a file has znodes or transactions, or tells which cluster they belong to} */

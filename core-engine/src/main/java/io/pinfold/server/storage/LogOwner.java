@@ -72,12 +72,15 @@ record LogOwner(Path data) {
         return Files.exists(file) ? Files.readString(file).strip() : null;
     }
 
-    /** Replaces a file with one line, completely or not at all. */
+    /** Gives a file one line, completely or not at all. A file that has it already stays, so that a restart needs no disk space. */
     private static void write(Path directory, String name, String line) throws IOException {
-        Path staged = directory.resolve(name + FileNames.STAGED);
-        PrivateFiles.write(staged, line + "\n");
-        FileDisk.force(staged);
-        Files.move(staged, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        Path file = directory.resolve(name);
+        if (!Files.exists(file) || !Files.readString(file).equals(line + "\n")) {
+            Path staged = directory.resolve(name + FileNames.STAGED);
+            PrivateFiles.write(staged, line + "\n");
+            FileDisk.force(staged);
+            Files.move(staged, file, StandardCopyOption.ATOMIC_MOVE);
+        }
         FileDisk.force(directory);
     }
 }

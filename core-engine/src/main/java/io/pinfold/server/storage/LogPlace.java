@@ -90,10 +90,10 @@ record LogPlace(Path data, Path wanted) {
             Path here = belowWanted(directory);
             Path actual = here == null ? directory : here;
             if (!isOwnedByUs(actual) && !isFormer(actual)) {
-                throw new StorageException("the log of data directory " + data + " is in " + directory
+                throw lost("the log of data directory " + data + " is in " + directory
                         + ", where it cannot be found: mount its disk, or set dataLogDir to where it is now");
             } else if (isForeign(actual)) {
-                throw new StorageException(actual + " now has the log of another data directory than " + data
+                throw lost(actual + " now has the log of another data directory than " + data
                         + "; set dataLogDir to where its own log is, which may be a subdirectory named former-...");
             }
             if (here == null) {
@@ -101,6 +101,10 @@ record LogPlace(Path data, Path wanted) {
             }
         }
         return present;
+    }
+
+    private StorageException lost(String problem) throws IOException {
+        return LostLog.refusal(new Directory(FileDisk.readOnly(data), false), problem);
     }
 
     private LogOwner owner() {
@@ -236,16 +240,21 @@ record LogPlace(Path data, Path wanted) {
             return false;
         }
         Path owner = Path.of(Files.readString(sign).strip());
-        if (!owner.equals(data) && Files.isDirectory(owner)) {
-            for (Path link : new LogPlace(owner, directory).links()) {
-                if (directoryOf(link).equals(directory)) {
-                    throw new StorageException(directory + " has the log of data directory " + owner
-                            + "; give " + data + " a log directory of its own. If it is a copy, copy it with cp -rL,"
-                            + " which copies the log as well");
-                }
-            }
+        if (!owner.equals(data) && Files.isDirectory(owner) && new LogPlace(owner, directory).linksTo(directory)) {
+            String problem = directory + " has the log of data directory " + owner + "; give " + data
+                    + " a log directory of its own. If it is a copy, copy it with cp -rL, which copies the log as well";
+            throw linksTo(directory) && isForeign(directory) ? lost(problem) : new StorageException(problem);
         }
         return true;
+    }
+
+    private boolean linksTo(Path directory) throws IOException {
+        for (Path link : links()) {
+            if (directoryOf(link).equals(directory)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static void deleteUnfinished(Path directory) throws IOException {

@@ -144,8 +144,10 @@ final class LogRecovery {
     private List<Long> sequences() throws IOException {
         List<Long> sequences = directory.numbers(FileNames.LOG);
         if (sequences.isEmpty()) {
-            throw new StorageException("the log files are missing from " + directory.location()
-                    + "; restore the directory from a backup, or empty it to start afresh");
+            throw LostLog.refusal(
+                    directory,
+                    "the log files are missing from " + directory.location()
+                            + "; restore the directory from a backup, or empty it to start afresh");
         }
         for (int i = 1; i < sequences.size(); i++) {
             if (sequences.get(i) != sequences.get(i - 1) + 1) {

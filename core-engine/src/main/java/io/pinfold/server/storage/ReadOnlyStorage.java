@@ -29,7 +29,7 @@ public final class ReadOnlyStorage {
             headers.add(files.header(sequence));
         }
         if (headers.isEmpty()) {
-            throw new StorageException("the log files are missing from " + directory.location());
+            throw LostLog.refusal(directory, "the log files are missing from " + directory.location());
         }
         this.lastZxid = lastZxid(headers.get(headers.size() - 1));
         findBases(names);

@@ -67,8 +67,8 @@ public final class Storage implements AutoCloseable {
 
     private void deleteUnfinished() throws IOException {
         for (String name : disk.list()) {
-            if (name.equals("myid") || name.equals("commit-point") || name.equals("console-history")) {
-                continue; // belongs to another part of the server
+            if (FileNames.isOfAnotherPart(name)) {
+                continue;
             }
             if (!FileNames.isOurs(name)) {
                 LOG.info("file-left-alone dir={} file={}", disk.location(), name);

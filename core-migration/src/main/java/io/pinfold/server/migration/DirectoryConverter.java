@@ -13,8 +13,10 @@ import io.pinfold.server.recovery.Recovery;
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.DiskQueue;
 import io.pinfold.server.storage.FileDisk;
+import io.pinfold.server.storage.LostLog;
 import io.pinfold.server.storage.Metadata;
 import io.pinfold.server.storage.ReadOnlyStorage;
+import io.pinfold.server.storage.SnapshotReader;
 import io.pinfold.server.storage.Storage;
 import io.pinfold.server.storage.StorageOptions;
 import io.pinfold.server.tree.DataTree;
@@ -26,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 
@@ -136,6 +139,10 @@ public final class DirectoryConverter {
         if (!Storage.isOn(disk)) {
             throw new IOException(dataDir + " is not a Pinfold data directory");
         }
+        Optional<LostLog> loss = LostLog.accepted(dataDir);
+        if (loss.isPresent()) {
+            return exportSnapshot(loss.get(), target, begin);
+        }
         StorageOptions options =
                 StorageOptions.defaults().memberId(ReadOnlyStorage.open(dataDir).memberId());
         try (Storage storage = Storage.open(disk, options)) {
@@ -144,8 +151,23 @@ public final class DirectoryConverter {
                         "the server of " + dataDir + " does not have all data yet; export another member");
             }
             DataTree tree = Recovery.wholeTree(storage);
-            List<String> warnings = ZooKeeperDirectory.write(tree, target, begin);
-            return new Result(tree.lastZxid(), tree.nodeCount(), tree.sessions().size(), 0, warnings);
+            return exported(tree, ZooKeeperDirectory.write(tree, target, begin));
         }
+    }
+
+    private static Result exportSnapshot(LostLog loss, Path target, LongFunction<LongConsumer> begin)
+            throws IOException {
+        DataTree tree;
+        try (SnapshotReader snapshot = loss.snapshot()) {
+            tree = Recovery.restore(snapshot);
+        }
+        List<String> warnings = new ArrayList<>(List.of(loss.describe()));
+        warnings.addAll(ZooKeeperDirectory.write(tree, target, begin));
+        loss.forgetAcceptance();
+        return exported(tree, warnings);
+    }
+
+    private static Result exported(DataTree tree, List<String> warnings) {
+        return new Result(tree.lastZxid(), tree.nodeCount(), tree.sessions().size(), 0, List.copyOf(warnings));
     }
 }

@@ -36,6 +36,11 @@ import picocli.CommandLine.Spec;
             "So that no sequence number repeats, the restore creates and deletes znodes named"
                     + " pinfold-restore, which watches can see. A Pinfold server needs only one for each parent. On ZooKeeper, other clients get"
                     + " NOAUTH when they create children there while more than a few hundred are created.",
+            "Without the admin permission on an existing parent, or on ZooKeeper, it needs one for each number, and prints how"
+                    + " long that takes. After an interruption, the counter is too low until you run the restore again; after"
+                    + " kill -9, the temporary access control list also stays until then.",
+            "The advance check cannot try writes to a znode whose access control list is replaced, or the creation of its"
+                    + " children, and does not count the space of the temporary list.",
             "The restore refuses an ensemble whose clocks would make fencing tokens repeat."
         })
 final class RestoreCommand implements Callable<Integer> {

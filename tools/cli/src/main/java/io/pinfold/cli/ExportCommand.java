@@ -2,6 +2,7 @@ package io.pinfold.cli;
 
 import io.pinfold.evidence.Verdict;
 import io.pinfold.server.Migration;
+import io.pinfold.server.storage.LostLog;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -31,6 +32,9 @@ import picocli.CommandLine.Spec;
                     + " the command can read it: give it to ZooKeeper's user with chown -R. If an export is interrupted,"
                     + " delete it and start again.",
             "",
+            "If the whole log is lost, the error names an accept-loss file. Create it in DATA_DIR to export the newest"
+                    + " intact snapshot alone. The command then says what is lost, deletes that file and exits with code 0.",
+            "",
             "Exit code 1: nothing was exported, or it is not known whether another member has later changes."
         })
 final class ExportCommand implements Callable<Integer> {
@@ -59,8 +63,13 @@ final class ExportCommand implements Callable<Integer> {
         if (!Files.isDirectory(data)) {
             throw new IOException("there is no directory " + data);
         }
-        Verdict latest = MemberDirectories.compare(data, others);
-        if (latest.result() == Verdict.Result.BAD) {
+        boolean isLogLost = LostLog.accepted(data).isPresent();
+        if (isLogLost && !others.isEmpty()) {
+            throw new IOException("nothing was exported: " + data + " has no log, so --others cannot compare it;"
+                    + " export a member that still has its log, or leave out --others");
+        }
+        Verdict latest = isLogLost ? null : MemberDirectories.compare(data, others);
+        if (latest != null && latest.result() == Verdict.Result.BAD) {
             throw new IOException("nothing was exported: " + latest.reason());
         }
         PrintWriter out = spec.commandLine().getOut();
@@ -80,6 +89,11 @@ final class ExportCommand implements Callable<Integer> {
                 to,
                 (System.nanoTime() - begun) / 1e9));
         result.warnings().forEach(warning -> spec.commandLine().getErr().println("warning: " + warning));
+        if (latest == null) {
+            out.println("next: ./pinfold import " + to + " --data NEW_DIR; for an ensemble, add --members CONFIG,"
+                    + " and replace the data directories of all members");
+            return 0;
+        }
         out.println("next: start ZooKeeper with dataDir=" + to.toAbsolutePath()
                 + "; each member of an ensemble needs its own copy, with its server ID in the file myid");
         if (!latest.isGood()) {

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -164,9 +166,19 @@ final class SlotFile {
         return saving;
     }
 
+    /** Like the other files of a data directory. Earlier versions left this one readable by everyone. */
+    private static void makePrivate(Path file) throws IOException {
+        try {
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        } catch (UnsupportedOperationException | FileSystemException e) {
+            // The file system has no such permissions, or the file has another owner, as under a container's new UID.
+        }
+    }
+
     /** Opens the file each time, so that one that was deleted or cut is made again. {@return why that failed; empty if it did not} */
     private static String store(Path to, Map<Integer, byte[]> parts, byte[] all, boolean needsAll) {
         try (RandomAccessFile out = new RandomAccessFile(to.toFile(), "rw")) {
+            makePrivate(to);
             if (needsAll || out.length() != all.length) {
                 out.write(all);
                 out.setLength(all.length);

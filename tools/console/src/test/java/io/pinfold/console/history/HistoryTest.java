@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -78,6 +79,18 @@ class HistoryTest {
         assertEquals(List.of(1.0, 359.0, 1_000.0), List.of(hour.get(0), hour.get(358), hour.get(359)));
         assertEquals(List.of(179.0, 359.0, 1_000.0), known(third, Span.WEEK, Measure.SESSIONS, NOON + HOUR));
         assertEquals(List.of(FAILURE), third.events(Lane.LEADER));
+    }
+
+    @Test
+    void onlyTheOwnerCanReadTheFileAlsoIfAnEarlierVersionCreatedIt() throws IOException {
+        saveAnHour();
+        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file())));
+
+        Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("rw-r--r--"));
+        open().save().join();
+
+        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file())));
+        assertEquals(List.of(FAILURE), open().events(Lane.LEADER));
     }
 
     @Test
