@@ -15,8 +15,8 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The releases of Apache ZooKeeper that the profile extended tests with. -->
-    <pinfold.zookeeper.releases>3.6.4,3.7.2,3.8.6,3.9.5</pinfold.zookeeper.releases>
+    <!-- The long tier tests with the newest release of Apache ZooKeeper, and the profile extended with one of each line. -->
+    <pinfold.zookeeper.releases>3.10.0</pinfold.zookeeper.releases>
   </properties>
 
   <dependencies>
@@ -198,6 +198,16 @@
                   <artifactId>zookeeper-jute</artifactId>
                   <version>${zookeeper.version}</version>
                 </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.zookeeper</groupId>
+                  <artifactId>zookeeper</artifactId>
+                  <version>3.10.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.zookeeper</groupId>
+                  <artifactId>zookeeper-jute</artifactId>
+                  <version>3.10.0</version>
+                </artifactItem>
               </artifactItems>
             </configuration>
           </execution>
@@ -226,4 +236,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>extended</id>
+      <properties>
+        <pinfold.zookeeper.releases>3.6.4,3.7.2,3.8.6,3.9.5,3.10.0</pinfold.zookeeper.releases>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -1,5 +1,6 @@
 package io.pinfold.samples;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
 import io.pinfold.Op;
+import io.pinfold.Stat;
 import io.pinfold.UnimplementedException;
 import io.pinfold.WatchEvent;
 import io.pinfold.WatchMode;
@@ -18,29 +20,36 @@ import io.pinfold.election.Leadership;
 import io.pinfold.framework.Lease;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.move.MoveCommand;
+import io.pinfold.server.Migration;
+import io.pinfold.server.PinfoldServer;
+import io.pinfold.server.ServerConfig;
 import io.pinfold.shell.Connector;
 import io.pinfold.testing.ApacheZooKeeper;
+import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Client and recipes on one release of each line of Apache ZooKeeper; pom.xml names the releases and copies their jars. */
+/** Releases of Apache ZooKeeper as servers, clients and sources of a migration; pom.xml names the releases and copies their jars. */
 @Timeout(120)
-@Tag("extended")
+@Tag("long")
+@Tag("tunable")
 class ZooKeeperReleasesTest {
     private static final Path JARS = Path.of(System.getProperty("pinfold.zookeeper.jars", "target/zookeeper"));
 
@@ -66,13 +75,16 @@ class ZooKeeperReleasesTest {
     }
 
     private static ApacheZooKeeper.Builder builder(String release) {
-        return ApacheZooKeeper.builder()
-                .jars(List.of(
-                        JARS.resolve("zookeeper-" + release + ".jar"),
-                        JARS.resolve("zookeeper-jute-" + release + ".jar")));
+        return ApacheZooKeeper.builder().jars(jars(release));
+    }
+
+    private static List<Path> jars(String release) {
+        return List.of(
+                JARS.resolve("zookeeper-" + release + ".jar"), JARS.resolve("zookeeper-jute-" + release + ".jar"));
     }
 
     @Test
+    @Tag("extended")
     void releaseWithoutPersistentWatchesSupportsLocksAndElectionsOnly() throws Exception {
         try (ApacheZooKeeper server = start("3.5.10");
                 PinfoldClient client = PinfoldClient.connect(server.connectString());
@@ -119,7 +131,70 @@ class ZooKeeperReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3.6.4", "3.7.2", "3.8.6"})
+    @MethodSource("releases")
+    void clientOfEachReleaseSeesTheSameOnBothServers(String release, @TempDir Path dir) throws Exception {
+        try (ApacheZooKeeper theirs = start(release);
+                PinfoldServer ours =
+                        PinfoldServer.start(ServerConfig.standalone().withClientPort(0))) {
+            String expected = transcript(release, theirs.connectString(), dir.resolve("theirs"));
+
+            assertTrue(expected.startsWith("zookeeper-" + release + ".jar\n"), expected);
+            assertEquals(expected, transcript(release, ours.connectString(), dir.resolve("ours")));
+        }
+    }
+
+    private static String transcript(String release, String servers, Path file) throws Exception {
+        String classPath =
+                jars(release).stream().map(jar -> jar + File.pathSeparator).collect(Collectors.joining())
+                        + System.getProperty("java.class.path");
+        Path log = file.resolveSibling(file.getFileName() + ".log");
+        Process client = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        classPath,
+                        StockClientMain.class.getName(),
+                        servers,
+                        file.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertEquals(0, client.waitFor(), Files.readString(log));
+            return Files.readString(file);
+        } finally {
+            client.destroyForcibly();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void dataOfEachReleaseIsImported(String release, @TempDir Path dir) throws Exception {
+        Stat written;
+        try (ApacheZooKeeper server = start(release)) {
+            try (PinfoldClient client = PinfoldClient.connect(server.connectString())) {
+                client.create("/a", new byte[0]);
+                client.multi(List.of(Op.set("/a", new byte[] {7}, -1), Op.create("/a/child", new byte[0])));
+                client.setAcl("/a", Acl.READ_ONLY, -1);
+                written = client.get("/a").stat();
+            }
+            server.kill();
+            Migration.Result result =
+                    Migration.importInto(server.dataDirectory(), server.dataDirectory(), List.of(), dir, bytes -> {});
+            assertTrue(result.digests() > 0);
+            assertEquals(List.of(), result.warnings());
+        }
+        try (PinfoldServer server = PinfoldServer.start(
+                        ServerConfig.standalone().withClientPort(0).withDataDir(dir));
+                PinfoldClient client = PinfoldClient.connect(server.connectString())) {
+            assertArrayEquals(new byte[] {7}, client.get("/a").data());
+            assertEquals(written, client.get("/a").stat());
+            assertEquals(List.of("child"), client.children("/a"));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
     void copyOfEachReleaseStaysIdenticalWhileClientsWrite(String release) throws Exception {
         try (ApacheZooKeeper server = builder(release).leading().start();
                 PinfoldClient client = PinfoldClient.connect(server.connectString())) {
