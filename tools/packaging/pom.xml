@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-packaging</artifactId>
   <name>Pinfold packages</name>
-  <description>Archive, Debian package, container, Kubernetes manifest and monitoring of the server.</description>
+  <description>Archive, Debian package, container image, Helm chart, Kubernetes manifest and monitoring of the server.</description>
 
   <url/><!-- otherwise the Debian package would get the placeholder of the parent as its home page -->
 
@@ -49,6 +49,20 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <pinfold.downloads>${settings.localRepository}</pinfold.downloads>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <profile>
@@ -96,6 +110,21 @@
                     <replace file="${project.build.directory}/changelog" token="VERSION" value="${project.version}"/>
                     <replace file="${project.build.directory}/changelog" token="-SNAPSHOT" value="~snapshot"/>
                     <gzip src="${project.build.directory}/changelog" destfile="${project.build.directory}/changelog.gz"/>
+                  </target>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- The image is made of the Debian package and these scripts. -->
+                <id>container</id>
+                <phase>process-resources</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <sync todir="${project.build.directory}/container" overwrite="true">
+                      <fileset dir="src/container/scripts"/>
+                    </sync>
                   </target>
                 </configuration>
               </execution>

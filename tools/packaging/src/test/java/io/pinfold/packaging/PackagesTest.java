@@ -208,20 +208,17 @@ class PackagesTest {
     }
 
     private void assertHealthCheckOfTheImageNeedsOnly(String clientAddress) throws Exception {
-        String image = Files.readString(Path.of("src/container/Containerfile"));
+        ImageRoot image = new ImageRoot(dir.resolve("image"));
         try (Socket notListening = new Socket()) {
             notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            String closed = "127.0.0.1:" + notListening.getLocalPort();
-            String check = image.substring(image.indexOf("CMD curl") + 4, image.indexOf("ENTRYPOINT"))
-                    .replace("127.0.0.1:8080", closed);
+            int closed = notListening.getLocalPort();
+            String ports = "admin.serverPort=" + closed + " clientPort=";
 
-            await().until(() -> start("sh", "-c", check.replace("127.0.0.1:2181 ", clientAddress + " "))
-                            .waitFor()
-                    == 0);
-            assertEquals(
-                    1,
-                    start("sh", "-c", check.replace("127.0.0.1:2181 ", closed + " "))
-                            .waitFor());
+            image.set("ZOO_CFG_EXTRA", ports + clientAddress.substring(clientAddress.indexOf(':') + 1))
+                    .start();
+            await().until(() -> image.run("healthcheck").exitCode() == 0);
+            image.set("ZOO_CFG_EXTRA", ports + closed).start();
+            assertEquals(1, image.run("healthcheck").exitCode());
         }
     }
 

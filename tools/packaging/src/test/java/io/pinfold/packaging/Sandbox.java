@@ -1,0 +1,153 @@
+package io.pinfold.packaging;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Runs shell commands in network, mount and PID namespaces of their own, from the root directory of the repository. Their ports,
+ * bridges and firewall rules do not touch the machine, and all processes end with the sandbox or with this JVM.
+ */
+final class Sandbox implements AutoCloseable {
+    static final Path PROJECT = Path.of("../..").toAbsolutePath().normalize();
+    /** The commit of 0.4.0, the first release whose image and manifest must keep working. */
+    private static final String RELEASE = "47831256";
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+    private final Path dir;
+    private final Map<String, String> environment;
+    private final Process namespaces;
+    private final long init;
+
+    /** A started command, and the file with its standard output and error. */
+    record Command(String lines, Process process, Path log) {
+        int exitCode() throws InterruptedException {
+            assertTrue(process.waitFor(30, TimeUnit.MINUTES), this::toString);
+            return process.exitValue();
+        }
+
+        /** {@return the output, after a successful end} */
+        String result() throws InterruptedException {
+            assertEquals(0, exitCode(), this::toString);
+            return output().strip();
+        }
+
+        void awaitOutput(String text) {
+            await().atMost(TIMEOUT).until(() -> !process.isAlive() || output().contains(text));
+            assertContains(text, output());
+        }
+
+        String output() {
+            try {
+                return new String(Files.readAllBytes(log), UTF_8);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public String toString() {
+            return lines + "\n" + output();
+        }
+    }
+
+    /** Skips the test if one of the programs is missing. */
+    Sandbox(Path dir, Map<String, String> environment, String... programs) throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "Only root can create the namespaces");
+        Stream.concat(Stream.of("unshare", "nsenter", "ip"), Stream.of(programs))
+                .forEach(program -> assumeTrue(isInstalled(program), "There is no " + program));
+        this.dir = dir;
+        this.environment = environment;
+        Command holder = start(
+                List.of("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"),
+                "ip link set lo up; mount -t tmpfs tmpfs /run; echo ready; read -r");
+        holder.awaitOutput("ready");
+        namespaces = holder.process();
+        init = namespaces.children().findFirst().orElseThrow().pid();
+    }
+
+    private static boolean isInstalled(String program) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
+    }
+
+    static void assertContains(String expected, String text) {
+        assertTrue(text.contains(expected), () -> "There is no \"" + expected + "\" in:\n" + text);
+    }
+
+    /** {@return the command that runs a class of this test's class path} */
+    static String java(Class<?> main) {
+        return System.getProperty("java.home") + "/bin/java -XX:TieredStopAtLevel=1 -cp '"
+                + System.getProperty("java.class.path") + "' " + main.getName();
+    }
+
+    /** {@return a file as it was released} */
+    String released(String path) throws IOException, InterruptedException {
+        assumeTrue(Files.exists(PROJECT.resolve(".git")), "There is no git repository with the release");
+        return run("git show " + RELEASE + ":" + path) + "\n";
+    }
+
+    /** {@return the output of commands that must succeed} */
+    String run(String lines) throws IOException, InterruptedException {
+        return start(lines).result();
+    }
+
+    /** {@return the output of commands that must fail} */
+    String fail(String lines) throws IOException, InterruptedException {
+        Command command = start(lines);
+        assertNotEquals(0, command.exitCode(), command::toString);
+        return command.output();
+    }
+
+    /** {@return the output of commands that are repeated until they succeed} */
+    String retry(String lines) {
+        List<String> outputs = new ArrayList<>();
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> outputs.add(run(lines)));
+        return outputs.get(0);
+    }
+
+    Command start(String lines) throws IOException {
+        return start(List.of("nsenter", "--target", String.valueOf(init), "--net", "--mount", "--pid", "--wd"), lines);
+    }
+
+    /** {@return the output of commands that need the machine's network to download packages} */
+    String runOnline(String lines) throws IOException, InterruptedException {
+        return start(List.of("unshare", "--mount"), lines).result();
+    }
+
+    private Command start(List<String> prefix, String lines) throws IOException {
+        Path log = Files.createTempFile(dir, "output", ".txt");
+        ProcessBuilder builder = new ProcessBuilder(
+                        Stream.concat(prefix.stream(), Stream.of("bash", "-o", "pipefail", "-ec", lines))
+                                .toList())
+                .directory(PROJECT.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        // These variables could lead a command to the user's own engine, cluster or ensemble.
+        builder.environment().keySet().removeIf(name -> name.matches("(DOCKER|CONTAINER|COMPOSE|HELM|PINFOLD)_.*"));
+        builder.environment().putAll(environment);
+        return new Command(lines, builder.start(), log);
+    }
+
+    @Override
+    public void close() throws IOException {
+        namespaces.getOutputStream().close();
+        namespaces.onExit().join();
+    }
+}
