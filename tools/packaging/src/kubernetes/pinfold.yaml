@@ -1,6 +1,43 @@
 # Three members. First create the secret that they prove to each other:
 #   kubectl create secret generic pinfold-members --from-literal=secret="$(openssl rand -hex 32)"
 # Then put the name of your image below, and apply this file.
+# tools/packaging/src/helm/print-manifest generates this file from the Helm chart.
+# Only members reach the peer port, and only the namespace of Prometheus reaches the metrics port.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: pinfold
+spec:
+  podSelector:
+    matchLabels:
+      app: pinfold
+  policyTypes: [Ingress]
+  ingress:
+    - ports:
+        - port: 2181
+    - ports:
+        - port: 2888
+      from:
+        - podSelector:
+            matchLabels:
+              app: pinfold
+    - ports:
+        - port: 7000
+      from:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: "monitoring"
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: pinfold
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: pinfold
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -9,11 +46,13 @@ data:
   zoo.cfg: |
     dataDir=/var/lib/pinfold
     clientPort=2181
+    pinfold.allowPlaintext=all
+    # Behind a proxy or a service mesh, all clients have the same address. The heap still limits their number.
+    maxClientCnxns=0
     admin.serverPort=8080
     metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
     metricsProvider.httpHost=0.0.0.0
     metricsProvider.httpPort=7000
-    pinfold.allowPlaintext=all
     pinfold.peerSecretFile=/etc/pinfold-members/secret
     server.1=pinfold-0.pinfold-members:2888:3888
     server.2=pinfold-1.pinfold-members:2888:3888
@@ -47,42 +86,6 @@ spec:
     - name: metrics
       port: 7000
 ---
-# Only members reach the peer port, and only the namespace "monitoring" reaches the metrics port.
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  name: pinfold
-spec:
-  podSelector:
-    matchLabels:
-      app: pinfold
-  policyTypes: [Ingress]
-  ingress:
-    - ports:
-        - port: 2181
-    - ports:
-        - port: 2888
-      from:
-        - podSelector:
-            matchLabels:
-              app: pinfold
-    - ports:
-        - port: 7000
-      from:
-        - namespaceSelector:
-            matchLabels:
-              kubernetes.io/metadata.name: monitoring
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: pinfold
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels:
-      app: pinfold
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -110,13 +113,24 @@ spec:
         fsGroup: 10001
         seccompProfile:
           type: RuntimeDefault
+      # Both rules are preferences, so the pods also start on a small cluster. The rule for nodes is not a second spread
+      # constraint, because the scheduler would ignore both constraints on nodes that have no zone.
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
+          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
               app: pinfold
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app: pinfold
       containers:
         - name: pinfold
           image: pinfold
@@ -144,14 +158,16 @@ spec:
             initialDelaySeconds: 60
             failureThreshold: 6
           resources:
+            limits:
+              memory: 2Gi
             requests:
               cpu: 500m
               memory: 1Gi
-            limits:
-              memory: 2Gi
           env:
             - name: PINFOLD_JAVA_OPTS
               value: -XX:MaxRAMPercentage=60
+            - name: CONFIG_CHECKSUM # restarts the members when their configuration changes
+              value: "f3345e83503f4611d58938aa4851867d2b5b3c944509928130eaa3659ce27037"
           volumeMounts:
             - name: data
               mountPath: /var/lib/pinfold

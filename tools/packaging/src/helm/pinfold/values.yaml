@@ -1,0 +1,29 @@
+# The image that you have built from tools/packaging/src/container/Containerfile and pushed to your registry.
+image: pinfold
+
+# 3 or 5. An upgrade cannot change this number; see "Change the number of members" in docs/operations/containers.md.
+members: 3
+
+# The volume of each member. Kubernetes does not allow changing these values later.
+storage:
+  size: 10Gi
+  className: "" # the cluster's default
+
+# The heap is 60 % of the memory limit.
+resources:
+  requests:
+    cpu: 500m
+    memory: 1Gi
+  limits:
+    memory: 2Gi
+
+# A secret with the keys tls.crt, tls.key and ca.crt. With it, clients and members use TLS only, and clients connect to port 2281.
+tlsSecret: ""
+
+# A secret whose key "secret" the members use to authenticate each other. By default, the chart creates one and keeps it.
+# Name your own if you use "helm template" or a tool that does, because the chart would create a different secret each time.
+peerSecret: ""
+
+prometheus:
+  enabled: true
+  namespace: monitoring # the only namespace that may reach the metrics port
