@@ -57,6 +57,12 @@ class DocsTest {
             "mvn -P packages -DskipTests package -pl tools/packaging -am",
             "apt install ./pinfold.deb",
             "systemctl enable --now pinfold",
+            "docker compose up -d",
+            "docker build -t pinfold",
+            "docker run",
+            "helm install pinfold",
+            "helm template pinfold",
+            "kubectl scale statefulset pinfold",
             "tar xzf pinfold-",
             "kill -TERM");
 

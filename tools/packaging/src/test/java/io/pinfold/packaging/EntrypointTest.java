@@ -190,9 +190,10 @@ class EntrypointTest {
     @ParameterizedTest
     @ValueSource(strings = {"data/identity-a", "datalog/log-0000000000000001"})
     void dataThatTheServerWouldLeaveOutIsRefused(String file) throws Exception {
-        image.write(file, "").set("ZOO_DATA_DIR", image.path("elsewhere").toString());
+        String elsewhere = image.path("elsewhere").toString();
+        image.write(file, "").set("ZOO_DATA_DIR", elsewhere).set("ZOO_DATA_LOG_DIR", elsewhere);
 
-        assertRefused("holds data, but the server would use " + image.path("elsewhere"));
+        assertRefused("holds data, but the server would use " + elsewhere);
     }
 
     @ParameterizedTest
