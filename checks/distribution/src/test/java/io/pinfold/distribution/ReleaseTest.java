@@ -176,19 +176,7 @@ class ReleaseTest {
 
     @Test
     void applicationDependsOnAllLibrariesAndGetsALock() throws Exception {
-        Path project = workstation.emptyDirectory("stranger");
-        Path template = Path.of("src/test/resources/stranger");
-        String dependencies = libraries.stream()
-                .map("<dependency><groupId>io.pinfold</groupId><artifactId>%s</artifactId></dependency>"::formatted)
-                .collect(joining("\n"));
-        Files.writeString(
-                project.resolve("pom.xml"),
-                Files.readString(template.resolve("pom.xml"))
-                        .replace("@repository@", release.toUri().toString())
-                        .replace("@version@", version)
-                        .replace("@dependencies@", dependencies));
-        Path java = Files.createDirectories(project.resolve("src/main/java"));
-        Files.copy(template.resolve("Stranger.java.txt"), java.resolve("Stranger.java"));
+        Path project = createProject(workstation, "Stranger", release, version, libraries);
 
         String output = workstation.run(project, "mvn -B compile exec:java -Dexec.mainClass=Stranger");
 
@@ -198,6 +186,50 @@ class ReleaseTest {
                     output.matches("(?s).*Downloaded from pinfold: \\S*/" + library + "-" + version + ".jar.*"),
                     output);
         }
+    }
+
+    /** Each of the two developers has a local repository of their own, so that neither can use the other's libraries. */
+    @Test
+    void serviceRunsFromTheReleaseAndFromACloneOnTheServersOfTheArchive(@TempDir Path cloner, @TempDir Path downloader)
+            throws Exception {
+        Set<String> recipes = Set.of("pinfold-recipes-locks", "pinfold-recipes-election", "pinfold-recipes-queue");
+        try (Workstation withClone = new Workstation(cloner);
+                Workstation withRelease = new Workstation(downloader)) {
+            withClone.run(cloner, """
+                    git clone -q %s pinfold
+                    (cd pinfold && mvn -q install -Dmaven.test.skip=true -P packages)
+                    mkdir server
+                    tar xzf pinfold/tools/packaging/target/pinfold-*.tar.gz -C server --strip-components=1
+                    server/bin/pinfold prepare
+                    """.formatted(Workstation.GIT_URL));
+            Path launcher = cloner.resolve("server/bin/pinfold");
+            String installed = value(cloner.resolve("pinfold/pom.xml"), "properties/revision");
+            Path nothing = withClone.emptyDirectory("empty-repository");
+
+            new Trial(withClone, createProject(withClone, "OrderService", nothing, installed, recipes))
+                    .run(launcher, installed);
+            new Trial(withRelease, createProject(withRelease, "OrderService", release, version, recipes))
+                    .run(launcher, version);
+        }
+    }
+
+    private static Path createProject(
+            Workstation developer, String mainClass, Path repository, String version, Set<String> libraries)
+            throws IOException {
+        Path project = developer.emptyDirectory("stranger");
+        Path template = Path.of("src/test/resources/stranger");
+        String dependencies = libraries.stream()
+                .map("<dependency><groupId>io.pinfold</groupId><artifactId>%s</artifactId></dependency>"::formatted)
+                .collect(joining("\n"));
+        Files.writeString(
+                project.resolve("pom.xml"),
+                Files.readString(template.resolve("pom.xml"))
+                        .replace("@repository@", repository.toUri().toString())
+                        .replace("@version@", version)
+                        .replace("@dependencies@", dependencies));
+        Path java = Files.createDirectories(project.resolve("src/main/java"));
+        Files.copy(template.resolve(mainClass + ".java.txt"), java.resolve(mainClass + ".java"));
+        return project;
     }
 
     @Test
