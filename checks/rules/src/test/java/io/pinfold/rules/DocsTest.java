@@ -64,6 +64,7 @@ class DocsTest {
             "helm template pinfold",
             "kubectl scale statefulset pinfold",
             "tar xzf pinfold-",
+            "touch /var/lib/pinfold/accept-loss-from-",
             "kill -TERM");
 
     /** {@code TutorialTest} carries out the code of these pages. */
