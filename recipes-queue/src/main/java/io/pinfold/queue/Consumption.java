@@ -171,7 +171,7 @@ public final class Consumption implements AutoCloseable {
             return;
         }
         if (cause instanceof ClientClosedException) {
-            LOG.info("queue-consumption-closed path={} reason={}", path, cause.getMessage());
+            LOG.info("queue-consumption-ended path={} reason={}", path, cause.getMessage());
         } else {
             LOG.warn("queue-consumption-ended path={}", path, cause);
         }
