@@ -1,4 +1,36 @@
-/** A work queue with exactly-once puts and claims by leases, which also works with Apache Curator's queues. */
+/**
+ * A work queue with exactly-once puts and claims by leases, which also works with Apache Curator's queues.
+ *
+ * <h2>How consumers share the items</h2>
+ *
+ * <p>A consumer normally watches the queue. To avoid conflicts, it chooses at random among the first items, and the range
+ * grows with the number of items that others claim during one of its round trips. A distant consumer therefore gets work
+ * beside near ones. A consumer that has finished an item of a key continues with that key while the key lags behind the
+ * queue. Each worker of {@code consume} sends its next claim together with its acknowledgement, so it holds two claims
+ * for a moment.
+ *
+ * <p>A consumer switches to polling if at least 512 items are ready and other clients claim more than about 250 items
+ * per second. It then takes runs of 32 consecutive items from random positions near the head of the queue. When the
+ * backlog or the traffic is gone, it watches again. Consumers never poll queues in Curator's formats, or a queue whose
+ * urgent items are spread thinly among thousands of others, because each poll would have to list most of the queue.
+ *
+ * <p>About five consumers race for each new item, however many are idle. A consumer that keeps losing goes on standby for
+ * up to 512 items. It steps in immediately when the load rises, and after a few round trips, or a second at most, when an
+ * item stays unclaimed.
+ *
+ * <h2>Quotas</h2>
+ *
+ * <p>Claiming an item creates two znodes, so consumers could get stuck if the items filled a hard quota completely. The
+ * queue prevents this in two ways:
+ *
+ * <ul>
+ *   <li>A put succeeds only if it leaves room for two more znodes. Any number of queues can therefore share one quota,
+ *       however often their consumers crash. This requires Pinfold servers, and producers with the DELETE permission.
+ *   <li>Each queue keeps a reserve of two empty znodes. If another writer has filled the quota, a claim takes their
+ *       place. Acknowledging or releasing the item restores the reserve. If the consumer's session ends before that,
+ *       another writer can take the freed space.
+ * </ul>
+ */
 @NullMarked
 package io.pinfold.queue;
 
