@@ -417,7 +417,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
                     .exists(context.layout().item(item), null)
                     .thenAccept(stat -> {
                         if (stat.isEmpty()) {
-                            claimable.itemRemoved(item.bucket(), item.name());
+                            claimable.itemRemoved(item);
                         }
                     });
             var unused = CompletableFuture.allOf(marker, found).whenComplete((both, failure) -> {

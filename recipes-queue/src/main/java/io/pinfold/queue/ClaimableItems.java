@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,13 +24,14 @@ import java.util.function.BiFunction;
  */
 final class ClaimableItems {
     private final BiFunction<Integer, String, Optional<Item>> parser;
-    private final TreeMap<Integer, Map<String, Item>> buckets = new TreeMap<>();
-    private final Map<String, Item> byId = new HashMap<>();
+    private final TreeMap<Integer, SortedItems> buckets = new TreeMap<>();
+    private final TreeSet<Integer> emptyBuckets = new TreeSet<>();
+    private final ItemIndex byId = new ItemIndex();
     private final Map<String, TreeSet<Item>> byKey = new HashMap<>();
     private final Set<String> markers = new HashSet<>();
     private final Set<Item> busy = new TreeSet<>(Item.BY_ARRIVAL);
     private final TreeSet<Item> delayed = new TreeSet<>(Item.BY_DUE);
-    private final TreeSet<Item> free = new TreeSet<>(Item.BY_PRIORITY);
+    private final SortedItems free = new SortedItems(Item.BY_PRIORITY);
 
     /** Creates an empty copy; the parser converts bucket and name to an item. */
     ClaimableItems(BiFunction<Integer, String, Optional<Item>> parser) {
@@ -44,16 +44,21 @@ final class ClaimableItems {
         itemsOf(bucket);
     }
 
-    /** {@return the items of a bucket by name; the bucket is known from now on} */
-    private Map<String, Item> itemsOf(int bucket) {
-        return buckets.computeIfAbsent(bucket, number -> new HashMap<>());
+    /** {@return the items of a bucket; the bucket is known from now on} */
+    private SortedItems itemsOf(int bucket) {
+        SortedItems items = buckets.get(bucket);
+        if (items == null) {
+            items = new SortedItems(Item.BY_ARRIVAL);
+            buckets.put(bucket, items);
+            emptyBuckets.add(bucket);
+        }
+        return items;
     }
 
     void bucketRemoved(int bucket) {
-        Map<String, Item> items = buckets.remove(bucket);
-        if (items != null) {
-            items.values().forEach(this::forget);
-        }
+        itemsOf(bucket).toList().forEach(this::forget);
+        buckets.remove(bucket);
+        emptyBuckets.remove(bucket);
     }
 
     /** All buckets were listed; missing ones have been deleted. */
@@ -67,38 +72,58 @@ final class ClaimableItems {
     }
 
     void itemAdded(int bucket, String name) {
-        Map<String, Item> items = itemsOf(bucket);
-        if (!items.containsKey(name)) {
-            parser.apply(bucket, name).ifPresent(item -> {
-                items.put(name, item);
-                remember(item);
-            });
+        bucketAdded(bucket);
+        parser.apply(bucket, name).ifPresent(this::itemAdded);
+    }
+
+    private void itemAdded(Item item) {
+        if (itemsOf(item.bucket()).add(item)) {
+            noteIfEmpty(item.bucket());
+            remember(item);
         }
     }
 
     void itemRemoved(int bucket, String name) {
-        Item item = buckets.containsKey(bucket) ? itemsOf(bucket).remove(name) : null;
-        if (item != null) {
+        parser.apply(bucket, name).ifPresent(this::itemRemoved);
+    }
+
+    void itemRemoved(Item item) {
+        SortedItems items = buckets.get(item.bucket());
+        if (items != null && items.remove(item)) {
+            noteIfEmpty(item.bucket());
             forget(item);
         }
     }
 
-    /** All items of a bucket were listed. */
+    /** All items of a bucket were listed. The known and the listed ones are compared in one pass. */
     void itemsListed(int bucket, List<String> names) {
-        Map<String, Item> known = itemsOf(bucket);
-        Map<String, Item> listed = new HashMap<>(2 * names.size());
-        List<String> added = new ArrayList<>();
+        List<Item> listed = new ArrayList<>(names.size());
         for (String name : names) {
-            Item item = known.remove(name);
-            if (item == null) {
-                added.add(name);
+            parser.apply(bucket, name).ifPresent(listed::add);
+        }
+        listed.sort(Item.BY_ARRIVAL);
+        int next = 0;
+        for (Item known : itemsOf(bucket).toList()) {
+            while (next < listed.size() && Item.BY_ARRIVAL.compare(listed.get(next), known) < 0) {
+                remember(listed.get(next++));
+            }
+            if (next < listed.size() && listed.get(next).equals(known)) {
+                listed.set(next++, known); // the other sets already have this instance
             } else {
-                listed.put(item.name(), item);
+                forget(known);
             }
         }
-        buckets.put(bucket, listed);
-        known.values().forEach(this::forget);
-        added.forEach(name -> itemAdded(bucket, name));
+        listed.subList(next, listed.size()).forEach(this::remember);
+        buckets.put(bucket, new SortedItems(Item.BY_ARRIVAL, listed));
+        noteIfEmpty(bucket);
+    }
+
+    private void noteIfEmpty(int bucket) {
+        if (itemsOf(bucket).size() == 0) {
+            emptyBuckets.add(bucket);
+        } else {
+            emptyBuckets.remove(bucket);
+        }
     }
 
     /** {@return whether the marker has taken an item that was free} */
@@ -177,12 +202,7 @@ final class ClaimableItems {
 
     /** {@return the first free items, in the order of delivery} */
     List<Item> head(int limit) {
-        int size = Math.min(limit, freeCount());
-        List<Item> head = new ArrayList<>(size);
-        for (Iterator<Item> all = free.iterator(); head.size() < size; ) {
-            head.add(all.next());
-        }
-        return head;
+        return free.head(Math.min(limit, freeCount()));
     }
 
     /** {@return the earliest item that has the key of this one; empty if it has no key} */
@@ -215,16 +235,13 @@ final class ClaimableItems {
 
     /** {@return the closed buckets that are empty} */
     List<Integer> usedUp() {
-        return buckets.headMap(lastBucket()).entrySet().stream()
-                .filter(bucket -> bucket.getValue().isEmpty())
-                .map(Map.Entry::getKey)
-                .toList();
+        return emptyBuckets.isEmpty() ? List.of() : List.copyOf(emptyBuckets.headSet(lastBucket()));
     }
 
     // ---- transitions -----------------------------------------------------------------------------------------------
 
     private void remember(Item item) {
-        byId.put(item.id(), item);
+        byId.add(item);
         if (item.hasKey()) {
             TreeSet<Item> ofKey = byKey.computeIfAbsent(item.keyToken(), token -> new TreeSet<>(Item.BY_ARRIVAL));
             Item first = ofKey.isEmpty() ? null : ofKey.first();
@@ -241,7 +258,7 @@ final class ClaimableItems {
     }
 
     private void forget(Item item) {
-        byId.remove(item.id(), item);
+        byId.remove(item);
         delayed.remove(item);
         free.remove(item);
         TreeSet<Item> ofKey = byKey.get(item.keyToken());
@@ -257,9 +274,10 @@ final class ClaimableItems {
 
     private void reconsiderMarked(String marker) {
         TreeSet<Item> ofKey = byKey.get(marker);
-        Item item = ofKey == null ? byId.get(marker) : ofKey.first();
-        if (item != null) {
-            reconsider(item);
+        if (ofKey == null) {
+            byId.forEach(marker, this::reconsider);
+        } else {
+            reconsider(ofKey.first());
         }
     }
 
@@ -288,6 +306,6 @@ final class ClaimableItems {
     }
 
     private boolean knows(Item item) {
-        return item.equals(byId.get(item.id()));
+        return byId.contains(item);
     }
 }

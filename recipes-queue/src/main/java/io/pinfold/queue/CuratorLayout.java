@@ -45,6 +45,11 @@ record CuratorLayout(CuratorQueueKind kind, String root, String claims) implemen
     }
 
     @Override
+    public String name(Item item) {
+        return item.id();
+    }
+
+    @Override
     public Op checkOfBucket(int number) {
         return Op.check(root);
     }

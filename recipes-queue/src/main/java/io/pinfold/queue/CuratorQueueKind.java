@@ -50,12 +50,12 @@ public enum CuratorQueueKind {
                 ? Integer.parseUnsignedInt(parts.group(1).substring(1), HEX)
                 : PutOptions.DEFAULT_PRIORITY;
         long due = this == DELAY ? Long.parseLong(parts.group(1), HEX) : 0;
-        return Optional.of(new Item(0, priority, due, Item.NO_KEY, znode, (int) sequence, znode));
+        return Optional.of(new Item(0, priority, due, Item.NO_KEY, znode, (int) sequence));
     }
 
     /** Curator's consumers put an item back under a plain name when they fail, and take such items first. */
     private static Item first(Item item) {
-        return new Item(0, Integer.MIN_VALUE, 0, item.keyToken(), item.id(), item.sequence(), item.name());
+        return new Item(0, Integer.MIN_VALUE, 0, item.keyToken(), item.id(), item.sequence());
     }
 
     String request(PutOptions options, long due) {
@@ -75,7 +75,7 @@ public enum CuratorQueueKind {
 
     /** {@return the id of an item; empty if it has none} */
     Optional<String> idOf(Item item) {
-        Matcher parts = name.matcher(item.name());
+        Matcher parts = name.matcher(item.id());
         return this == ID && parts.matches() ? Optional.of(parts.group(1)) : Optional.empty();
     }
 

@@ -1,20 +1,19 @@
 package io.pinfold.queue;
 
 import java.util.Comparator;
-import java.util.Locale;
 
 /**
- * The parsed name of an item's znode: {@code PRIORITY.DUE.KEY.ID.SEQUENCE}. Immutable.
+ * The parsed name of an item's znode: {@code PRIORITY.DUE.KEY.ID.SEQUENCE}. A consumer keeps one for each waiting item,
+ * so the name itself is not stored; see {@link Layout#name}. Immutable.
  *
  * @param bucket the number of its directory
  * @param priority the priority; smaller numbers come first
  * @param due the time when it may be delivered, in milliseconds since 1970 by the leader's clock; 0 for at once
  * @param keyToken see {@link KeyToken}; {@value #NO_KEY} for none
- * @param id the GUID
+ * @param id the GUID; in Curator's formats, the complete name
  * @param sequence the sequence number within the bucket
- * @param name the complete name
  */
-record Item(int bucket, int priority, long due, String keyToken, String id, int sequence, String name) {
+record Item(int bucket, int priority, long due, String keyToken, String id, int sequence) {
     static final String NO_KEY = "_";
 
     // A consumer may have to sort all items, so these avoid chains of comparators.
@@ -29,14 +28,28 @@ record Item(int bucket, int priority, long due, String keyToken, String id, int 
 
     /** {@return the name for the creation, to which the server appends the sequence} */
     static String request(int priority, long due, String keyToken, String id) {
-        return String.format(Locale.ROOT, "%03d.%s.%s.%s.", priority, Long.toHexString(due), keyToken, id);
+        return padded(priority, 3) + '.' + Long.toHexString(due) + '.' + keyToken + '.' + id + '.';
+    }
+
+    /** {@return a number with leading zeros} {@link String#format} is too slow for each claim. */
+    static String padded(int number, int length) {
+        String digits = Integer.toString(number);
+        return "0".repeat(Math.max(0, length - digits.length())) + digits;
+    }
+
+    /** {@return the name of the znode in Pinfold's own format} */
+    String name() {
+        return request(priority, due, keyToken, id) + padded(sequence, 10);
     }
 
     private int compareArrival(Item other) {
         if (bucket != other.bucket) {
             return Integer.compare(bucket, other.bucket);
         }
-        return sequence == other.sequence ? name.compareTo(other.name) : Integer.compare(sequence, other.sequence);
+        if (sequence != other.sequence) {
+            return Integer.compare(sequence, other.sequence);
+        }
+        return equals(other) ? 0 : name().compareTo(other.name()); // znodes that were made by hand can share a number
     }
 
     boolean hasKey() {

@@ -1,71 +1,82 @@
 package io.pinfold.queue;
 
-import java.util.BitSet;
 import java.util.Optional;
 
 /**
- * Parses the name of an {@link Item}. Every consumer parses every name in a backlog, and a regular expression would be
- * its largest single cost. Stateless.
+ * Parses the name of an {@link Item}. Every consumer parses every name in a backlog, so the fields are checked in
+ * place, without a regular expression or a string for each. Stateless.
  */
 final class ItemNameParser {
-    private static final BitSet DIGITS = setOf("0123456789");
-    private static final BitSet HEX_DIGITS = setOf("0123456789abcdef");
-    private static final BitSet GUID = setOf("0123456789abcdef-");
-    private static final BitSet KEY = setOf("0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_-");
+    private static final boolean[] DIGITS = setOf("0123456789");
+    private static final boolean[] HEX_DIGITS = setOf("0123456789abcdef");
+    private static final boolean[] GUID = setOf("0123456789abcdef-");
+    private static final boolean[] KEY = setOf("0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_-");
+
+    private static final int PRIORITY_LENGTH = 3;
+    private static final int ID_LENGTH = 36;
+    private static final int SEQUENCE_LENGTH = 10;
 
     private ItemNameParser() {}
 
     /** {@return the item of a znode; empty for other names} */
     static Optional<Item> parse(int bucket, String name) {
-        String[] fields = name.split("\\.", -1);
-        if (fields.length != 5) {
+        // Where the fields begin. Each one ends at the dot before the next.
+        int due = PRIORITY_LENGTH + 1;
+        int key = name.indexOf('.', due) + 1;
+        int sequence = name.length() - SEQUENCE_LENGTH;
+        int id = sequence - 1 - ID_LENGTH;
+        if (key == 0
+                || key >= id - 1
+                || name.charAt(due - 1) != '.'
+                || name.charAt(id - 1) != '.'
+                || name.charAt(sequence - 1) != '.'
+                || !consistsOf(DIGITS, name, 0, due - 1)
+                || !isTime(name, due, key - 1)
+                || !isKeyToken(name, key, id - 1)
+                || !consistsOf(GUID, name, id, sequence - 1)
+                || !consistsOf(DIGITS, name, sequence, name.length())) {
             return Optional.empty();
         }
-        String priority = fields[0];
-        String due = fields[1];
-        String key = fields[2].equals(Item.NO_KEY) ? Item.NO_KEY : fields[2]; // saves a string for each item
-        String id = fields[3];
-        String sequence = fields[4];
-        if (!matches(priority, DIGITS, 3, 3)
-                || !isTime(due)
-                || !isKeyToken(key)
-                || !matches(id, GUID, 36, 36)
-                || !isSequence(sequence)) {
+        long number = Long.parseLong(name, sequence, name.length(), 10);
+        if (number > Integer.MAX_VALUE) {
             return Optional.empty();
         }
         return Optional.of(new Item(
                 bucket,
-                Integer.parseInt(priority),
-                Long.parseLong(due, 16),
-                key,
-                id,
-                Integer.parseInt(sequence),
-                name));
+                Integer.parseInt(name, 0, due - 1, 10),
+                Long.parseLong(name, due, key - 1, 16),
+                name.startsWith(Item.NO_KEY, key) ? Item.NO_KEY : name.substring(key, id - 1),
+                name.substring(id, sequence - 1),
+                (int) number));
     }
 
-    private static boolean isTime(String field) {
-        return field.equals("0") || (!field.startsWith("0") && matches(field, HEX_DIGITS, 1, 15));
+    private static boolean isTime(String name, int from, int to) {
+        int length = to - from;
+        return (length == 1 || (length > 1 && length <= 15 && name.charAt(from) != '0'))
+                && consistsOf(HEX_DIGITS, name, from, to);
     }
 
-    private static boolean isKeyToken(String field) {
-        boolean hasPrefix = field.startsWith("=") || field.startsWith("~");
-        return hasPrefix ? matches(field.substring(1), KEY, 1, 64) : field.equals(Item.NO_KEY);
+    private static boolean isKeyToken(String name, int from, int to) {
+        int length = to - from - 1; // without the prefix
+        char prefix = name.charAt(from);
+        return length == 0
+                ? name.startsWith(Item.NO_KEY, from)
+                : (prefix == '=' || prefix == '~') && length <= 64 && consistsOf(KEY, name, from + 1, to);
     }
 
-    private static boolean isSequence(String field) {
-        return matches(field, DIGITS, 10, 10) && Long.parseLong(field) <= Integer.MAX_VALUE;
-    }
-
-    private static boolean matches(String field, BitSet characters, int minLength, int maxLength) {
-        for (int i = 0; i < field.length(); i++) {
-            if (!characters.get(field.charAt(i))) {
+    private static boolean consistsOf(boolean[] characters, String name, int from, int to) {
+        for (int i = from; i < to; i++) {
+            char character = name.charAt(i);
+            if (character >= characters.length || !characters[character]) {
                 return false;
             }
         }
-        return field.length() >= minLength && field.length() <= maxLength;
+        return true;
     }
 
-    private static BitSet setOf(String characters) {
-        return characters.chars().collect(BitSet::new, BitSet::set, BitSet::or);
+    private static boolean[] setOf(String characters) {
+        boolean[] ascii = new boolean[128];
+        characters.chars().forEach(character -> ascii[character] = true);
+        return ascii;
     }
 }

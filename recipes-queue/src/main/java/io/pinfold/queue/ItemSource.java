@@ -141,7 +141,7 @@ final class ItemSource {
     void claimEnded(Item item, boolean isRemoved) {
         if (state == State.POLLING) {
             if (isRemoved) {
-                claimable.itemRemoved(item.bucket(), item.name());
+                claimable.itemRemoved(item);
             }
             claimable.markerRemoved(item.marker());
         }

@@ -23,8 +23,11 @@ interface Layout {
     /** {@return the operation that checks a bucket before a put into it} */
     Op checkOfBucket(int number);
 
+    /** {@return the name of an item's znode; the inverse of {@link #parse}} */
+    String name(Item item);
+
     default String item(Item item) {
-        return ZnodePath.child(bucket(item.bucket()), item.name());
+        return ZnodePath.child(bucket(item.bucket()), name(item));
     }
 
     /** {@return the directory of the markers, each of which excludes other consumers from an item or a key} */

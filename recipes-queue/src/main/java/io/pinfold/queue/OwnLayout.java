@@ -56,8 +56,12 @@ record OwnLayout(String root) implements Layout {
     /** {@return the path of a bucket: open in version 0, closed in every other} */
     @Override
     public String bucket(int number) {
-        String digits = Integer.toString(number); // String.format is too slow for each claim
-        return items() + "/" + "0".repeat(10 - digits.length()) + digits;
+        return items() + "/" + Item.padded(number, 10);
+    }
+
+    @Override
+    public String name(Item item) {
+        return item.name();
     }
 
     @Override

@@ -23,8 +23,7 @@ class FormatTest {
         String name = Item.request(42, 0x18bcfe5687bL, "=order-7", ID) + "0000000012";
 
         assertEquals("042.18bcfe5687b.=order-7." + ID + ".0000000012", name);
-        assertEquals(
-                Optional.of(new Item(3, 42, 0x18bcfe5687bL, "=order-7", ID, 12, name)), ItemNameParser.parse(3, name));
+        assertEquals(Optional.of(new Item(3, 42, 0x18bcfe5687bL, "=order-7", ID, 12)), ItemNameParser.parse(3, name));
     }
 
     @Test

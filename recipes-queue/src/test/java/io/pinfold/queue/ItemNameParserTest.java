@@ -41,6 +41,7 @@ class ItemNameParserTest {
 
     private static void assertAgrees(String name) {
         assertEquals(parseByGrammar(name), ItemNameParser.parse(3, name), name);
+        ItemNameParser.parse(3, name).ifPresent(item -> assertEquals(name, item.name()));
     }
 
     private static Optional<Item> parseByGrammar(String name) {
@@ -51,6 +52,6 @@ class ItemNameParserTest {
         int priority = Integer.parseInt(fields.group(1));
         long due = Long.parseLong(fields.group(2), 16);
         int sequence = Integer.parseInt(fields.group(5));
-        return Optional.of(new Item(3, priority, due, fields.group(3), fields.group(4), sequence, name));
+        return Optional.of(new Item(3, priority, due, fields.group(3), fields.group(4), sequence));
     }
 }
