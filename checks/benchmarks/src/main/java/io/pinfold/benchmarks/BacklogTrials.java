@@ -5,10 +5,14 @@ import io.pinfold.framework.Codec;
 import io.pinfold.queue.PutOptions;
 import io.pinfold.queue.WorkQueue;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,10 +33,16 @@ import org.redisson.api.stream.StreamReadGroupArgs;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
 
-/** Measures how fast consumers, each with its own client, drain a full queue. jetcd has no queue. */
+/**
+ * Measures how fast consumers, each with its own client, drain a full queue, and how much heap a consumer needs for the
+ * items that wait. jetcd has no queue.
+ */
 final class BacklogTrials {
     private static final int WORKERS = 4;
     private static final int BATCH = 100;
+    /** Curator cannot list many more items within ZooKeeper's default packet size. */
+    private static final int WAITING = 40_000;
+
     private static final String PAYLOAD = "x".repeat(100);
 
     private BacklogTrials() {}
@@ -42,6 +52,11 @@ final class BacklogTrials {
         row(comparison, 10_000, 10);
         row(comparison, 10_000, 50);
         row(comparison, 100_000, 10);
+        comparison.row(
+                "idle queue: a new consumer, for each of " + WAITING + " waiting items",
+                Map.of(
+                        Library.PINFOLD, (servers, path) -> new Waiting(new Pinfold(), servers, path),
+                        Library.CURATOR, (servers, path) -> new Waiting(new Curator(), servers, path)));
     }
 
     private static void row(Comparison comparison, int items, int consumers) throws IOException, InterruptedException {
@@ -65,9 +80,9 @@ final class BacklogTrials {
         private final Deque<Start> consumers = new ArrayDeque<>();
         private int items;
 
-        /** Starts a consumer, which counts each item that it gets. */
+        /** Starts a consumer, which runs a handler for each item that it gets. */
         interface Start {
-            void consume(CountDownLatch handled) throws Exception;
+            void consume(Runnable handler) throws Exception;
         }
 
         abstract void fill(String servers, String path, int items) throws Exception;
@@ -93,7 +108,7 @@ final class BacklogTrials {
             CountDownLatch handled = new CountDownLatch(items);
             long start = System.nanoTime();
             for (Start consumer : consumers) {
-                consumer.consume(handled);
+                consumer.consume(handled::countDown);
             }
             handled.await();
             round.record(System.nanoTime() - start, items);
@@ -111,6 +126,50 @@ final class BacklogTrials {
         }
     }
 
+    /** A consumer whose handlers do not return, so that the other items wait. The time ends with its first item. */
+    private static final class Waiting implements Trial {
+        private final CountDownLatch received = new CountDownLatch(1);
+        private final CompletableFuture<Void> closed = new CompletableFuture<>();
+        private final Backlog backlog;
+        private final Backlog.Start consumer;
+        private final long heapBefore;
+
+        Waiting(Backlog backlog, String servers, String path) throws Exception {
+            this.backlog = backlog;
+            backlog.fill(servers, path, WAITING);
+            consumer = backlog.connect(servers, path);
+            heapBefore = liveHeap();
+        }
+
+        @Override
+        public void run(Round round) throws Exception {
+            long start = System.nanoTime();
+            consumer.consume(() -> {
+                received.countDown();
+                closed.join();
+            });
+            received.await();
+            round.record(System.nanoTime() - start, WAITING);
+        }
+
+        @Override
+        public OptionalLong retainedHeap() {
+            return OptionalLong.of(liveHeap() - heapBefore);
+        }
+
+        private static long liveHeap() {
+            MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+            memory.gc();
+            return memory.getHeapMemoryUsage().getUsed();
+        }
+
+        @Override
+        public void close() {
+            closed.complete(null);
+            backlog.close();
+        }
+    }
+
     private static final class Pinfold extends Backlog {
         @Override
         void fill(String servers, String path, int items) throws InterruptedException {
@@ -123,7 +182,7 @@ final class BacklogTrials {
         @Override
         Start connect(String servers, String path) {
             WorkQueue<String> queue = queue(servers, path);
-            return handled -> open(queue.consume(WORKERS, delivery -> handled.countDown()));
+            return handler -> open(queue.consume(WORKERS, delivery -> handler.run()));
         }
 
         private WorkQueue<String> queue(String servers, String path) {
@@ -151,10 +210,10 @@ final class BacklogTrials {
         @Override
         Start connect(String servers, String path) {
             CuratorFramework client = client(servers);
-            return handled -> {
+            return handler -> {
                 ExecutorService workers = Executors.newFixedThreadPool(WORKERS);
                 open(workers::shutdownNow);
-                open(QueueBuilder.builder(client, new QueueTrials.Counting(handled), new QueueTrials.Texts(), path)
+                open(QueueBuilder.builder(client, new QueueTrials.Handling(handler), new QueueTrials.Texts(), path)
                                 .lockPath(path + "-locks")
                                 .executor(workers)
                                 .buildQueue())
@@ -193,20 +252,20 @@ final class BacklogTrials {
         Start connect(String servers, String path) {
             RStream<String, String> stream = client(servers).getStream(path, StringCodec.INSTANCE);
             String name = "consumer-" + consumerNumber++;
-            return handled -> {
+            return handler -> {
                 for (int i = 0; i < WORKERS; i++) {
-                    work(stream, name, handled);
+                    work(stream, name, handler);
                 }
             };
         }
 
-        private static void work(RStream<String, String> stream, String name, CountDownLatch handled) {
+        private static void work(RStream<String, String> stream, String name, Runnable handler) {
             var unused = stream.readGroupAsync(
                             GROUP, name, StreamReadGroupArgs.neverDelivered().count(1))
                     .thenAccept(entries -> {
                         for (StreamMessageId id : entries.keySet()) {
-                            handled.countDown();
-                            var unusedAck = stream.ackAsync(GROUP, id).thenRun(() -> work(stream, name, handled));
+                            handler.run();
+                            var unusedAck = stream.ackAsync(GROUP, id).thenRun(() -> work(stream, name, handler));
                         }
                     });
         }

@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -55,6 +56,7 @@ final class Comparison implements AutoCloseable {
         private long operations;
         private long clientTime;
         private long serverTime;
+        private final LongSummaryStatistics heapBytes = new LongSummaryStatistics();
 
         void add(Round round, long clients, long server) {
             nanos = LongStream.concat(Arrays.stream(nanos), Arrays.stream(round.nanos()))
@@ -102,10 +104,16 @@ final class Comparison implements AutoCloseable {
         measured.forEach((pair, all) -> {
             long clients = all.clientTime / 1000 / all.operations;
             long server = all.serverTime / 1000 / all.operations;
-            results.add('"' + name + '"', pair, all.micros(50), all.micros(99), clients, server);
+            String heap = all.heapBytes.getCount() == 0 ? "" : Long.toString(all.heapBytes.getSum() / all.operations);
+            results.add('"' + name + '"', pair, all.micros(50), all.micros(99), clients, server, heap);
             System.out.printf(
-                    "  %-22s %,10d us   p99 %,10d us   processor time %,7d + %,7d us%n",
-                    pair, all.micros(50), all.micros(99), clients, server);
+                    "  %-22s %,10d us   p99 %,10d us   processor time %,7d + %,7d us%s%n",
+                    pair,
+                    all.micros(50),
+                    all.micros(99),
+                    clients,
+                    server,
+                    heap.isEmpty() ? "" : "   heap " + heap + " bytes");
         });
     }
 
@@ -128,6 +136,7 @@ final class Comparison implements AutoCloseable {
                         round,
                         OS.getProcessCpuTime() - clients,
                         used.processorTime().minus(before).toNanos());
+                trial.retainedHeap().ifPresent(into.heapBytes);
             }
             return null;
         });

@@ -127,7 +127,7 @@ final class QueueTrials {
         public void run(Round round) throws Exception {
             long start = System.nanoTime();
             for (int i = 0; i < each; i++) {
-                queue(new Counting(handled));
+                queue(new Handling(handled::countDown));
             }
             for (int i = 0; i < items; i++) {
                 producers.get(i % each).put(PAYLOAD);
@@ -136,7 +136,7 @@ final class QueueTrials {
             round.record(System.nanoTime() - start, items);
         }
 
-        private DistributedQueue<String> queue(@Nullable Counting consumer) throws Exception {
+        private DistributedQueue<String> queue(@Nullable Handling consumer) throws Exception {
             CuratorFramework client = CuratorFrameworkFactory.newClient(servers, new RetryOneTime(100));
             clients.add(client);
             client.start();
@@ -152,10 +152,10 @@ final class QueueTrials {
         }
     }
 
-    record Counting(CountDownLatch handled) implements QueueConsumer<String> {
+    record Handling(Runnable handler) implements QueueConsumer<String> {
         @Override
         public void consumeMessage(String message) {
-            handled.countDown();
+            handler.run();
         }
 
         @Override

@@ -46,12 +46,13 @@ final class RecipesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        String columns = "recipe,library,median_us,p99_us,client_cpu_us,server_cpu_us";
+        String columns = "recipe,library,median_us,p99_us,client_cpu_us,server_cpu_us,client_heap_bytes";
         try (Results results = new Results(run.results, "recipes", columns);
                 Comparison comparison = new Comparison(this, results)) {
             LockTrials.measure(comparison);
             ElectionTrials.measure(comparison);
             QueueTrials.measure(comparison);
+            IdlePutTrial.measure(comparison);
             BacklogTrials.measure(comparison);
             KeyedQueueTrial.measure(comparison);
             ConfigTrials.measure(comparison);

@@ -1,10 +1,17 @@
 package io.pinfold.benchmarks;
 
+import java.util.OptionalLong;
+
 /** One operation, as one library performs it on one server, with connected clients. Used by one thread. */
 @FunctionalInterface
 interface Trial extends AutoCloseable {
     /** Runs the operation several times, and records the duration of each. */
     void run(Round round) throws Exception;
+
+    /** {@return the bytes of heap that the clients keep after {@link #run}, if the trial measures them} */
+    default OptionalLong retainedHeap() {
+        return OptionalLong.empty();
+    }
 
     /** Closes the clients. */
     @Override
