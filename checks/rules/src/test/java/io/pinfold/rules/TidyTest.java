@@ -96,6 +96,7 @@ class TidyTest {
                     Set.of( // a benchmark that delays packets and disks
                             "SlowLink.java",
                             "SlowTrials.java",
+                            "IdlePutTrial.java",
                             "KeyedQueueTrial.java",
                             // applications of users, whose work takes time
                             "ShopInstance.java",
