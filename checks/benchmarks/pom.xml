@@ -16,6 +16,7 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <zookeeper.version>3.10.0</zookeeper.version>
   </properties>
 
   <dependencies>
