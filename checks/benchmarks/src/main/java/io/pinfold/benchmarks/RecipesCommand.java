@@ -50,6 +50,7 @@ final class RecipesCommand implements Callable<Integer> {
         try (Results results = new Results(run.results, "recipes", columns);
                 Comparison comparison = new Comparison(this, results)) {
             LockTrials.measure(comparison);
+            FirstLockTrial.measure(comparison);
             ElectionTrials.measure(comparison);
             QueueTrials.measure(comparison);
             IdlePutTrial.measure(comparison);
