@@ -99,7 +99,7 @@ final class Pods {
                 sandbox.run(own + files + "; chmod " + mode + " " + files + "/*");
                 return files + ":" + target + ":ro";
             } else if (volume.get("name").text().equals(name)) {
-                Path files = Files.createDirectories(dir.resolve(name));
+                Path files = Files.createDirectories(dir.resolve(name + "-" + podName));
                 Files.writeString(
                         files.resolve("zoo.cfg"),
                         Manifest.find("ConfigMap", manifest)
