@@ -45,7 +45,7 @@ final class Pods {
         String name = name(ordinal);
         Manifest user = pod.get("securityContext");
         Manifest security = container.get("securityContext");
-        StringBuilder command = new StringBuilder("podman run --detach --network pods --pull never")
+        StringBuilder command = new StringBuilder("podman run --detach --network pods --pull never --restart always")
                 .append(" --name " + name + " --hostname " + name)
                 .append(" --network-alias " + name + "."
                         + set.get("spec", "serviceName").text())
