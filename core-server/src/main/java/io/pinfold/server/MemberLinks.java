@@ -43,7 +43,7 @@ final class MemberLinks {
 
     /** Takes the address for members, and says nothing to anybody. */
     void open() throws IOException {
-        InetSocketAddress at = ServerConfigMapper.peerAddresses(config).get(0);
+        InetSocketAddress at = OwnHost.peerAddress(config);
         PeerConnectionManager opened = new PeerConnectionManager(
                 node,
                 config.memberId(),

@@ -22,7 +22,7 @@ final class OwnHost {
 
     /** {@return the configuration, with the current address for each client port that is bound to that name} Blocks until the name is right. */
     static ServerConfig await(ServerConfig config) throws InterruptedIOException {
-        if (!config.peersOnAllAddresses() && !ownName(config).isEmpty()) {
+        if (listensOnName(config)) {
             lookUp(config);
         }
         InetAddress clients = current(config.clientAddress(), config);
@@ -33,11 +33,20 @@ final class OwnHost {
                 : moved.withSecurity(config.security().withSecureAddress(current(secure, config)));
     }
 
+    /** {@return the first address for peers} Blocks until the name is right, because it can vanish again while the server recovers. */
+    static InetSocketAddress peerAddress(ServerConfig config) throws InterruptedIOException {
+        InetSocketAddress first = ServerConfigMapper.peerAddresses(config).get(0);
+        return listensOnName(config) ? new InetSocketAddress(lookUp(config), first.getPort()) : first;
+    }
+
+    private static boolean listensOnName(ServerConfig config) {
+        return !config.peersOnAllAddresses() && !ownName(config).isEmpty();
+    }
+
     /** Debian maps a machine's own name to 127.0.1.1, and the member would listen only there. Blocks for name lookups. */
     static void warnIfLoopback(ServerConfig config) {
         String host = ownName(config);
-        if (!config.peersOnAllAddresses()
-                && !host.isEmpty()
+        if (listensOnName(config)
                 && isLoopback(host)
                 && !config.members().stream().map(MemberAddress::host).allMatch(OwnHost::isLoopback)) {
             LOG.warn(
