@@ -64,9 +64,19 @@ record Limits(Hardware hardware, List<Integer> members, List<Integer> usable) {
         return 2 * SECOND + 4 * write();
     }
 
-    /** {@return whether the hardware leaves time for a delay and so many elections in a row within a session timeout} */
-    boolean allowsLeases(long delay, int elections) {
-        return delay + recovery() + (elections - 1) * election() < Clients.DEFAULT_SESSION.toNanos();
+    /** {@return how long a client may be without a server during so many elections in a row} */
+    long outage(int elections) {
+        return recovery() + (elections - 1) * election();
+    }
+
+    /** {@return the limits if one more member turns out to be usable} */
+    Limits with(int member) {
+        return new Limits(
+                hardware,
+                members,
+                members.stream()
+                        .filter(one -> one == member || usable.contains(one))
+                        .toList());
     }
 
     /** From a commit until each connected client sees it. */

@@ -134,16 +134,27 @@ final class LivenessRun {
         long expected = (duration - limit) / Clients.WRITE_INTERVAL;
         stage.require(
                 "CommitRate", clients.writes() - writes >= expected, "fewer than " + expected + " writes succeeded");
-        for (int member : stage.limits.usable()) {
+        for (int member :
+                stage.limits.usable().stream().filter(this::isLinkedToLeader).toList()) {
             boolean hasTaken = cluster.view().snapshots(member) > before.get(member - 1);
             // With so many znodes, a snapshot is not due yet.
             stage.require("LogSize", hasTaken || !isSnapshotDue(expected), "member " + member + " takes no snapshot");
         }
         int inARow = stage.isPausing ? 2 : 1; // a leader doubles its timeout twice until it outlasts the longest pause
-        stage.require(
-                "LeaseKept",
-                !clients.hasLostLease() || !stage.limits.allowsLeases(excusedNanos, inARow),
-                "a client lost its lease");
+        boolean mayLose = excusedNanos + stage.limits.outage(inARow) >= toleratedOutage();
+        stage.require("LeaseKept", mayLose || !clients.hasLostLease(), "a client lost its lease");
+    }
+
+    /** A lease is only certain to outlast half a session timeout. A single incident stays far enough below its limits for twice that. */
+    private long toleratedOutage() {
+        long session = Clients.DEFAULT_SESSION.toNanos();
+        return conditions.complication() == Complication.NONE ? session : session / 2;
+    }
+
+    /** A leader with a slow disk may have handed over to a member that only a majority can reach. */
+    private boolean isLinkedToLeader(int member) {
+        return !cluster.network().isCut(member, stage.leader())
+                && !cluster.network().isCut(stage.leader(), member);
     }
 
     private List<String> logFiles() {

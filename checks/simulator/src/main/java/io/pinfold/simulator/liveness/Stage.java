@@ -102,9 +102,11 @@ final class Stage {
     }
 
     void keepOnly(List<Integer> core, List<Integer> others, Consumer<Integer> fault) {
+        // The leader may just have handed over, or have begun to.
+        boolean mayHandOver = !core.contains(leader()) || limits.isSlowLeader(leader());
         limitTo(core);
         others.forEach(fault);
-        isStable = catchUpNanos == 0 && core.contains(leader()); // it may just have handed over
+        isStable = catchUpNanos == 0 && !mayHandOver;
         settle();
     }
 
@@ -158,7 +160,9 @@ final class Stage {
         electionsDuringPauses += isPausing ? 1 : 0;
         require(
                 "LeaderKept",
-                !isStable || (isPausing && electionsDuringPauses == 1) || limits.isSlowLeader(former),
+                !isStable
+                        || (isPausing && electionsDuringPauses == 1)
+                        || limits.with(member).isSlowLeader(former),
                 "member " + member + " was elected although member " + former + " was healthy");
     }
 }
