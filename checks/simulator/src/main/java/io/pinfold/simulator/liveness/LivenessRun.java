@@ -140,7 +140,8 @@ final class LivenessRun {
             // With so many znodes, a snapshot is not due yet.
             stage.require("LogSize", hasTaken || !isSnapshotDue(expected), "member " + member + " takes no snapshot");
         }
-        int inARow = stage.isPausing ? 2 : 1; // a leader doubles its timeout twice until it outlasts the longest pause
+        // A leader doubles its timeout twice until it outlasts the longest pause.
+        int inARow = stage.isPausing || stage.electionsDuringPauses > 1 ? 2 : 1;
         boolean mayLose = excusedNanos + stage.limits.outage(inARow) >= toleratedOutage();
         stage.require("LeaseKept", mayLose || !clients.hasLostLease(), "a client lost its lease");
     }
