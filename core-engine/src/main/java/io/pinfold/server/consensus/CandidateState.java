@@ -22,7 +22,7 @@ final class CandidateState extends RoleState {
     private long nextBarrierZxid;
 
     private final TreeSet<Integer> promised = new TreeSet<>();
-    /** The candidates for which this member has dropped a pre-vote since its last election. */
+    /** The candidates for which this member has dropped a pre-vote, and which have not answered a request for a vote since. */
     private final TreeSet<Integer> yieldedTo = new TreeSet<>();
     /** Whether members with higher numbers must wait. Ends when this member cannot win at once, since then another one may. */
     private boolean goesFirst;
@@ -123,7 +123,6 @@ final class CandidateState extends RoleState {
         barrierZxid = barrier;
         nextBarrierZxid = 0;
         promised.clear();
-        yieldedTo.clear();
         granted.clear();
         undecided.clear();
         present.addAll(replica.links.keySet());
@@ -146,6 +145,7 @@ final class CandidateState extends RoleState {
     void onVoteReply(int from, Message.VoteReply reply) {
         if (!reply.pre() && reply.epoch() == barrierZxid >>> 32) {
             undecided.remove(from);
+            yieldedTo.remove(from);
         }
         if (!reply.granted()) {
             goesFirst = false;
