@@ -72,8 +72,11 @@ class ManyWaitersTest {
 
             assertFalse(lease.lost().isDone());
             assertTrue(waiters.stream().noneMatch(CompletableFuture::isDone));
-            long each = (usedBytes() - before) / WAITERS;
-            assertTrue(each < MOST_BYTES_EACH, each + " bytes for each waiter");
+            // The last replies may still be on their way, and their requests take memory until then.
+            await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
+                long each = (usedBytes() - before) / WAITERS;
+                assertTrue(each < MOST_BYTES_EACH, each + " bytes for each waiter");
+            });
 
             proxy.cut();
             client.exists("/crowded");
