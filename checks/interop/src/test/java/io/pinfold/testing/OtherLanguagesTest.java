@@ -120,6 +120,7 @@ class OtherLanguagesTest {
                 ForeignProgram program = languages.start(example, ensemble.connectString())) {
             program.awaitLine("Elect leader: (/master)");
             program.awaitLine("addTask (created: /tasks/task-0000000000)");
+            program.awaitLine("child id: worker-"); // the example does not repeat a listing that the restart interrupts
             restart(ensemble);
 
             client.create("/workers/another", new byte[0]);
