@@ -100,7 +100,8 @@ final class CandidateState extends RoleState {
     /**
      * This member has granted the pre-vote of another candidate. If that one ranks higher, this member drops its own pre-vote: on a
      * slow link, the two overlap most of the time, and would split the votes. It tries again as soon as the other one's election
-     * is overdue, and does not yield to that candidate again, which may be unable to hear the answers.
+     * is overdue. That candidate may be unable to hear the answers, so this member yields to it again only after it has answered a
+     * request for a vote.
      */
     void onPromised(int candidate, long lastZxid) {
         boolean ranksHigher = candidate < replica.self || lastZxid > replica.log.lastZxid();
