@@ -25,7 +25,7 @@ public final class DataTree {
     public static final String SYSTEM_QUOTA = "/zookeeper/quota";
     public static final String SYSTEM_CONFIG = "/zookeeper/config";
 
-    private ZnodesByPath nodes = new ZnodesByPath(0);
+    private ZnodesByPath nodes = new ZnodesByPath();
     private SessionTable sessions = new SessionTable();
     /** The znodes that the server may delete by itself, by path. */
     private TreeMap<String, Znode> removable = new TreeMap<>();
@@ -55,14 +55,13 @@ public final class DataTree {
         Znode config = systemNode(SYSTEM_CONFIG, Acl.READ_ONLY, 1);
         config.aversion = -1;
         insert(SYSTEM_CONFIG, config, system);
-        indexAll(0);
     }
 
     /** Creates a tree that has only a root, for a restore that adds all other znodes. */
     DataTree(Znode root) {
         this.root = root;
         root.acl = acls.acquire(root.acl);
-        nodes.add(root);
+        nodes.add(ZnodePath.ROOT, root);
         dataSize = ZnodePath.ROOT.length() + root.dataLength();
         overhead = DataSize.of(ZnodePath.ROOT, root) - root.dataLength();
     }
@@ -269,8 +268,7 @@ public final class DataTree {
                 path, op.data(), op.acl(), op.kind(), owner, op.ttlMillis(), txn.zxid(), txn.timeMillis(), ordinal);
         node.capture = captureGeneration;
         beforeChange(parent);
-        insert(path, node, parent);
-        if (!nodes.add(node)) {
+        if (!insert(path, node, parent)) {
             throw broken(txn, "creates " + path + ", which exists");
         }
         if (owner != 0) {
@@ -292,7 +290,7 @@ public final class DataTree {
         beforeChange(parent);
         beforeDelete(node);
         quotas.deleted(path, node, this);
-        nodes.remove(node);
+        nodes.remove(path, node);
         parent.remove(node);
         if (node.kind().isRemovable()) {
             removable.remove(path);
@@ -373,8 +371,8 @@ public final class DataTree {
         return acls;
     }
 
-    /** Adds a znode as the last child of its parent, but not to the index. */
-    void insert(String path, Znode node, Znode parent) {
+    /** Adds a znode as the last child of its parent. {@return whether there was no other znode with this path} */
+    boolean insert(String path, Znode node, Znode parent) {
         overhead += overheadOf(path, node, parent);
         node.acl = acls.acquire(node.acl);
         parent.append(node);
@@ -383,34 +381,12 @@ public final class DataTree {
             removable.put(path, node);
             ttlCount += node.kind() == NodeKind.TTL ? 1 : 0;
         }
+        return nodes.add(path, node);
     }
 
     /** {@return the overhead that a znode adds to a parent that does not have it} */
     private static long overheadOf(String path, Znode node, Znode parent) {
         return DataSize.of(path, node) - node.dataLength() + (parent.childCount() == 0 ? DataSize.CHILD_LIST : 0);
-    }
-
-    /** {@return whether there was no other znode with this path} */
-    boolean index(Znode node) {
-        return nodes.add(node);
-    }
-
-    /**
-     * Indexes all znodes anew. For many, this is much faster than one by one.
-     *
-     * @param capacity how many znodes the index takes before it grows
-     * @return a znode that has the same path as another one, or null if there is none
-     */
-    @Nullable
-    Znode indexAll(int capacity) {
-        Znode twice = null;
-        nodes = new ZnodesByPath(capacity);
-        for (Znode node = root; node != null; node = node.nextInPreOrder()) {
-            if (!nodes.add(node)) {
-                twice = node;
-            }
-        }
-        return twice;
     }
 
     void restoredAt(long zxid) {

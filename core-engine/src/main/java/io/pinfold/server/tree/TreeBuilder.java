@@ -11,12 +11,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Creates a {@link DataTree} from znodes and sessions in any order, for snapshots and imports. Confined to one owner.
- *
- * <p>It is fast if most znodes come in the order of a walk from each znode to its children, as in a snapshot: it then finds the parent
- * near the last znode, and indexes all znodes together at the end.
- */
+/** Creates a {@link DataTree} from znodes and sessions in any order, for snapshots and imports. Confined to one owner. */
 public final class TreeBuilder {
     private static final Comparator<Znode> BY_BIRTH =
             Comparator.<Znode>comparingLong(node -> node.czxid).thenComparingInt(node -> node.ordinal);
@@ -30,16 +25,10 @@ public final class TreeBuilder {
     private final List<Znode> ephemerals = new ArrayList<>();
     /** Parents whose children did not come in the order of their creation. */
     private final HashSet<Znode> unordered = new HashSet<>();
-    /** Znodes that the tree does not find by their path yet. */
-    private final List<Znode> unindexed = new ArrayList<>();
 
     private @Nullable DataTree tree;
-    private @Nullable Znode last;
-    private @Nullable Znode lastParent;
-    private String lastParentPath = "";
     private @Nullable String twice;
     private int nodes;
-    private int capacity;
     private byte[] membership = new byte[0];
 
     private record NumberedState(ZnodeState state, int ordinal) {}
@@ -78,7 +67,7 @@ public final class TreeBuilder {
         if (path.equals(ZnodePath.ROOT)) {
             insertRoot(state.toZnode(ordinal));
         } else {
-            Znode parent = tree == null ? null : parent(tree, ZnodePath.parent(path));
+            Znode parent = tree == null ? null : tree.get(ZnodePath.parent(path));
             if (tree == null || parent == null) {
                 waiting.computeIfAbsent(ZnodePath.parent(path), absent -> new ArrayList<>())
                         .add(new NumberedState(state, ordinal));
@@ -95,7 +84,6 @@ public final class TreeBuilder {
     private void insertRoot(Znode root) {
         if (tree == null) {
             tree = new DataTree(root);
-            last = root;
         } else {
             twice = ZnodePath.ROOT;
         }
@@ -106,46 +94,12 @@ public final class TreeBuilder {
         if (sibling != null && BY_BIRTH.compare(sibling, node) > 0) {
             unordered.add(parent);
         }
-        tree.insert(path, node, parent);
-        unindexed.add(node);
-        last = node;
+        if (!tree.insert(path, node, parent)) {
+            twice = path;
+        }
         if (node.kind() == NodeKind.EPHEMERAL) {
             ephemerals.add(node);
         }
-    }
-
-    private @Nullable Znode parent(DataTree tree, String path) {
-        if (!path.equals(lastParentPath) || lastParent == null) {
-            lastParentPath = path;
-            lastParent = last == null ? null : last.selfOrAncestor(path);
-            if (lastParent == null) {
-                indexNew(tree);
-                lastParent = tree.get(path);
-            }
-        }
-        return lastParent;
-    }
-
-    private void indexNew(DataTree tree) {
-        if (nodes > capacity) {
-            capacity = 4 * nodes;
-            index(tree);
-        } else {
-            for (Znode node : unindexed) {
-                if (!tree.index(node)) {
-                    twice = node.path();
-                }
-            }
-            unindexed.clear();
-        }
-    }
-
-    private void index(DataTree tree) {
-        Znode second = tree.indexAll(capacity);
-        if (second != null) {
-            twice = second.path();
-        }
-        unindexed.clear();
     }
 
     /** {@return the logical size of the znodes that have their parent} */
@@ -165,8 +119,6 @@ public final class TreeBuilder {
         if (built == null) {
             throw new MalformedFrameException("There is no root");
         }
-        capacity = nodes;
-        index(built);
         if (twice != null) {
             throw new MalformedFrameException("There is the znode " + twice + " twice");
         }

@@ -28,7 +28,6 @@ public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource, ReplyB
     /** Tells siblings that one transaction made apart: the place of the creation within it. */
     final int ordinal;
 
-    final int pathHash;
     int version;
     int aversion;
     /** The last capture that has this znode, or does not want it because it is younger than the capture. */
@@ -52,10 +51,6 @@ public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource, ReplyB
     @Nullable
     Znode previousSibling;
 
-    /** The next one in the same bucket of {@link ZnodesByPath}. */
-    @Nullable
-    Znode nextInBucket;
-
     private @Nullable ChildList children;
 
     Znode(String path, byte @Nullable [] data, List<Acl> acl, NodeKind kind, long czxid, long ctime, int ordinal) {
@@ -64,7 +59,6 @@ public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource, ReplyB
         while (nameStart > 0 && encoded[nameStart - 1] != '/') {
             nameStart--;
         }
-        pathHash = ZnodesByPath.hash(encoded);
         nameLength = encoded.length - nameStart;
         nameAndData = join(encoded, nameStart, nameLength, data);
         hasData = data != null;
@@ -138,23 +132,6 @@ public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource, ReplyB
             end = start - 1;
         }
         return end == (parent == null ? 1 : 0);
-    }
-
-    /** {@return this znode or the one above it that has a path, or null if none has it} */
-    @Nullable
-    Znode selfOrAncestor(String path) {
-        byte[] encoded = path.getBytes(StandardCharsets.UTF_8);
-        int hash = ZnodesByPath.hash(encoded);
-        Znode node = this;
-        while (node != null && (node.pathHash != hash || !node.isAt(encoded))) {
-            node = node.parent;
-        }
-        return node;
-    }
-
-    boolean hasSamePath(Znode other) {
-        return parent == other.parent
-                && Arrays.equals(nameAndData, 0, nameLength, other.nameAndData, 0, other.nameLength);
     }
 
     /** {@return the parent; null for the root} */
@@ -409,7 +386,6 @@ public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource, ReplyB
         children = null;
         nextSibling = null;
         previousSibling = null;
-        nextInBucket = null;
     }
 
     @Nullable

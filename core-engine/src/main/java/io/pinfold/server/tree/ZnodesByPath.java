@@ -12,8 +12,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds znodes by their full path. Belongs to the {@link DataTree}.
  *
- * <p>It is a hash table whose chains run through the znodes, so each costs one reference here. It grows by linear hashing: each new
- * znode brings one new bucket, which takes its znodes from one other. So there is never a long pause, however many there are.
+ * <p>It is a hash table whose chains consist of entry numbers, not of references. References at random places of a large table would
+ * make the garbage collector do more work than the server itself; here, new znodes are stored next to each other.
+ *
+ * <p>It grows by linear hashing: each new entry brings one new bucket, which takes its entries from one other. So there is never a long
+ * pause, however many there are. It does not shrink.
  *
  * <p>The hash depends on a random key. Otherwise a client could choose paths that all fall into one bucket.
  */
@@ -22,6 +25,9 @@ final class ZnodesByPath {
     private static final int PAGE_BITS = 10;
     private static final int PAGE_SIZE = 1 << PAGE_BITS;
     private static final int IN_PAGE = PAGE_SIZE - 1;
+    /** The entry that ends a chain. It never holds a znode. */
+    private static final int NONE = 0;
+
     private static final long KEY;
     private static final long FACTOR;
 
@@ -31,19 +37,18 @@ final class ZnodesByPath {
         FACTOR = random.nextLong() | 1;
     }
 
-    private @Nullable Znode[][] pages;
-    private int buckets;
-    /** The largest power of two that is not above the number of buckets. */
-    private int whole;
+    /** The first entry of each bucket. */
+    private int[][] heads = new int[1][PAGE_SIZE];
+    /** For each entry, the hash of its path in the high half, and the next entry of its chain in the low half. */
+    private long[][] links = new long[1][PAGE_SIZE];
+
+    private @Nullable Znode[][] znodes = new Znode[1][PAGE_SIZE];
+    /** The number of buckets, which is also the number of entries. */
+    private int capacity = 1;
+    /** The first entry of the chain of unused ones. */
+    private int free = NONE;
 
     private int size;
-
-    /** Creates an empty table that takes so many znodes before it grows. */
-    ZnodesByPath(int capacity) {
-        pages = new Znode[Math.max(1, (capacity + PAGE_SIZE - 1) / PAGE_SIZE)][PAGE_SIZE];
-        buckets = pages.length * PAGE_SIZE;
-        whole = Integer.highestOneBit(buckets);
-    }
 
     int size() {
         return size;
@@ -52,99 +57,131 @@ final class ZnodesByPath {
     @Nullable
     Znode get(String path) {
         byte[] encoded = path.getBytes(StandardCharsets.UTF_8);
-        int hash = hash(encoded);
-        int bucket = bucket(hash);
-        Znode node = page(bucket)[bucket & IN_PAGE];
-        while (node != null && (node.pathHash != hash || !node.isAt(encoded))) {
-            node = node.nextInBucket;
+        return find(encoded, hash(encoded));
+    }
+
+    private @Nullable Znode find(byte[] path, int hash) {
+        for (int entry = head(bucket(hash)); entry != NONE; entry = next(entry)) {
+            Znode node = hashOf(entry) == hash ? znode(entry) : null;
+            if (node != null && node.isAt(path)) {
+                return node;
+            }
         }
-        return node;
+        return null;
     }
 
     /** Adds a znode, which must know its parent. Returns false if there is one with this path already. */
-    boolean add(Znode node) {
-        int bucket = bucket(node.pathHash);
-        for (Znode at = page(bucket)[bucket & IN_PAGE]; at != null; at = at.nextInBucket) {
-            if (at.pathHash == node.pathHash && at.hasSamePath(node)) {
-                return false;
-            }
+    boolean add(String path, Znode node) {
+        byte[] encoded = path.getBytes(StandardCharsets.UTF_8);
+        int hash = hash(encoded);
+        if (find(encoded, hash) != null) {
+            return false;
         }
-        link(node, bucket);
-        size++;
-        if (size > buckets) {
+        if (free == NONE) {
             grow();
         }
+        int entry = free;
+        free = next(entry);
+        setZnode(entry, node);
+        prepend(entry, hash);
+        size++;
         return true;
     }
 
-    void remove(Znode node) {
-        int bucket = bucket(node.pathHash);
-        @Nullable Znode[] page = page(bucket);
-        Znode before = null;
-        for (Znode at = page[bucket & IN_PAGE]; at != node; at = at.nextInBucket) {
-            if (at == null) {
+    void remove(String path, Znode node) {
+        int bucket = bucket(hash(path.getBytes(StandardCharsets.UTF_8)));
+        int before = NONE;
+        int entry = head(bucket);
+        while (znode(entry) != node) {
+            if (entry == NONE) {
                 throw new IllegalStateException("The table lacks " + node);
             }
-            before = at;
+            before = entry;
+            entry = next(entry);
         }
-        if (before == null) {
-            page[bucket & IN_PAGE] = node.nextInBucket;
+        if (before == NONE) {
+            setHead(bucket, next(entry));
         } else {
-            before.nextInBucket = node.nextInBucket;
+            setLink(before, hashOf(before), next(entry));
         }
-        node.nextInBucket = null;
+        setZnode(entry, null);
+        setLink(entry, 0, free);
+        free = entry;
         size--;
     }
 
-    /** Visits all znodes in no particular order; the visitor may detach them. */
+    /** Visits all znodes in no particular order. */
     void forEach(Consumer<Znode> visitor) {
-        for (int bucket = 0; bucket < buckets; bucket++) {
-            Znode node = page(bucket)[bucket & IN_PAGE];
-            while (node != null) {
-                Znode next = node.nextInBucket;
+        for (int entry = 0; entry < capacity; entry++) {
+            Znode node = znode(entry);
+            if (node != null) {
                 visitor.accept(node);
-                node = next;
             }
         }
     }
 
-    private void link(Znode node, int bucket) {
-        @Nullable Znode[] page = page(bucket);
-        node.nextInBucket = page[bucket & IN_PAGE];
-        page[bucket & IN_PAGE] = node;
+    /** Adds a free entry and a bucket, which takes its share of one older bucket. */
+    private void grow() {
+        int page = capacity >>> PAGE_BITS;
+        if (page == heads.length) {
+            heads = Arrays.copyOf(heads, 2 * page);
+            links = Arrays.copyOf(links, 2 * page);
+            znodes = Arrays.copyOf(znodes, 2 * page);
+        }
+        if ((capacity & IN_PAGE) == 0) {
+            heads[page] = new int[PAGE_SIZE];
+            links[page] = new long[PAGE_SIZE];
+            znodes[page] = new Znode[PAGE_SIZE];
+        }
+        int divided = capacity - Integer.highestOneBit(capacity);
+        free = capacity++;
+        int entry = head(divided);
+        setHead(divided, NONE);
+        while (entry != NONE) {
+            int next = next(entry);
+            prepend(entry, hashOf(entry));
+            entry = next;
+        }
     }
 
-    private @Nullable Znode[] page(int bucket) {
-        return pages[bucket >>> PAGE_BITS];
+    private void prepend(int entry, int hash) {
+        int bucket = bucket(hash);
+        setLink(entry, hash, head(bucket));
+        setHead(bucket, entry);
     }
 
     private int bucket(int hash) {
+        int whole = Integer.highestOneBit(capacity);
         int bucket = hash & (2 * whole - 1);
-        return bucket < buckets ? bucket : bucket - whole;
+        return bucket < capacity ? bucket : bucket - whole;
     }
 
-    /** Adds a bucket, and moves there what belongs there now. */
-    private void grow() {
-        int page = buckets >>> PAGE_BITS;
-        if (page == pages.length) {
-            pages = Arrays.copyOf(pages, 2 * page);
-        }
-        if ((buckets & IN_PAGE) == 0) {
-            pages[page] = new Znode[PAGE_SIZE];
-        }
-        int divided = buckets - whole;
-        buckets++;
-        @Nullable Znode[] from = page(divided);
-        Znode node = from[divided & IN_PAGE];
-        from[divided & IN_PAGE] = null;
-        while (node != null) {
-            Znode next = node.nextInBucket;
-            link(node, bucket(node.pathHash));
-            node = next;
-        }
-        if (buckets == 2 * whole) {
-            whole = buckets;
-        }
+    private int head(int bucket) {
+        return heads[bucket >>> PAGE_BITS][bucket & IN_PAGE];
+    }
+
+    private void setHead(int bucket, int entry) {
+        heads[bucket >>> PAGE_BITS][bucket & IN_PAGE] = entry;
+    }
+
+    private int hashOf(int entry) {
+        return (int) (links[entry >>> PAGE_BITS][entry & IN_PAGE] >>> Integer.SIZE);
+    }
+
+    private int next(int entry) {
+        return (int) links[entry >>> PAGE_BITS][entry & IN_PAGE];
+    }
+
+    private void setLink(int entry, int hash, int next) {
+        links[entry >>> PAGE_BITS][entry & IN_PAGE] = (long) hash << Integer.SIZE | next;
+    }
+
+    private @Nullable Znode znode(int entry) {
+        return znodes[entry >>> PAGE_BITS][entry & IN_PAGE];
+    }
+
+    private void setZnode(int entry, @Nullable Znode node) {
+        znodes[entry >>> PAGE_BITS][entry & IN_PAGE] = node;
     }
 
     static int hash(byte[] path) {
