@@ -107,7 +107,7 @@ final class Comparison implements AutoCloseable {
             String heap = all.heapBytes.getCount() == 0 ? "" : Long.toString(all.heapBytes.getSum() / all.operations);
             results.add('"' + name + '"', pair, all.micros(50), all.micros(99), clients, server, heap);
             System.out.printf(
-                    "  %-22s %,10d us   p99 %,10d us   processor time %,7d + %,7d us%s%n",
+                    "  %-22s %,10d us   p99 %,10d us   CPU time %,7d + %,7d us%s%n",
                     pair,
                     all.micros(50),
                     all.micros(99),

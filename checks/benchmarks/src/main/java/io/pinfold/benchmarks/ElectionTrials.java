@@ -153,7 +153,7 @@ final class ElectionTrials {
 
         @Override
         public void close() {
-            clients.forEach(Client::close);
+            ConcurrentClose.all(clients, Client::close);
             stands.close();
         }
     }

@@ -123,7 +123,7 @@ final class GroupTrials {
 
         @Override
         public void close() {
-            walkers.forEach(walker -> walker.close().run());
+            ConcurrentClose.all(walkers, walker -> walker.close().run());
         }
     }
 
@@ -229,7 +229,7 @@ final class GroupTrials {
 
         @Override
         public void close() {
-            clients.forEach(CuratorFramework::close);
+            ConcurrentClose.all(clients, CuratorFramework::close);
         }
     }
 }

@@ -236,7 +236,7 @@ final class LockTrials {
 
         @Override
         public void close() {
-            clients.forEach(Client::close);
+            ConcurrentClose.all(clients, Client::close);
         }
     }
 

@@ -148,7 +148,7 @@ final class QueueTrials {
 
         @Override
         public void close() {
-            clients.forEach(CuratorFramework::close);
+            ConcurrentClose.all(clients, CuratorFramework::close);
         }
     }
 
