@@ -89,9 +89,8 @@ final class ItemProducer {
         this.buckets = new Buckets(context);
         this.bucketSize = options.bucketSize();
         this.mark = new ProducerMark(context);
-        this.capacity = new CapacityAllowance(
-                options.maxItems(), context.layout().isFlat() ? CapacityAllowance.UNBOUNDED : bucketSize);
-        this.volume = new CapacityAllowance(options.maxBytes(), CapacityAllowance.UNBOUNDED);
+        this.capacity = new CapacityAllowance(options.maxItems());
+        this.volume = new CapacityAllowance(options.maxBytes());
     }
 
     Layout layout() {
@@ -183,7 +182,6 @@ final class ItemProducer {
             endUnsent();
             async.exists(layout().root(), null).whenComplete((stat, failure) -> known(failure, () -> {}));
         } else if (bucket == null) {
-            capacity.bucketChanged();
             buckets.newest(closedBucket).whenComplete((number, failure) -> known(failure, () -> bucket = number));
         } else if (needsTime() && !context.clock().isFresh(context.now())) {
             context.askTime().whenComplete((nothing, failure) -> known(failure, () -> {}));
@@ -357,7 +355,6 @@ final class ItemProducer {
             committed(doubted, List.of());
         } else if (op == PutBatch.MARK) {
             doubted = null;
-            capacity.bucketChanged(); // the whole queue may have been deleted and created again
             mark.leave(); // it was deleted or refused; the next transaction creates another one
             again(refusal);
         } else if (batch.owner(op).isEmpty()) {

@@ -45,8 +45,7 @@ public final class WorkQueueBuilder<T> {
      * Sets the approximate capacity of the queue in items.
      *
      * @param most the maximum number of items, 10,000 by default; 0 for no limit. A producer checks the size before it
-     *     has used a quarter of the free capacity. It also checks after a second, unless the queue has room for all that
-     *     others can have put into the current {@linkplain #bucketSize bucket}. So concurrent producers may exceed the
+     *     has used a quarter of the free capacity, and at least once a second. So concurrent producers may exceed the
      *     limit by a quarter of the free capacity each
      * @return this builder
      */
@@ -117,8 +116,7 @@ public final class WorkQueueBuilder<T> {
     }
 
     /**
-     * Sets how many items share a parent znode, which is called a bucket. Use the same size for all producers of a queue.
-     * Otherwise one with a smaller size may notice one put too late that the others have {@linkplain #maxItems filled} it.
+     * Sets how many items share a parent znode.
      *
      * @param items the number of items in a directory before the next one is created, 1,000 by default
      * @return this builder

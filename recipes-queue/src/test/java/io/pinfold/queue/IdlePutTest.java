@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** A producer whose last check of the size is old skips the next one only if the queue cannot be full. */
+/** A producer whose last check of the size is old checks again, unless the queue has no limit. */
 class IdlePutTest implements ClientObserver {
     private static final String PATH = "/queue";
     private static final Duration IDLE = Duration.ofSeconds(2);
@@ -31,9 +31,11 @@ class IdlePutTest implements ClientObserver {
     }
 
     @SimulatedTest(members = 1)
-    void putsOfSeveralIdleProducersNeedOneRequestEach(SimulatedEnsemble ensemble) throws Exception {
+    void idlePutsWithoutALimitNeedOneRequestEach(SimulatedEnsemble ensemble) throws Exception {
         List<WorkQueue<String>> producers = Stream.of("a", "b")
-                .map(name -> WorkQueue.at(ensemble.client(name, builder -> builder.observer(this)), PATH, Codec.TEXT))
+                .map(name -> ensemble.client(name, builder -> builder.observer(this)))
+                .map(client ->
+                        WorkQueue.builder(client, PATH, Codec.TEXT).maxItems(0).build())
                 .toList();
         for (WorkQueue<String> producer : producers) {
             producer.put("first");
@@ -63,6 +65,17 @@ class IdlePutTest implements ClientObserver {
             assertEquals(Optional.empty(), idle.offer("late"));
             assertEquals(MAX_ITEMS, idle.size());
         }
+    }
+
+    @SimulatedTest(members = 1)
+    void idleProducerFindsAQueueFullWhoseBucketIsStillOpen(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> idle = small(client, PATH);
+        idle.put("first");
+        fill(builder(client, PATH).bucketSize(2 * MAX_ITEMS).build());
+        ensemble.advance(IDLE);
+
+        assertEquals(Optional.empty(), idle.offer("late"));
     }
 
     @SimulatedTest(members = 1)
