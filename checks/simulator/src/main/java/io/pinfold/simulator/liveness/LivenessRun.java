@@ -114,13 +114,15 @@ final class LivenessRun {
         List<String> logFiles = logFiles();
         long writes = clients.writes();
         long duration = 10 * SECOND + 10 * stage.limits.slowestFsync() + 2 * stage.limits.write();
-        long end = cluster.nowNanos() + duration;
+        long begun = cluster.nowNanos();
+        long end = begun + duration;
         long longest = 0;
         int elections = stage.electionsDuringPauses;
         boolean mayHandOver = false;
         while (cluster.nowNanos() < end) {
             mayHandOver |= stage.limits.isSlowLeader(stage.lastElected) || stage.electionsDuringPauses > elections;
-            longest = Math.max(longest, clients.longestWaitNanos());
+            // A write may have waited for the incident before, which has its own limits.
+            longest = Math.max(longest, Math.min(clients.longestWaitNanos(), cluster.nowNanos() - begun));
             stage.pass(STEP);
         }
         long limit = stage.limits.write()
