@@ -50,6 +50,8 @@ final class Followers implements AutoCloseable {
                     dir.resolve("follow-" + id + ".cfg"),
                     "dataDir=" + copy + "\nclientPort=" + port
                             + "\nclientPortAddress=127.0.0.1\ntickTime=500\nmaxSessionTimeout=60000"
+                            // Members keep their clients for this long during the first election, which may be slow.
+                            + "\nminSessionTimeout=30000"
                             + "\nmaxClientCnxns=0\nadmin.enableServer=false\npinfold.peerSecretFile=" + secret
                             + "\npinfold.follow=" + oldConfig + "\npinfold.followClients=true\n" + members));
         }
