@@ -18,6 +18,7 @@ import org.apache.curator.framework.recipes.cache.CuratorCache;
 import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
 import org.apache.curator.framework.recipes.nodes.PersistentNode;
 import org.apache.curator.retry.RetryForever;
+import org.apache.curator.utils.CloseableUtils;
 import org.apache.zookeeper.CreateMode;
 
 /** The speed of barriers and groups, compared with Curator's, on both servers. */
@@ -185,6 +186,7 @@ final class GroupTrials {
     /** One cache for each process, like Pinfold's; Curator's {@code GroupMember} would use one for each member. */
     private static final class CuratorsGroup implements Trial {
         private final List<CuratorFramework> clients = new ArrayList<>();
+        private final List<PersistentNode> members = new ArrayList<>();
         private final CountDownLatch complete = new CountDownLatch(PROCESSES * MEMBERS);
         private final String path;
 
@@ -219,9 +221,10 @@ final class GroupTrials {
             long start = System.nanoTime();
             for (int i = 0; i < MEMBERS; i++) {
                 byte[] payload = ("10.0.0." + i).getBytes(StandardCharsets.UTF_8);
-                new PersistentNode(
-                                clients.get(i % PROCESSES), CreateMode.EPHEMERAL, false, path + "/member-" + i, payload)
-                        .start();
+                PersistentNode member = new PersistentNode(
+                        clients.get(i % PROCESSES), CreateMode.EPHEMERAL, false, path + "/member-" + i, payload);
+                members.add(member);
+                member.start();
             }
             complete.await();
             round.record(System.nanoTime() - start);
@@ -229,6 +232,8 @@ final class GroupTrials {
 
         @Override
         public void close() {
+            // A node that outlives its client keeps trying to create itself, which would slow down the next trials.
+            members.forEach(CloseableUtils::closeQuietly);
             ConcurrentClose.all(clients, CuratorFramework::close);
         }
     }
