@@ -155,6 +155,25 @@ class LiveSettingsTest {
         }
     }
 
+    /** A new pool would accept the URL, and fail only when it connects. */
+    @Test
+    void valueThatOnlyTheRunningBeanRefusesNeverReachesTheFile(CapturedOutput log) throws SQLException {
+        set("http/version", "1");
+        try (ConfigurableApplicationContext running = start(servers)) {
+            running.getBean(HikariDataSource.class).getConnection().close();
+            await().until(() -> Files.exists(file));
+
+            set("pool/jdbc-url", "jdbc:misspelled:");
+            await().until(() -> log.getAll().contains("config-rejected"));
+            set("http/version", "2");
+            await().until(() -> running.getBean(Http.class).version == 2);
+        }
+
+        try (ConfigurableApplicationContext inOutage = start(noServer.connectString(), "pinfold.config.timeout=1ms")) {
+            assertThat(inOutage.getBean(HikariDataSource.class).getJdbcUrl()).isEqualTo("jdbc:h2:mem:");
+        }
+    }
+
     @Test
     void missingFileIsNamed() {
         assertThatThrownBy(() -> start(noServer.connectString(), "pinfold.config.timeout=1ms"))
