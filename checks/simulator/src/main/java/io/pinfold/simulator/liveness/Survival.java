@@ -307,7 +307,9 @@ final class Survival {
                 + (2 + count / 2) * stage.limits.write();
         stage.pass(Clients.WRITE_INTERVAL);
         CompletableFuture<?> small = Clients.store(bystander, "/small", 1, 0);
-        long behind = stage.limits.transmit(8L * LARGE_BYTES) + 4 * stage.limits.write();
+        // Eight values may be ahead of the small write, and they fill two log files.
+        long behind =
+                stage.limits.transmit(8L * LARGE_BYTES) + 4 * stage.limits.write() + 2 * stage.limits.newLogFile();
         if (member != stage.leader()) {
             stage.await("BusyPeer", "commit a small write beside large ones", behind, small::isDone);
         }
