@@ -172,10 +172,12 @@ final class Survival {
         long begun = cluster.nowNanos();
         int former = stage.leader();
         fault.run();
+        // A former leader that can still send becomes a candidate, and another candidate yields to it once.
+        long yielding = conditions.incident() == Incident.LEADER_CUT_OFF ? 3 * stage.limits.roundTrip() : 0;
         stage.await(
                 "LeaderElected",
                 "elect a leader",
-                stage.limits.election(),
+                stage.limits.election() + yielding,
                 () -> stage.isServed() && usable.contains(stage.leader()));
         cluster.say("member " + stage.leader() + " follows member " + former + " as the leader");
         stage.await(
