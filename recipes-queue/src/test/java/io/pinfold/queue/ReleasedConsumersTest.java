@@ -63,7 +63,7 @@ class ReleasedConsumersTest extends TwoClients {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"7d469975", "f29fdbe3", "47831256"})
+    @ValueSource(strings = {"7d469975", "f29fdbe3", "47831256", "c1de3bed"})
     void eachItemIsDeliveredOnceInTheOrderOfItsKeyAndFailuresAreCountedTogether(String release, @TempDir Path directory)
             throws Exception {
         WorkQueue<String> queue = open(WorkQueue.at(other, path, Codec.TEXT));
