@@ -761,6 +761,7 @@
                 <search.seed>${pinfold.seed}</search.seed>
                 <sim.seed>${pinfold.seed}</sim.seed>
                 <life.seeds>10</life.seeds>
+                <pinfold.closing.seeds>2000</pinfold.closing.seeds>
                 <pinfold.znodes>100000</pinfold.znodes>
                 <search.histories>4000</search.histories>
                 <sim.planted>all</sim.planted>

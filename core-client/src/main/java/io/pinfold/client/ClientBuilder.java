@@ -287,14 +287,14 @@ public final class ClientBuilder {
 
     /**
      * Closes the client when the JVM shuts down. Recipes stop handing out work at once, so a queue's {@code take} waits
-     * until the client has closed. The application's threads and shutdown
+     * until the client has closed, unless it has a timeout and the queue is empty. The application's threads and shutdown
      * hooks keep running, so the client first waits until running work has finished and all leases are released.
      * After the grace period it closes anyway: leases
      * that are still held are lost, and their holders are notified first. Code that a recipe runs then has 15 seconds to
      * stop, as in {@link PinfoldClient#close()}.
      *
      * <p>Uses a shutdown hook until the client is closed. The application may close the client at any time, also in its
-     * own shutdown hook. Simulations have no such hook.
+     * own shutdown hook. Running work and taken queue items then keep the grace period, but other leases do not. Simulations have no such hook.
      *
      * <p>A grace period of more than 10 seconds is also how long running work can use a recipe that was closed.
      *

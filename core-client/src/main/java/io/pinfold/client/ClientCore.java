@@ -106,7 +106,8 @@ final class ClientCore {
         Executor callbacks = given == null ? null : new FallbackExecutor(given, NettyEnvironment.sharedCallbacks());
         ClientCore core = new ClientCore(settings, new NettyEnvironment(callbacks, settings.tls()));
         Duration grace = settings.shutdownGrace();
-        if (grace != null) {
+        if (grace != null && !ShutdownHook.isJvmExiting()) { // a client that a hook opens gets no hook
+            core.shutdown.expectSignal(Blocking.toNanos(grace), ShutdownHook::isJvmExiting);
             ShutdownHook.add("pinfold-client-shutdown", () -> core.closeAfterLeases(grace), core.ended);
         }
         return core.start();

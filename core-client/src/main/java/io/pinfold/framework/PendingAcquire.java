@@ -53,6 +53,8 @@ public final class PendingAcquire<T> {
     private final CompletableFuture<Optional<T>> outcome = new CompletableFuture<>();
     /** Written by the recipe. */
     private volatile boolean isAnswered;
+    /** Written by the recipe. */
+    private volatile boolean isWithheld;
     /** Why a server refuses the attempt at present. Written by the recipe. */
     private volatile @Nullable PinfoldException refusal;
     /** Completes when the server has answered that other contenders come first. */
@@ -146,6 +148,14 @@ public final class PendingAcquire<T> {
      */
     public void delayed(PinfoldException cause) {
         refusal = cause;
+    }
+
+    /**
+     * Reports that the recipe withholds the grant, because its client is closing. From now on, the caller's timeout ends
+     * the wait only after {@link #queued}.
+     */
+    public void withheld() {
+        isWithheld = true;
     }
 
     /**
@@ -328,6 +338,9 @@ public final class PendingAcquire<T> {
     private long endUnlessAnswerIsUnderWay() {
         if (outcome.isDone()) {
             return 0;
+        }
+        if (isWithheld) {
+            return TIME_TO_CONNECT.toNanos();
         }
         Duration limit = runtime.operationTimeout();
         if (!hasConnection() && limit.compareTo(TIME_TO_CONNECT) > 0) {

@@ -51,7 +51,8 @@ final class JobAttempt {
     private JobAttempt(RecipeClient client, JobOptions options, PlaceTerms place) {
         this.client = client;
         this.options = options;
-        this.admission = LeaseRunner.shutdown(client.runtime()).admission(Operation.LOCKED_WORK);
+        this.admission = LeaseRunner.shutdown(client.runtime())
+                .admission(options.atMostOnce() ? Operation.AT_MOST_ONCE : Operation.LOCKED_WORK);
         this.place = place;
         this.recording = new JobRecording(client, options);
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
@@ -121,6 +122,9 @@ final class JobAttempt {
     }
 
     private void give(Lease lease, long slot) {
+        if (options.atMostOnce()) { // its period is used up before its code starts
+            LeaseRunner.activeWork(client.runtime()).countAsWork(lease.path());
+        }
         if (!admission.isGranted()) { // the run could not finish
             lease.close();
             fail(new ClientClosedException(options.path(), "Cannot run " + options.path() + ": its client was closed"));

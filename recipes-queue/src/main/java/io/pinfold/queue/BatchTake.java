@@ -44,7 +44,7 @@ final class BatchTake<T> {
     }
 
     private void takeAvailable(int width) throws InterruptedException {
-        List<PendingAcquire<ClaimDelivery<T>>> turns = Stream.generate(() -> dispatcher.begin(Kind.BOUNDED_CALLER))
+        List<PendingAcquire<ClaimDelivery<T>>> turns = Stream.generate(() -> dispatcher.begin(Kind.REST_OF_BATCH))
                 .limit(width)
                 .toList();
         try {

@@ -138,7 +138,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         }
     }
 
-    private ClientClosedException closed() {
+    ClientClosedException closed() {
         String root = context.layout().root();
         String what = lifetime.state() == RecipeState.OPEN ? "its client" : "this WorkQueue object";
         return new ClientClosedException(root, "Cannot take from " + root + ": " + what + " was closed");
@@ -150,12 +150,12 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         if (stopListening == null && lifetime.state() != RecipeState.RELEASED) {
             stopListening = shutdown.listen(phase -> context.step(this::stopTaking));
         }
-        if (!waiter.admission().isGranted()) {
-            waiters.turnAway(waiter, closed());
-            return;
-        }
         waiters.add(waiter);
-        if (waiter.kind() != Kind.BACKGROUND || state != State.REFUSED) { // a caller wants an answer now
+        if (!waiter.admission().isGranted()) {
+            waiters.review(closed());
+        }
+        boolean wantsAnswerNow = waiter.kind() != Kind.BACKGROUND || state != State.REFUSED;
+        if (wantsAnswerNow && !waiters.isIdle()) {
             resume();
         }
     }
@@ -182,7 +182,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         if (state == State.CLAIMING && attempts < waiters.count() && !source.isExhausted()) {
             startAttempts();
         }
-        if (waiters.count() == 0) {
+        if (waiters.isIdle()) {
             accepted(); // nobody is refused any more
             return;
         }
@@ -384,6 +384,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
             source.won(content.item());
             Claim claim = new Claim(context, znodes, content, ClaimDispatcher.this, requests::remove);
             heldClaims.add(claim);
+            shutdown.work().countAsWork(claim.lease().path());
             context.markers().claimed(znodes.token());
             if (problem != null
                     && !options.isDeadLetters()) { // dead letters that cannot be decoded stay where they are

@@ -47,6 +47,8 @@ public final class Consumption implements AutoCloseable {
     /** Completes when this object is closed, or has ended with its queue or its client. */
     private final CompletableFuture<Void> over = new CompletableFuture<>();
 
+    private volatile boolean isJvmExiting;
+
     private <T> Consumption(
             ClaimDispatcher<T> queue, int workers, QueueOptions<T> options, Executor handlers, Handler<T> handler) {
         this.source = queue;
@@ -78,11 +80,14 @@ public final class Consumption implements AutoCloseable {
         return requireNonNull(latest.get());
     }
 
-    /** The end of the JVM is no failure. */
+    /** The workers end quietly with the JVM. The failure comes later, because applications react to it by closing things. */
     private void closeWithJvm() {
         var unused = over.thenRun(LeaseRunner.shutdown(runtime).listen(phase -> {
             if (phase.isGracePeriod()) {
-                close();
+                isJvmExiting = true;
+                pause();
+            } else if (phase.isStopped() && isJvmExiting) {
+                failure.compareAndSet(null, source.closed());
             }
         }));
     }
@@ -90,8 +95,9 @@ public final class Consumption implements AutoCloseable {
     /**
      * {@return why the workers get no items: the client or the queue was closed, which ends the consumption, or the
      * servers refuse to deliver at present, for example because a quota is full or a permission is missing; otherwise
-     * empty} After a refusal the workers try again until it passes. {@link io.pinfold.client.ClientBuilder#closeAtShutdown()}
-     * closes the consumption before the client, so it causes no failure.
+     * empty} After a refusal the workers try again until it passes. With {@link
+     * io.pinfold.client.ClientBuilder#closeAtShutdown()}, the closed client is reported once it has stopped, unless the
+     * application has closed the consumption before.
      */
     public Optional<PinfoldException> failure() {
         return Optional.ofNullable(failure.get()).or(source::refusal);
@@ -141,7 +147,7 @@ public final class Consumption implements AutoCloseable {
 
     /** {@return whether the consumption was closed, or has ended because its queue or its client was closed} */
     public boolean isClosed() {
-        return over.isDone();
+        return over.isDone() || isJvmExiting;
     }
 
     /**

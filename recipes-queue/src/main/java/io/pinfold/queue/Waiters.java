@@ -19,6 +19,8 @@ final class Waiters<T> {
         CALLER(Operation.TAKE),
         /** A caller with a timeout, which may only end the wait after a server has answered that there is no item. */
         BOUNDED_CALLER(Operation.TIMED_TAKE),
+        /** A batch that has its first item. It does not wait while the client closes, because it holds that item. */
+        REST_OF_BATCH(Operation.TIMED_TAKE),
         /** Work in the background, which waits until a refusal passes. */
         BACKGROUND(Operation.HAND_OUT);
 
@@ -27,15 +29,19 @@ final class Waiters<T> {
         Kind(Operation operation) {
             this.operation = operation;
         }
+
+        boolean hasTimeout() {
+            return operation == Operation.TIMED_TAKE;
+        }
     }
 
     record Waiter<T>(PendingAcquire<ClaimDelivery<T>> turn, Kind kind, Admission admission) {}
 
     /** In the order of arrival. */
     private final Set<Waiter<T>> all = new LinkedHashSet<>();
-    /** Those that have not been told yet that there is no item. */
+    /** Those that have not been told yet that there is no item, even if they are parked. */
     private final Set<Waiter<T>> untold = new LinkedHashSet<>();
-    /** Those that get no item because the client is closing. They are not among the others. */
+    /** Those that get no item because the client is closing. They are not in {@code all}. */
     private final Set<Waiter<T>> parked = new LinkedHashSet<>();
 
     void add(Waiter<T> waiter) {
@@ -46,46 +52,51 @@ final class Waiters<T> {
     /** Forgets the waits that have timed out or were cancelled. */
     void removeWithdrawn() {
         all.removeIf(waiter -> waiter.turn().isDone());
-        untold.retainAll(all);
+        untold.removeIf(waiter -> waiter.turn().isDone());
         parked.removeIf(waiter -> waiter.turn().isDone());
     }
 
-    /** Parks or fails those that may no longer get an item. */
+    /** Parks or fails those that may no longer get an item. A parked caller's timeout counts only if there is no item. */
     void review(PinfoldException refusal) {
         for (Waiter<T> waiter : select(all, waiter -> !waiter.admission().isGranted())) {
-            remove(waiter);
-            turnAway(waiter, refusal);
-        }
-    }
-
-    /** Parks or fails one that may not get an item. A parked caller's timeout ends as if the queue were empty. */
-    void turnAway(Waiter<T> waiter, PinfoldException refusal) {
-        if (waiter.admission().verdict() == Verdict.WAIT) {
-            parked.add(waiter);
-            waiter.turn().queued();
-        } else {
-            waiter.turn().fail(refusal);
+            all.remove(waiter);
+            if (waiter.admission().verdict() == Verdict.WAIT && waiter.kind() != Kind.REST_OF_BATCH) {
+                parked.add(waiter);
+                waiter.turn().withheld();
+                if (!waiter.kind().hasTimeout()) {
+                    answered(List.of(waiter));
+                }
+            } else {
+                untold.remove(waiter);
+                waiter.turn().fail(refusal);
+            }
         }
     }
 
     void failParked(PinfoldException cause) {
         List<Waiter<T>> failed = List.copyOf(parked);
-        parked.clear();
+        failed.forEach(this::remove);
         failed.forEach(waiter -> waiter.turn().fail(cause));
     }
 
+    /** {@return whether no wait needs an item, or an answer about the queue} */
+    boolean isIdle() {
+        return all.isEmpty() && untold.isEmpty();
+    }
+
+    /** {@return the number of waits that may get an item} */
     int count() {
         return all.size();
     }
 
     /** {@return the callers with a timeout that still need the answer of a server} */
     List<Waiter<T>> unanswered() {
-        return select(untold, waiter -> waiter.kind() == Kind.BOUNDED_CALLER);
+        return select(untold, waiter -> waiter.kind().hasTimeout());
     }
 
     /** A listing, which may be out of date, shows no item. Callers without a timeout need no more. */
     void nothingListed() {
-        answered(select(untold, waiter -> waiter.kind() != Kind.BOUNDED_CALLER));
+        answered(select(untold, waiter -> !waiter.kind().hasTimeout()));
     }
 
     /** A server has answered that there is no item for these callers. */
@@ -111,6 +122,7 @@ final class Waiters<T> {
     private void remove(Waiter<T> waiter) {
         all.remove(waiter);
         untold.remove(waiter);
+        parked.remove(waiter);
     }
 
     private List<Waiter<T>> select(Set<Waiter<T>> waiters, Predicate<Waiter<T>> which) {

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pinfold.ClientClosedException;
+import io.pinfold.client.ClientObserver;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.SessionState;
 import io.pinfold.election.LeaderElection;
 import io.pinfold.framework.Codec;
+import io.pinfold.framework.Lease;
 import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.Phase;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.JobGuard;
+import io.pinfold.locks.JobRun;
 import io.pinfold.queue.Consumption;
 import io.pinfold.queue.Delivery;
 import io.pinfold.queue.WorkQueue;
@@ -41,14 +46,16 @@ class JvmShutdownTest {
         CompletableFuture<Duration> exit = signal(ensemble, client);
         mails.put("after");
         var later = mails.takeAsync();
-        assertThat(mails.tryTake()).isEmpty();
-        assertThat(mails.take(SECOND.multipliedBy(20))).isEmpty();
+        var timed = mails.takeAsync(Duration.ZERO);
+        ensemble.advance(SECOND.multipliedBy(20));
+        assertThat(timed).isNotDone();
         assertThat(stateAtTheEnd).isNotDone();
         running.ack();
 
         assertThat(ensemble.await(exit)).isLessThan(SECOND.multipliedBy(22));
         assertThat(ensemble.await(stateAtTheEnd)).isEqualTo(SessionState.CLOSED);
         assertThatThrownBy(() -> ensemble.await(later)).isInstanceOf(ClientClosedException.class);
+        assertThatThrownBy(() -> ensemble.await(timed)).isInstanceOf(ClientClosedException.class);
         Delivery<String> left = mails(ensemble.client("next")).take();
         assertThat(left.item()).isEqualTo("after");
         assertThat(left.count()).isEqualTo(1);
@@ -111,15 +118,123 @@ class JvmShutdownTest {
     }
 
     @SimulatedTest(members = 1)
-    void workersEndWithoutAFailure(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+    void workersReportTheClientOnceItHasStopped(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         Consumption workers = mails(client).consume(8, mail -> {});
-        ensemble.advance(SECOND);
-
-        assertThat(ensemble.await(signal(ensemble, client))).isLessThan(SECOND);
-
+        Consumption closed = mails(client).consume(1, mail -> {});
+        Lease lease = DistributedLock.at(client, "/lock").acquire();
+        CompletableFuture<Duration> exit = signal(ensemble, client);
+        closed.close();
         ensemble.advance(SECOND);
         assertThat(workers.isClosed()).isTrue();
         assertThat(workers.failure()).isEmpty();
+
+        lease.close();
+
+        assertThat(ensemble.await(exit)).isLessThan(SECOND.multipliedBy(2));
+        assertThat(workers.failure()).containsInstanceOf(ClientClosedException.class);
+        assertThat(closed.failure()).isEmpty();
+    }
+
+    /** The queue has never been listed, and the work from before the signal has ended. */
+    @SimulatedTest(members = 1)
+    void emptyQueueIsReportedUntilTheLastLeaseEnds(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        Lease earlier = DistributedLock.at(client, "/earlier").acquire();
+        CompletableFuture<Duration> exit = signal(ensemble, client);
+        assertThat(mails(client).tryTake()).isEmpty();
+
+        DistributedLock.at(client, "/later").acquire();
+        earlier.close();
+        ensemble.advance(SECOND);
+
+        assertThat(mails(client).take(SECOND)).isEmpty();
+        assertThat(exit).isNotDone();
+    }
+
+    @SimulatedTest(members = 1)
+    void waitingTakeReturnsWhenOtherConsumersHaveEmptiedTheQueue(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        DistributedLock.at(client, "/lock").acquire();
+        mails(client).put("mail");
+        var unused = signal(ensemble, client);
+        var take = mails(client).takeAsync(SECOND);
+        ensemble.advance(SECOND.multipliedBy(5));
+        assertThat(take).isNotDone();
+
+        mails(ensemble.client("other")).take().ack();
+
+        assertThat(ensemble.await(take)).isEmpty();
+    }
+
+    @SimulatedTest(members = 1)
+    void batchThatHasItsFirstItemDoesNotWaitForMore(SimulatedEnsemble ensemble) throws Exception {
+        CompletableFuture<Void> firstClaim = new CompletableFuture<>();
+        PinfoldClient client = ensemble.client(
+                "worker",
+                builder -> builder.observer(new ClientObserver() {
+                    @Override
+                    public void leaseBegan(String path, long fencingToken) {
+                        firstClaim.complete(null);
+                    }
+                }));
+        var unused =
+                firstClaim.thenRun(() -> LeaseRunner.shutdown(client.runtime()).advanceTo(Phase.GRACE));
+        mails(client).putAll(List.of("first", "second"));
+
+        List<Delivery<String>> batch = mails(client).take(5, SECOND);
+
+        assertThat(batch).extracting(Delivery::item).containsExactly("first");
+    }
+
+    /** With the default grace period of 2 s, the handlers of a leader rely on this. */
+    @SimulatedTest(members = 1)
+    void earlierWorkSharesTheSecondPeriodOfALeadership(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        LeaderElection.at(client, "/leader").campaign();
+        List<String> done = new ArrayList<>();
+        work(ensemble, client, "earlier", GRACE.plusSeconds(5), done);
+        ensemble.advance(SECOND);
+
+        assertThat(ensemble.await(signal(ensemble, client))).isLessThan(GRACE.plusSeconds(5));
+
+        assertThat(done).containsExactly("earlier");
+    }
+
+    @SimulatedTest(members = 1)
+    void ownHookThatStartsFirstBeginsTheGracePeriod(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        LeaseRunner.shutdown(client.runtime()).expectSignal(GRACE.toNanos(), () -> true);
+        WorkQueue<String> mails = mails(client);
+        mails.put("mail");
+        Delivery<String> mail = mails.take();
+        ensemble.start("pool", () -> {
+            ensemble.advance(SECOND.multipliedBy(5));
+            mails.put("receipt");
+            ensemble.advance(SECOND.multipliedBy(20));
+            mail.ack();
+        });
+
+        mails.close();
+        client.close();
+
+        assertThat(mails(ensemble.client("next")).take().item()).isEqualTo("receipt");
+    }
+
+    @SimulatedTest(members = 1)
+    void closeWaitsForAnAtMostOnceJobWhosePeriodIsUsedUp(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        LeaseRunner.shutdown(client.runtime()).expectSignal(GRACE.toNanos(), () -> true);
+        JobGuard job = JobGuard.builder(client, "/job")
+                .period(Duration.ofDays(1))
+                .atMostOnce()
+                .build();
+        JobRun run = job.tryBegin().orElseThrow();
+        ensemble.start("hook", client::close);
+
+        ensemble.advance(SECOND.multipliedBy(20));
+
+        assertThat(run.lease().isOver()).isFalse();
+        run.close();
+        ensemble.advance(SECOND);
+        assertThat(client.sessionState()).isEqualTo(SessionState.CLOSED);
     }
 
     /** {@return the time that the shutdown hook takes} */

@@ -3,6 +3,7 @@ package io.pinfold.internal.shutdown;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.pinfold.internal.shutdown.Admission.Caller;
+import io.pinfold.internal.shutdown.HeldLeases.Held;
 import io.pinfold.mistakes.MistakeLog;
 import java.util.Arrays;
 import java.util.List;
@@ -173,9 +174,24 @@ public final class ActiveWork {
         leases.workUnder(path).forEach(entry -> entry.work.lossReported());
     }
 
-    /** Ends all waiting for the selected work. */
+    /**
+     * Lets a lease count as running work once the JVM shuts down, even while no recipe runs code under it. It is meant for
+     * the tasks that Pinfold hands out, such as a queue item.
+     *
+     * @param path the znode of the lease
+     */
+    public void countAsWork(String path) {
+        leases.countAsWork(path);
+    }
+
+    /** Ends all waiting for the selected work and for its leases. */
     void remove(Predicate<Work> which) {
-        select(which).forEach(Entry::remove);
+        for (Entry entry : select(which)) {
+            entry.work.paths().stream()
+                    .filter(path -> leases.workUnder(path).remove(entry))
+                    .forEach(leases::remove);
+            entry.remove();
+        }
     }
 
     /**
@@ -195,12 +211,18 @@ public final class ActiveWork {
      * @param which selects the work
      */
     public CompletableFuture<Void> without(Predicate<Work> which) {
-        return has(which) ? ended(which).thenCompose(done -> without(which)) : completedFuture(null);
+        return without(which, lease -> false);
     }
 
-    /** {@return a future that completes when the client holds no lease} */
-    CompletableFuture<Void> withoutLeases() {
-        return leases.isEmpty() ? completedFuture(null) : leases.ended().thenCompose(done -> withoutLeases());
+    /** {@return a future that completes when neither the selected work nor one of the selected leases is active} */
+    CompletableFuture<Void> without(Predicate<Work> work, Predicate<Held> held) {
+        return leases.has(held) || has(work)
+                ? CompletableFuture.allOf(leases.ended(held), ended(work)).thenCompose(done -> without(work, held))
+                : completedFuture(null);
+    }
+
+    List<Work> all() {
+        return entries.values().stream().map(Entry::work).toList();
     }
 
     /**

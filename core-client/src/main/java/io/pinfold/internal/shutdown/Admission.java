@@ -3,7 +3,7 @@ package io.pinfold.internal.shutdown;
 import io.pinfold.ClientClosedException;
 
 /**
- * Whether one operation may start while its recipe or its client closes. The rule is that whatever was running can
+ * Whether one operation may start while its recipe or its client closes. Whatever was running can
  * finish, and no new work is handed out. The caller is classified when the admission is created, and any thread may ask
  * for the present verdict later.
  *
@@ -17,6 +17,8 @@ public interface Admission {
         HAND_OUT,
         /** The application starts work under a lock, such as {@code withLock} or a job. */
         LOCKED_WORK,
+        /** The application starts work that would be lost if it were cut off, such as an at-most-once job. */
+        AT_MOST_ONCE,
         /** The application takes a queue item without a timeout. */
         TAKE,
         /** The application takes a queue item with a timeout. */
@@ -98,10 +100,12 @@ public interface Admission {
         if (caller != Caller.OTHER && operation != Operation.HAND_OUT) {
             return Verdict.START;
         }
-        if (operation == Operation.LOCKED_WORK) { // the thread may be helping the work from before the signal
-            return phase == Phase.GRACE ? Verdict.START : Verdict.REFUSE;
-        }
-        // An exception would make the application close the client, and so cut the grace period short.
-        return phase.isGracePeriod() ? Verdict.WAIT : Verdict.REFUSE;
+        return switch (operation) {
+            // The thread may be helping the work from before the signal.
+            case LOCKED_WORK -> phase == Phase.GRACE ? Verdict.START : Verdict.REFUSE;
+            case AT_MOST_ONCE -> Verdict.REFUSE;
+            // An exception would make the application release its leases while its other threads need them.
+            default -> phase.isGracePeriod() ? Verdict.WAIT : Verdict.REFUSE;
+        };
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.pinfold.internal.shutdown.ActiveWork.Entry;
 import io.pinfold.internal.shutdown.Admission.Operation;
 import io.pinfold.internal.shutdown.Admission.RecipeState;
+import io.pinfold.internal.shutdown.HeldLeases.Held;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +83,8 @@ public final class RecipeLifetime {
         CompletableFuture<Void> graceOver = new CompletableFuture<>();
         Stream<Entry> earlier = Stream.concat(
                 creators.stream().filter(entry -> entry.work().isFinishing()), active.begunSince(created));
-        CompletableFuture<Void> released = finished(earlier, closers, graceOver)
+        CompletableFuture<Void> released = CompletableFuture.allOf(
+                        takenItems(graceOver), finished(earlier, closers, graceOver))
                 .thenCompose(done -> finished(lastWorkOfClient(), closers, graceOver))
                 .thenRun(() -> {
                     state.set(RecipeState.RELEASED);
@@ -91,6 +93,15 @@ public final class RecipeLifetime {
         if (!released.isDone()) {
             var unused = released.thenRun(timers.apply(shutdown.recipeGrace(), () -> graceOver.complete(null)));
         }
+    }
+
+    /** Once the JVM is shutting down, an item that the application has taken counts as work. */
+    private CompletableFuture<?> takenItems(CompletableFuture<Void> graceOver) {
+        List<Held> items =
+                shutdown.gracePeriod() == null ? List.of() : active.leases().select(Held::countsAsWork);
+        return CompletableFuture.anyOf(
+                CompletableFuture.allOf(items.stream().map(Held::finished).toArray(CompletableFuture<?>[]::new)),
+                graceOver);
     }
 
     /** Work may begin between the closing of the recipe and that of its client. */

@@ -6,6 +6,7 @@ import io.pinfold.internal.shutdown.ActiveWork.Work;
 import io.pinfold.internal.shutdown.Admission.Caller;
 import io.pinfold.internal.shutdown.Admission.Operation;
 import io.pinfold.internal.shutdown.Admission.RecipeState;
+import io.pinfold.internal.shutdown.HeldLeases.Held;
 import io.pinfold.mistakes.LeaseTracker;
 import java.time.Duration;
 import java.util.Map;
@@ -13,13 +14,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine that closes one client with all its namespaces. It owns the {@link Phase}, and runs the only sequence
- * that moves it. Several threads may run that sequence at once; the earliest deadline wins. Thread-safe.
+ * that moves it. Several threads may run that sequence at once. At the JVM's shutdown they share one {@link GracePeriod},
+ * and otherwise the earliest deadline wins. Thread-safe.
  */
 public final class Shutdown {
     /** How long running code may finish after its recipe or its client was closed. */
@@ -67,6 +71,9 @@ public final class Shutdown {
     private final Map<Long, Consumer<Phase>> listeners = new ConcurrentSkipListMap<>();
 
     private final AtomicReference<Duration> recipeGrace = new AtomicReference<>(FINISH_TIMEOUT);
+    private final AtomicReference<@Nullable GracePeriod> gracePeriod = new AtomicReference<>();
+    /** Begins the grace period if the JVM is shutting down. */
+    private volatile Supplier<@Nullable GracePeriod> signalCheck = () -> null;
 
     /** Creates the state of a runtime without a client, which is never closed. */
     public Shutdown() {
@@ -182,9 +189,46 @@ public final class Shutdown {
         }
     }
 
-    /** Closes the client. An interrupt does not shorten the waits. */
+    /**
+     * Tells this object that a shutdown hook will call {@link #closeAfterGrace}. The JVM starts its hooks in any order, so
+     * the grace period also begins if the application closes the client or a recipe before that call.
+     *
+     * @param graceNanos the grace period
+     * @param isJvmExiting tells whether the JVM is shutting down
+     */
+    public void expectSignal(long graceNanos, BooleanSupplier isJvmExiting) {
+        signalCheck = () -> isJvmExiting.getAsBoolean() ? begin(graceNanos) : null;
+    }
+
+    /** {@return the grace period; null unless the JVM is shutting down and the client closes with it} */
+    @Nullable
+    GracePeriod gracePeriod() {
+        GracePeriod begun = gracePeriod.get();
+        return begun == null ? signalCheck.get() : begun;
+    }
+
+    private GracePeriod begin(long graceNanos) {
+        gracePeriod.compareAndSet(
+                null, new GracePeriod(active, requireNonNull(client).nanoTime(), graceNanos));
+        advanceTo(Phase.GRACE);
+        return requireNonNull(gracePeriod.get());
+    }
+
+    /**
+     * Closes the client. An interrupt does not shorten the waits. If the JVM is shutting down, running work keeps its grace
+     * period, but the leases that the application has acquired itself are not awaited.
+     */
     public void close() {
-        finish(requireNonNull(client), FINISH_NANOS);
+        Client closing = requireNonNull(client);
+        GracePeriod period = gracePeriod();
+        if (period == null) {
+            advanceTo(Phase.FINISHING);
+            long deadline = closing.nanoTime() + FINISH_NANOS;
+            stop(closing, await(closing, active.without(Work::isFinishing), deadline), deadline);
+        } else {
+            drain(closing, period, Held::countsAsWork);
+            finish(closing, period);
+        }
     }
 
     /**
@@ -194,28 +238,35 @@ public final class Shutdown {
      */
     public void closeAfterGrace(long graceNanos) {
         Client closing = requireNonNull(client);
-        long deadline = closing.nanoTime() + graceNanos;
-        CompletableFuture<Void> earlier = CompletableFuture.allOf(
-                active.ended(Work::isFinishing), active.leases().ended());
-        advanceTo(Phase.GRACE);
-        if (await(closing, earlier, deadline)) {
-            advanceTo(Phase.DRAINING);
+        GracePeriod period = begin(graceNanos);
+        if (!drain(closing, period, lease -> true) && active.leases().has(lease -> true) && !phase().isStopped()) {
+            closing.warnOfHeldLeases(period.duration());
         }
-        if (!await(closing, active.withoutLeases(), deadline) && phase().isBefore(Phase.STOPPING)) {
-            closing.warnOfHeldLeases(Duration.ofNanos(graceNanos));
-        }
-        await(closing, active.without(Work::isFinishing), deadline);
-        // A lease without such work, such as a leadership, admits work until the deadline. That work needs time too.
-        boolean needsMore = !earlier.isDone() && active.leases().hasOneWithout(Work::isFinishing);
-        finish(closing, needsMore ? Math.min(graceNanos, FINISH_NANOS) : 0);
+        finish(closing, period);
     }
 
-    private void finish(Client closing, long finishNanos) {
+    /** {@return whether the work and the selected leases have ended within the grace period} */
+    private boolean drain(Client closing, GracePeriod period, Predicate<Held> leases) {
+        if (await(closing, period.earlierEnded(leases), period.deadline())) {
+            advanceTo(Phase.DRAINING);
+        }
+        return await(closing, active.without(Work::isFinishing, leases), period.deadline());
+    }
+
+    /** Gives the remaining work its second period. */
+    private void finish(Client closing, GracePeriod period) {
         advanceTo(Phase.FINISHING);
-        long start = closing.nanoTime();
-        if (await(closing, active.without(Work::isFinishing), start + finishNanos)) {
+        long now = closing.nanoTime();
+        boolean hasFinished =
+                await(closing, active.without(Work::isFinishing, period::isLaterWork), period.secondDeadline());
+        stop(closing, hasFinished, now + Math.max(FINISH_NANOS, period.deadline() - now));
+    }
+
+    /** Ends the terms if the other work has finished in time, and then the session. */
+    private void stop(Client closing, boolean hasFinished, long deadline) {
+        if (hasFinished) {
             advanceTo(Phase.ENDING_TERMS);
-            await(closing, active.without(Work::isFinishing), start + FINISH_NANOS);
+            await(closing, active.without(Work::isFinishing), deadline);
         }
         active.removeRequests();
         closing.stop(
@@ -224,7 +275,9 @@ public final class Shutdown {
                     return active.ended(work -> true);
                 },
                 STOP_TIMEOUT);
-        if (!await(closing, active.without(work -> true), start + STOP_TIMEOUT.toNanos())) {
+        long now = closing.nanoTime();
+        long left = Math.min(FINISH_NANOS, deadline - now) + STOP_TIMEOUT.toNanos() - FINISH_NANOS;
+        if (!await(closing, active.without(work -> true), now + left)) {
             active.giveUp(work -> true, "the session is ending, so another process may get the lease");
             active.remove(work -> true);
         }

@@ -25,6 +25,16 @@ public final class ShutdownHook {
         return hook;
     }
 
+    /** {@return whether the JVM is shutting down, even if some of its hooks have not started yet} */
+    public static boolean isJvmExiting() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread()); // no running thread is a waiting hook
+            return false;
+        } catch (IllegalStateException shuttingDown) {
+            return true;
+        }
+    }
+
     private static void remove(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);

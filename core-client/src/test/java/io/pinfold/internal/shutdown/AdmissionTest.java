@@ -20,32 +20,36 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Compares every verdict with the table in the manual. */
 class AdmissionTest {
     /** The phases of each column after the first two, which are the operation and the closed recipe. */
-    private static final List<List<Phase>> COLUMNS = List.of(
-            List.of(Phase.GRACE),
-            List.of(Phase.DRAINING),
-            List.of(Phase.FINISHING, Phase.ENDING_TERMS),
-            List.of(Phase.STOPPING, Phase.CLOSED));
+    private static final List<List<Phase>> COLUMNS =
+            List.of(List.of(Phase.GRACE), List.of(Phase.DRAINING), List.of(Phase.FINISHING, Phase.ENDING_TERMS));
+
+    private static final String FROM_WORK = "`withLock` or any job, from work";
 
     private static final Map<String, Verdict> CELLS = Map.of(
             "Allowed", Verdict.START,
-            "Requests fail", Verdict.START,
             "Waits", Verdict.WAIT,
             "Refused", Verdict.REFUSE);
 
     record Case(Operation operation, Caller caller) {
         String row() {
+            boolean isWork = caller != Caller.OTHER;
             return switch (operation) {
-                case HAND_OUT -> "A recipe starts a handler or a term";
-                case LOCKED_WORK ->
-                    "`withLock` or a job, from " + (caller == Caller.OTHER ? "another thread" : "running work");
+                case HAND_OUT -> "A new handler or term";
+                case LOCKED_WORK -> isWork ? FROM_WORK : "`withLock` or an ordinary job, from elsewhere";
+                case AT_MOST_ONCE -> isWork ? FROM_WORK : "An at-most-once job, from elsewhere";
                 case TAKE, TIMED_TAKE -> {
                     if (operation == Operation.TIMED_TAKE && caller == Caller.HANDLER) {
-                        yield "`take` with a timeout, from a queue handler";
+                        yield "A timed `take` from a handler";
                     }
-                    yield caller == Caller.OTHER ? "`take` from another thread" : "Any other `take` from running work";
+                    yield isWork ? "Any other `take` from work" : "`take` from elsewhere";
                 }
-                case CALL -> "Other calls of a recipe, such as `put`";
+                case CALL -> "Other calls, such as `put`";
             };
+        }
+
+        /** The requests of an ordinary call fail by themselves. */
+        Verdict verdictWhenStopped() {
+            return operation == Operation.CALL ? Verdict.START : Verdict.REFUSE;
         }
 
         Verdict verdict(Phase phase, RecipeState recipe) {
@@ -66,7 +70,7 @@ class AdmissionTest {
 
         assertEquals(1 + COLUMNS.size(), cells.size());
         for (Phase phase : Phase.values()) {
-            Verdict expected = phase == Phase.OPEN ? Verdict.START : verdictIn(cells, phase);
+            Verdict expected = phase.isStopped() ? tested.verdictWhenStopped() : verdictIn(cells, phase);
             assertEquals(expected, tested.verdict(phase, RecipeState.OPEN), phase + ", open recipe");
             assertEquals(
                     survivesRecipe ? expected : Verdict.REFUSE,
@@ -88,6 +92,9 @@ class AdmissionTest {
     }
 
     private static Verdict verdictIn(List<String> cells, Phase phase) {
+        if (phase == Phase.OPEN) {
+            return Verdict.START;
+        }
         int column = 0;
         while (!COLUMNS.get(column).contains(phase)) {
             column++;

@@ -55,7 +55,7 @@ public final class PinfoldLockProvider implements LockProvider {
     }
 
     private Optional<SimpleLock> begin(LockConfiguration configuration, Lease lease) {
-        if (!runner.admission(Operation.LOCKED_WORK).isGranted()) {
+        if (!runner.admission(Operation.AT_MOST_ONCE).isGranted()) {
             lease.close(); // the task could not finish, and would still count for lockAtLeastFor
             return Optional.empty();
         }

@@ -9,6 +9,8 @@ import io.pinfold.ClientClosedException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.Codec;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.Phase;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.testing.junit.EnsembleExtension;
@@ -300,6 +302,19 @@ class ClosingTest {
 
         assertThatThrownBy(() -> lock(shedLock)).isInstanceOf(ClientClosedException.class);
         assertThatThrownBy(lock::lock).isInstanceOf(ClientClosedException.class);
+    }
+
+    /** It would count for {@code lockAtLeastFor} even if it were cut off. */
+    @Test
+    void shedLockTaskStartsAfterTheSignalOnlyFromRunningWork(PinfoldClient client) throws InterruptedException {
+        LockProvider shedLock = new PinfoldLockProvider(client, new RecipePaths("/signalled"));
+        LockConfiguration task = new LockConfiguration(Instant.now(), "task", Duration.ofMinutes(1), Duration.ZERO);
+
+        LeaseRunner.shutdown(client.runtime()).advanceTo(Phase.GRACE);
+
+        assertThat(shedLock.lock(task)).isEmpty();
+        DistributedLock.at(client, "/signalled/outer")
+                .withLock(lease -> shedLock.lock(task).orElseThrow().unlock());
     }
 
     @Test
