@@ -766,6 +766,7 @@
                 <search.histories>4000</search.histories>
                 <sim.planted>all</sim.planted>
                 <sim.seeds>500</sim.seeds>
+                <sim.links>60</sim.links>
               </systemPropertyVariables>
             </configuration>
           </plugin>

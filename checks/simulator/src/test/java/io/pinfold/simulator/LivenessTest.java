@@ -6,7 +6,7 @@ import io.pinfold.simulator.liveness.LivenessRuns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the liveness mode. Any 45 successive seeds have each incident with each complication. */
+/** Runs the liveness mode. Any 48 successive seeds have each incident with each complication. */
 @Tag("long")
 @Tag("tunable")
 class LivenessTest {

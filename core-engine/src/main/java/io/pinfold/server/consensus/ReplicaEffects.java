@@ -47,8 +47,13 @@ public interface ReplicaEffects {
     /** It is unknown whether this member was still the leader after the request. */
     void readIndexLost(long token);
 
-    /** {@return the measured round-trip time of the link to a peer, without the time that data queue on it; 0 if it is unknown} */
+    /** {@return the measured round-trip time of the link to a peer, without the time that this member's data queue on it; 0 if it is unknown} */
     long roundTripNanos(int peer);
+
+    /** {@return the round-trip time of the link to a peer when both directions were last idle; 0 if it is unknown} */
+    default long idleRoundTripNanos(int peer) {
+        return 0;
+    }
 
     /** {@return the measured time that an fsync takes on this member or on a linked one; 0 if it is unknown} */
     long fsyncNanos(int member);

@@ -196,7 +196,7 @@ public final class ReplicaStatus {
 
     /** {@return for how long the clients of this member may miss a committed write} */
     private long maxLagNanos() {
-        return LAG_ELECTIONS * replica.options.electionNanos() + LAG_ROUND_TRIPS * replica.roundTripNanos();
+        return LAG_ELECTIONS * replica.options.electionNanos() + LAG_ROUND_TRIPS * replica.idleRoundTripNanos();
     }
 
     /** {@return whether this member has lagged for too long, and has not caught up since} */

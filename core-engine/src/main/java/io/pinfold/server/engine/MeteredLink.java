@@ -22,8 +22,11 @@ final class MeteredLink {
     private static final long MAX_HORIZON_NANOS = 2_000 * MILLI;
     private static final int PROBES_PER_WINDOW = 4;
 
-    /** @param isAlone whether so little was in flight before it that its answer measures only the distance */
-    private record Probe(long sentNanos, long sentBytes, boolean isAlone) {}
+    /** A link counts as idle while at most this much is ahead of a probe and its answer. At 1 Mbit/s, that takes 33 ms. */
+    private static final int IDLE_BYTES = 4096;
+
+    /** @param bytesAhead how much was in flight before it */
+    private record Probe(long sentNanos, long sentBytes, long receivedBytes, long bytesAhead) {}
 
     private record Delivery(long atNanos, long bytes) {}
 
@@ -35,11 +38,13 @@ final class MeteredLink {
     private final ArrayDeque<Probe> unanswered = new ArrayDeque<>();
     private final ArrayDeque<Delivery> deliveries = new ArrayDeque<>();
     private final RecentDurations distances = new RecentDurations();
+    private final RecentDurations idleRoundTrips = new RecentDurations();
     private final RecentDurations roundTrips = new RecentDurations();
 
     private long now;
     private long probeAtNanos;
     private long sentBytes;
+    private long receivedBytes;
     private long probedBytes;
     private long deliveredBytes;
     /** The sum of the {@link #deliveries}. */
@@ -104,12 +109,17 @@ final class MeteredLink {
     }
 
     private void probe() {
-        unanswered.add(new Probe(now, sentBytes, sentBytes - deliveredBytes < minWindowBytes / PROBES_PER_WINDOW));
+        unanswered.add(new Probe(now, sentBytes, receivedBytes, sentBytes - deliveredBytes));
         probedBytes = sentBytes;
         probeAtNanos = now + PROBE_INTERVAL_NANOS;
         frame.reset();
         frame.writeByte(ForwardingCodec.PROBE);
         link.send(frame.array(), frame.size());
+    }
+
+    /** A frame of any type has arrived. */
+    void onFrame(int length) {
+        receivedBytes += length;
     }
 
     void onProbe() {
@@ -131,8 +141,11 @@ final class MeteredLink {
         peerReportedFsyncNanos = reportedFsyncNanos;
         long roundTrip = now - probe.sentNanos;
         roundTrips.add(roundTrip);
-        if (probe.isAlone || roundTrip < distanceNanos()) {
+        if (probe.bytesAhead < minWindowBytes / PROBES_PER_WINDOW || roundTrip < distanceNanos()) {
             distances.add(roundTrip);
+        }
+        if (probe.bytesAhead + receivedBytes - probe.receivedBytes <= IDLE_BYTES || roundTrip < idleRoundTripNanos()) {
+            idleRoundTrips.add(roundTrip);
         }
         long bytes = probe.sentBytes - deliveredBytes;
         deliveredBytes = probe.sentBytes;
@@ -140,9 +153,17 @@ final class MeteredLink {
         recentBytes += bytes;
     }
 
-    /** {@return the round-trip time of the idle link; 0 if it is unknown} */
+    /**
+     * {@return the round-trip time without this member's own bulk data; 0 if it is unknown} It follows a longer route even under load, but
+     * includes the time that the peer's data queue. So it suits timeouts that must not be too short.
+     */
     long distanceNanos() {
         return distances.min();
+    }
+
+    /** {@return the round-trip time when both directions were last idle; 0 if it is unknown} It suits limits that load must not extend. */
+    long idleRoundTripNanos() {
+        return idleRoundTrips.min();
     }
 
     /** {@return the round-trip time including queues, or for how long the peer has not answered; 0 if it is unknown} */

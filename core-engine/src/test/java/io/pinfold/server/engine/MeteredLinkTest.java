@@ -101,6 +101,18 @@ class MeteredLinkTest {
     }
 
     @Test
+    void idleRoundTripIgnoresTheQueueOfThePeerAndFollowsTheRoute() throws MalformedFrameException {
+        answerAt(30 * MILLI);
+        for (int second = 1; second <= 6; second++) {
+            link.advance(second * 1_000 * MILLI);
+            link.onFrame(second <= 3 ? 50_000 : 100);
+            answerAt((second * 1_000 + 400) * MILLI);
+
+            assertEquals((second < 6 ? 30 : 400) * MILLI, link.idleRoundTripNanos());
+        }
+    }
+
+    @Test
     void answerTellsOfADiskThatHangs() throws MalformedFrameException {
         peerDisk.onCommand(new DiskCommand.SaveVote(1, 1), 0);
         peerDisk.onResult(new DiskResult.VoteSaved(1), 20 * MILLI);

@@ -35,13 +35,21 @@ enum Incident {
     LEADER_DISKS_STALL(false),
 
     /** No member runs for so long that the clients give up their sessions. */
-    OUTAGE(false);
+    OUTAGE(false),
+
+    /** The links of a member outside the core carry less than 10 Mbit/s, and a client writes more than that. */
+    FULL_LINK(false);
 
     /** Whether the leader is outside the core, so that another one has to be elected. */
     final boolean replacesLeader;
 
     Incident(boolean replacesLeader) {
         this.replacesLeader = replacesLeader;
+    }
+
+    /** {@return whether a member has to catch up from the log} Installing a snapshot would close its connections. */
+    boolean needsLog() {
+        return this == LONG_ABSENCE || this == FULL_LINK;
     }
 
     boolean needsCatchUp() {

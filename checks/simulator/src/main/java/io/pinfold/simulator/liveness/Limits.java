@@ -79,9 +79,21 @@ record Limits(Hardware hardware, List<Integer> members, List<Integer> usable) {
                         .toList());
     }
 
-    /** From a commit until each connected client sees it. */
-    long staleness() {
-        return 10 * SECOND + 15 * roundTrip();
+    /**
+     * {@return the time from a commit until each connected client of a member sees it} The member learns of the commit behind the
+     * data in flight, which is at most 1 MiB and two messages.
+     */
+    long staleness(int member, long messageBytes) {
+        long inFlight = members.stream()
+                .mapToLong(other -> hardware.transmitNanos(other, member, (1 << 20) + 2 * messageBytes))
+                .max()
+                .orElseThrow();
+        return 10 * SECOND + 15 * roundTrip() + inFlight;
+    }
+
+    /** {@return for how long a member keeps its clients although it lacks a committed write} */
+    long toleratedLag(int member, int leader) {
+        return 9 * SECOND + 12 * hardware.roundTripNanos(member, leader);
     }
 
     /** From the moment when the leader's disk hangs until it gives up the leadership. */

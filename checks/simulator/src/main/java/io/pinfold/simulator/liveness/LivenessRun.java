@@ -166,6 +166,7 @@ final class LivenessRun {
 
     private boolean isSnapshotDue(long writes) {
         return !conditions.incident().needsCatchUp()
+                && !conditions.incident().needsLog()
                 && writes >= 2L * Math.max(SNAPSHOT_EVERY, cluster.view().znodes());
     }
 

@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -28,14 +29,16 @@ import java.util.TreeMap;
 final class Readers {
     private static final long READ_INTERVAL = 500 * MILLI;
 
+    /** The ages of writes are too low by up to this time. */
+    static final long PRECISION = 100 * MILLI;
+
     private final SimCluster cluster;
 
     /** The time by which each zxid was known to be committed. */
     private final TreeMap<Long, Long> committed = new TreeMap<>();
 
     private final Map<Integer, Integer> disconnections = new HashMap<>();
-    private long maxStalenessNanos;
-    private int stalestMember;
+    private final Map<Integer, Long> maxStalenessNanos = new HashMap<>();
 
     Readers(SimCluster cluster) {
         this.cluster = cluster;
@@ -46,14 +49,14 @@ final class Readers {
         recordCommits();
     }
 
-    /** {@return the age of the oldest committed write that a reply has ever lacked} */
-    long maxStalenessNanos() {
-        return maxStalenessNanos;
+    /** {@return the age of the oldest committed write that a reply of a member has lacked since the previous call} */
+    long takeMaxStalenessNanos(int member) {
+        return Objects.requireNonNullElse(maxStalenessNanos.remove(member), 0L);
     }
 
-    /** {@return the member that sent that reply} */
-    int stalestMember() {
-        return stalestMember;
+    /** {@return the age of the oldest committed write that a member has not applied} */
+    long lagNanos(int member) {
+        return ageOfWriteAfter(cluster.view().applied().get(member - 1));
     }
 
     /** {@return how often these members have closed a connection that had a session} */
@@ -65,7 +68,7 @@ final class Readers {
 
     private void recordCommits() {
         committed.putIfAbsent(Collections.max(cluster.view().applied()), cluster.nowNanos());
-        cluster.after(READ_INTERVAL / 5, this::recordCommits);
+        cluster.after(PRECISION, this::recordCommits);
     }
 
     private void connect(int member) {
@@ -74,12 +77,12 @@ final class Readers {
     }
 
     private void onReply(int member, long zxid, long pausedNanos) {
+        maxStalenessNanos.merge(member, ageOfWriteAfter(zxid) - pausedNanos, Math::max);
+    }
+
+    private long ageOfWriteAfter(long zxid) {
         Map.Entry<Long, Long> missed = committed.higherEntry(zxid);
-        long staleness = missed == null ? 0 : cluster.nowNanos() - missed.getValue() - pausedNanos;
-        if (staleness > maxStalenessNanos) {
-            maxStalenessNanos = staleness;
-            stalestMember = member;
-        }
+        return missed == null ? 0 : cluster.nowNanos() - missed.getValue();
     }
 
     /** One connection, with a session of its own. */

@@ -26,13 +26,14 @@ final class Stage {
 
     static final int SNAPSHOT_EVERY = 60;
 
+    private static final int BATCH_BYTES = 256 << 10;
+
     final Conditions conditions;
     final Hardware hardware = new Hardware();
     final SimCluster cluster;
     final FaultInjector faults;
     final Clients clients;
     final Readers readers;
-    private final long stalenessLimit;
     Limits limits;
     int lastElected;
 
@@ -54,15 +55,14 @@ final class Stage {
             conditions.applyThrottles(hardware);
         }
         // A member that needs the log must find it, and the leader must read it from the disk.
-        int snapshotEvery = conditions.incident() == Incident.LONG_ABSENCE ? 100_000 : SNAPSHOT_EVERY;
+        int snapshotEvery = conditions.incident().needsLog() ? 100_000 : SNAPSHOT_EVERY;
         EnsembleSetup setup = new EnsembleSetup(
-                conditions.voters(), 0, 256 << 10, 4 << 20, 32 << 20, 3L << 30, snapshotEvery, 1, 4 << 20, 500, 0);
+                conditions.voters(), 0, BATCH_BYTES, 4 << 20, 32 << 20, 3L << 30, snapshotEvery, 1, 4 << 20, 500, 0);
         this.cluster = SimCluster.on(hardware, seed, setup);
         this.faults = new FaultInjector(cluster);
         this.clients = new Clients(cluster);
         this.readers = new Readers(cluster);
         this.limits = new Limits(hardware, cluster.members(), cluster.members());
-        this.stalenessLimit = limits.staleness();
         if (story != null) {
             cluster.narrate(story);
         }
@@ -120,12 +120,15 @@ final class Stage {
 
     void pass(long nanos) {
         cluster.run(cluster.nowNanos() + nanos);
-        long staleness = readers.maxStalenessNanos();
-        if (staleness > stalenessLimit) {
-            fail(
-                    "Timeliness",
-                    "member " + readers.stalestMember() + " answered a read without a write that was "
-                            + staleness / MILLI + " ms old");
+        long messageBytes = conditions.incident() == Incident.LARGE_WRITES ? Survival.LARGE_BYTES : BATCH_BYTES;
+        for (int member : cluster.members()) {
+            long staleness = readers.takeMaxStalenessNanos(member);
+            if (staleness > 0 && staleness > limits.staleness(member, messageBytes)) {
+                fail(
+                        "Timeliness",
+                        "member " + member + " answered a read without a write that was " + staleness / MILLI
+                                + " ms old");
+            }
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Causes an {@link Incident} and its {@link Complication} while clients work, and requires the core to go on. Confined to one thread. */
 final class Survival {
-    private static final int LARGE_BYTES = 1_000_000;
+    static final int LARGE_BYTES = 1_000_000;
 
     /** A leader and its followers learn from a few pauses each. */
     private static final int PAUSES_TO_ADAPT = 12;
@@ -92,6 +92,7 @@ final class Survival {
             }
             case LEADER_DISKS_STALL -> stallLeaders();
             case LARGE_WRITES -> writeLargeValues(core, others);
+            case FULL_LINK -> new FullLink(stage, others.get(0)).run();
             case LEADER_DISK_HANGS -> {
                 hangLeader(core, others);
                 return stage.limits.hungLeader();

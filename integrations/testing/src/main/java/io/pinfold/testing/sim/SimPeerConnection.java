@@ -11,6 +11,9 @@ final class SimPeerConnection {
     /** On {@link Hardware}, a longer frame arrives in pieces of this size. */
     private static final int PIECE_BYTES = 64 << 10;
 
+    /** The pieces are smaller on a narrow link, which would otherwise seem silent between them. */
+    private static final long MAX_PIECE_NANOS = 60 * SimCluster.MILLI;
+
     private final SimCluster cluster;
     private final End a;
     private final End b;
@@ -163,8 +166,8 @@ final class SimPeerConnection {
             if (open && !isLost()) {
                 boolean late = cluster.bug == PlantedBug.FRAMES_REORDERED && cluster.below("bug." + kind, 50) == 0;
                 int rest = length;
-                for (; cluster.hardware() != null && rest > PIECE_BYTES; rest -= PIECE_BYTES) {
-                    other.later(PIECE_BYTES, other::arrivePartly);
+                for (int piece = pieceBytes(); rest > piece; rest -= piece) {
+                    other.later(piece, other::arrivePartly);
                 }
                 other.later(rest, () -> {
                     if (late) {
@@ -174,6 +177,14 @@ final class SimPeerConnection {
                     }
                 });
             }
+        }
+
+        private int pieceBytes() {
+            Hardware hardware = cluster.hardware();
+            return hardware == null
+                    ? Integer.MAX_VALUE
+                    : PIECE_BYTES
+                            / (int) (1 + hardware.transmitNanos(owner.id, peer.id, PIECE_BYTES) / MAX_PIECE_NANOS);
         }
 
         @Override
