@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
  * A bug that edits of the sources bring back. The file {@code known-bugs.txt} lists them, and describes its format.
  *
  * @param isOfRelease whether the edits apply to the last release, because the current code has no such place
+ * @param hasScript whether it only causes a delay, which the script with its name has to notice
  */
-record KnownBug(String name, boolean isOfRelease, List<String> edits) {
+record KnownBug(String name, boolean isOfRelease, boolean hasScript, List<String> edits) {
     private static final Path FILE = Path.of("src/test/resources/io/pinfold/server/consensus/known-bugs.txt");
     private static final Pattern EDIT = Pattern.compile(" +(\\w+): (.+?) ==>(.*)");
     private static final Pattern TOKEN = Pattern.compile("\\w+|\\S");
@@ -32,7 +33,7 @@ record KnownBug(String name, boolean isOfRelease, List<String> edits) {
                 bugs.get(bugs.size() - 1).edits.add(line);
             } else if (!line.isEmpty() && !line.startsWith("#")) {
                 List<String> words = Script.words(line);
-                bugs.add(new KnownBug(words.get(0), words.contains("(release)"), new ArrayList<>()));
+                bugs.add(new KnownBug(words.get(0), words.contains("(release)"), words.contains("(script)"), new ArrayList<>()));
             }
         }
         return bugs;

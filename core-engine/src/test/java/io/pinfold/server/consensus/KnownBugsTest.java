@@ -1,11 +1,15 @@
 package io.pinfold.server.consensus;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -14,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Measures the checkers on {@link KnownBug}s. They get no script that was written for a bug. */
+/** Measures the checkers on {@link KnownBug}s. The search and the model checker get no script that was written for a bug. */
 class KnownBugsTest {
     private static final int HISTORIES = Integer.getInteger("bugs.histories", 30_000);
 
@@ -43,12 +47,27 @@ class KnownBugsTest {
         assertNull(Counterexample.play(new SmallCluster(), shortest.commands()));
     }
 
+    @Test
+    @Tag("slow")
+    void scriptsNoticeTheDelaysThatTheyWereWrittenFor() throws IOException {
+        List<KnownBug> delays = KnownBug.all().stream().filter(KnownBug::hasScript).toList();
+        assertFalse(delays.isEmpty());
+        for (KnownBug bug : delays) {
+            String recorded = Files.readString(ScriptTest.SCRIPTS.resolve(bug.name() + ".script"));
+            SmallCluster faulty = new SmallCluster(ReplicaBuilds.compile(bug.sources()), ReplicaBuilds::released, true);
+
+            assertEquals(recorded, new Script(new SmallCluster()).run(recorded), bug.name());
+            assertNotEquals(recorded, new Script(faulty).run(recorded), bug.name());
+        }
+    }
+
     /** {@code -Dbugs=all} runs the benchmark; {@code -Dbugs=NAME,NAME} runs a part of it. */
     @Test
     @EnabledIfSystemProperty(named = "bugs", matches = ".+")
     void checkersFindNineInTen() {
         List<String> names = List.of(System.getProperty("bugs").split(",", -1));
         List<KnownBug> bugs = KnownBug.all().stream()
+                .filter(bug -> !bug.hasScript())
                 .filter(bug -> names.contains("all") || names.contains(bug.name()))
                 .toList();
         assertFalse(bugs.isEmpty(), () -> "known-bugs.txt has none of " + names);
