@@ -181,7 +181,11 @@ public final class SimCommand implements Callable<Integer> {
         boolean isSingle = seed != null && seeds == null && minutes == null;
         if (liveness) {
             LivenessRuns runs = new LivenessRuns(this::again);
-            return isSingle ? once(runs, runs::run) : many(runs);
+            int exitCode = isSingle ? once(runs, runs::run) : many(runs);
+            if (!isSingle) {
+                spec.commandLine().getOut().println(runs.excuses());
+            }
+            return exitCode;
         }
         boolean mistaken = Mistake.named(broken).isPresent();
         PlantedBug bug = planted(PlantedBug.values());

@@ -15,12 +15,11 @@ class LivenessTest {
         long first = Long.getLong("sim.seed", 1);
         long seeds = Long.getLong("sim.seeds", 55);
 
-        SeedRunner.Outcome outcome = SeedRunner.run(
-                new LivenessRuns(seed -> "./pinfold sim --liveness --seed " + seed),
-                first,
-                seed -> seed < first + seeds,
-                1);
+        LivenessRuns runs = new LivenessRuns(seed -> "./pinfold sim --liveness --seed " + seed);
 
+        SeedRunner.Outcome outcome = SeedRunner.run(runs, first, seed -> seed < first + seeds, 1);
+
+        System.out.println(runs.excuses());
         assertEquals("", outcome.failure());
     }
 }

@@ -33,7 +33,8 @@ record KnownBug(String name, boolean isOfRelease, boolean hasScript, List<String
                 bugs.get(bugs.size() - 1).edits.add(line);
             } else if (!line.isEmpty() && !line.startsWith("#")) {
                 List<String> words = Script.words(line);
-                bugs.add(new KnownBug(words.get(0), words.contains("(release)"), words.contains("(script)"), new ArrayList<>()));
+                bugs.add(new KnownBug(
+                        words.get(0), words.contains("(release)"), words.contains("(script)"), new ArrayList<>()));
             }
         }
         return bugs;

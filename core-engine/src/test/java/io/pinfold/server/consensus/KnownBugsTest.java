@@ -50,7 +50,8 @@ class KnownBugsTest {
     @Test
     @Tag("slow")
     void scriptsNoticeTheDelaysThatTheyWereWrittenFor() throws IOException {
-        List<KnownBug> delays = KnownBug.all().stream().filter(KnownBug::hasScript).toList();
+        List<KnownBug> delays =
+                KnownBug.all().stream().filter(KnownBug::hasScript).toList();
         assertFalse(delays.isEmpty());
         for (KnownBug bug : delays) {
             String recorded = Files.readString(ScriptTest.SCRIPTS.resolve(bug.name() + ".script"));

@@ -43,6 +43,33 @@ class SlowMemberTest {
     }
 
     @Test
+    void leaderThatWasPausedGivesItsFollowersTimeToAnswer() {
+        SmallMember leader = cluster.member(1);
+
+        leader.replica().detectPause(leader.now + 2_000_000_000L);
+        cluster.pass(2_000, 1);
+        cluster.pass(100, 1);
+        cluster.settle();
+
+        assertTrue(leader.replica().accepting());
+    }
+
+    /** The disks are equally slow, so it means nothing that the leader's is the last to recover. */
+    @Test
+    void leaderDoesNotTakeAStallOfAllDisksForOneOfItsOwn() {
+        SmallMember leader = cluster.member(1);
+        leader.measuredFsyncNanos = 500_000_000;
+        cluster.slow.addAll(List.of(1, 2, 3));
+        cluster.propose(1, List.of("a"));
+        cluster.run(3_000);
+
+        cluster.slow.removeAll(List.of(2, 3));
+        cluster.run(800);
+
+        assertTrue(leader.replica().accepting());
+    }
+
+    @Test
     void newLeaderStaysWhileTheFollowerThatItNeedsCatchesUpWithItsBarrier() {
         cluster.slow.addAll(List.of(1, 3));
         cluster.blocked.add("1>3");

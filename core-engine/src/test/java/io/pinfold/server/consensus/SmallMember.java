@@ -88,6 +88,8 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     final TreeMap<Integer, Link> links = new TreeMap<>();
     /** This member's clock. */
     long now;
+    /** What this member has measured for every disk. It has no effect on how long the disks take. */
+    long measuredFsyncNanos;
     /** The last entry that was handed over as committed. */
     long appliedZxid;
     /** The latest membership in the log. */
@@ -466,7 +468,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
 
     @Override
     public long fsyncNanos(int member) {
-        return 0;
+        return measuredFsyncNanos;
     }
 
     @Override

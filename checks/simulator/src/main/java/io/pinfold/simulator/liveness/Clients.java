@@ -11,8 +11,8 @@ import io.pinfold.testing.sim.SimClientEnvironment;
 import io.pinfold.testing.sim.SimCluster;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,14 +25,15 @@ final class Clients {
     private static final int BURST_VALUE_BYTES = 100_000;
 
     private final SimCluster cluster;
-    private final List<CompletableFuture<Lease>> leases = new ArrayList<>();
     /** When each write in flight was sent. */
     private final ArrayDeque<Long> inFlight = new ArrayDeque<>();
 
     private int clients;
     private boolean writing;
     private long writes;
+    private long totalWaitNanos;
     private long failures;
+    private OptionalLong silenceBeforeLossNanos = OptionalLong.empty();
     private long lastWrittenSentNanos = -1;
 
     Clients(SimCluster cluster) {
@@ -57,15 +58,18 @@ final class Clients {
 
     /** Starts a client that acquires a lock of its own, and never releases it. */
     CompletableFuture<Lease> hold(List<Integer> members) {
-        PinfoldClient client = connect(members, DEFAULT_SESSION);
+        SimClientEnvironment process = newProcess();
+        PinfoldClient client = connect(members, DEFAULT_SESSION, process);
         CompletableFuture<Lease> lease =
                 DistributedLock.at(client, "/lock" + clients).acquireAsync();
-        leases.add(lease);
+        var unused = lease.thenCompose(Lease::lost)
+                .thenRun(() -> silenceBeforeLossNanos = OptionalLong.of(process.longestSilenceNanos()));
         return lease;
     }
 
-    boolean hasLostLease() {
-        return leases.stream().anyMatch(lease -> lease.isDone() && lease.join().isOver());
+    /** {@return the longest time without an answer before the holder lost its lease; empty if it still has the lease} */
+    OptionalLong silenceBeforeLossNanos() {
+        return silenceBeforeLossNanos;
     }
 
     /** Creates so many znodes of this size at once. */
@@ -107,6 +111,7 @@ final class Clients {
                 inFlight.remove(sent);
                 if (failure == null) {
                     writes++;
+                    totalWaitNanos += cluster.nowNanos() - sent;
                     lastWrittenSentNanos = Math.max(lastWrittenSentNanos, sent);
                 } else {
                     failures++;
@@ -119,6 +124,11 @@ final class Clients {
     /** {@return the number of successful writes} */
     long writes() {
         return writes;
+    }
+
+    /** {@return the sum of the latencies of the successful writes} */
+    long totalWaitNanos() {
+        return totalWaitNanos;
     }
 
     /** {@return the number of writes that failed, as they do when their connection is lost} */

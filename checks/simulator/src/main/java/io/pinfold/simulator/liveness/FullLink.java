@@ -106,9 +106,8 @@ final class FullLink {
         boolean isKept = stage.readers.disconnections(List.of(member)) == disconnections;
         stage.require(
                 "ConnectionKept",
-                isKept
-                        || hasLostLeader
-                        || maxLagNanos + Readers.PRECISION + STEP >= stage.limits.toleratedLag(member, leader),
+                isKept || maxLagNanos + Readers.PRECISION + STEP >= stage.limits.toleratedLag(member, leader),
+                hasLostLeader,
                 "member " + member + " disconnected a reader after a lag of only " + maxLagNanos / MILLI + " ms");
     }
 }

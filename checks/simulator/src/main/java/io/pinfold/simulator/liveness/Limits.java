@@ -64,11 +64,6 @@ record Limits(Hardware hardware, List<Integer> members, List<Integer> usable) {
         return 2 * SECOND + 4 * write();
     }
 
-    /** {@return how long a client may be without a server during so many elections in a row} */
-    long outage(int elections) {
-        return recovery() + (elections - 1) * election();
-    }
-
     /** {@return the limits if one more member turns out to be usable} */
     Limits with(int member) {
         return new Limits(

@@ -13,6 +13,8 @@ import io.pinfold.testing.sim.SimCluster;
 import io.pinfold.testing.sim.oracle.Violation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -53,15 +55,24 @@ final class LivenessRun {
                 () -> cluster.members().stream().allMatch(cluster.view()::isReady));
         stage.isStable = true;
         stage.readers.start();
-        long excused = 0;
         if (conditions.incident().needsCatchUp()) {
             catchUp();
         } else {
-            excused = new Survival(stage).run();
+            new Survival(stage).run();
         }
-        requireSteadyProgress(excused);
+        requireSteadyProgress();
+        requireLeaseKept();
         requireEqualAtTheEnd();
         return cluster;
+    }
+
+    Set<String> excused() {
+        return stage.excused;
+    }
+
+    /** {@return how long each goal of the run has taken} */
+    Map<String, Long> waitNanos() {
+        return stage.waitNanos;
     }
 
     private void catchUp() {
@@ -96,7 +107,7 @@ final class LivenessRun {
         stage.limitTo(cluster.members());
         stage.await(
                 "CatchUp",
-                "bring member " + absent + " up to date",
+                "bring the absent member up to date",
                 limit,
                 () -> cluster.view().isVoting(absent)
                         && cluster.view().applied().get(absent - 1) >= applied);
@@ -108,11 +119,12 @@ final class LivenessRun {
 
     // ---- checks ----
 
-    private void requireSteadyProgress(long excusedNanos) {
+    private void requireSteadyProgress() {
         List<Integer> before =
                 cluster.members().stream().map(cluster.view()::snapshots).toList();
         List<String> logFiles = logFiles();
         long writes = clients.writes();
+        long waited = clients.totalWaitNanos();
         long duration = 10 * SECOND + 10 * stage.limits.slowestFsync() + 2 * stage.limits.write();
         long begun = cluster.nowNanos();
         long end = begun + duration;
@@ -125,33 +137,42 @@ final class LivenessRun {
             longest = Math.max(longest, Math.min(clients.longestWaitNanos(), cluster.nowNanos() - begun));
             stage.pass(STEP);
         }
-        long limit = stage.limits.write()
+        long usual = stage.limits.write() + (logFiles.equals(logFiles()) ? 0 : stage.limits.newLogFile());
+        long limit = usual
                 + (stage.isPausing ? 2 * SECOND + stage.limits.write() : 0)
                 + (mayHandOver ? stage.limits.election() : 0);
-        if (!logFiles.equals(logFiles())) {
-            limit += stage.limits.newLogFile();
-        }
         stage.require(
-                "CommitRate", longest <= limit, "a write waited for " + longest / MILLI + " ms, not " + limit / MILLI);
+                "CommitRate",
+                longest <= usual,
+                longest <= limit,
+                "a write waited for " + longest / MILLI + " ms, not " + limit / MILLI);
         long expected = (duration - limit) / Clients.WRITE_INTERVAL;
         stage.require(
                 "CommitRate", clients.writes() - writes >= expected, "fewer than " + expected + " writes succeeded");
+        stage.waitNanos.put(
+                "answer a steady write", (clients.totalWaitNanos() - waited) / Math.max(1, clients.writes() - writes));
         for (int member :
                 stage.limits.usable().stream().filter(this::isLinkedToLeader).toList()) {
             boolean hasTaken = cluster.view().snapshots(member) > before.get(member - 1);
             // With so many znodes, a snapshot is not due yet.
-            stage.require("LogSize", hasTaken || !isSnapshotDue(expected), "member " + member + " takes no snapshot");
+            stage.require("LogSize", hasTaken, !isSnapshotDue(expected), "member " + member + " takes no snapshot");
         }
-        // A leader doubles its timeout twice until it outlasts the longest pause.
-        int inARow = stage.isPausing || stage.electionsDuringPauses > 1 ? 2 : 1;
-        boolean mayLose = excusedNanos + stage.limits.outage(inARow) >= toleratedOutage();
-        stage.require("LeaseKept", mayLose || !clients.hasLostLease(), "a client lost its lease");
     }
 
-    /** A lease is only certain to outlast half a session timeout. A single incident stays far enough below its limits for twice that. */
-    private long toleratedOutage() {
-        long session = Clients.DEFAULT_SESSION.toNanos();
-        return conditions.complication() == Complication.NONE ? session : session / 2;
+    /**
+     * A lease may only be lost if its holder has had no answer for half a session timeout. While an fsync of the majority and a round
+     * trip together take at most a second, only an outage or a stall of all disks may cause such a silence.
+     */
+    private void requireLeaseKept() {
+        long silence = clients.silenceBeforeLossNanos().orElse(-1);
+        boolean mayBeSilent = stage.limits.fsync() + stage.limits.roundTrip() > SECOND
+                || conditions.incident() == Incident.OUTAGE
+                || conditions.incident() == Incident.DISKS_STALL;
+        stage.require(
+                "LeaseKept",
+                silence < 0,
+                mayBeSilent && silence >= Clients.DEFAULT_SESSION.toNanos() / 2,
+                "a client lost its lease after " + silence / MILLI + " ms without an answer");
     }
 
     /** A leader with a slow disk may have handed over to a member that only a majority can reach. */

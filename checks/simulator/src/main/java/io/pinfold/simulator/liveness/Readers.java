@@ -15,6 +15,7 @@ import io.pinfold.wire.MalformedFrameException;
 import io.pinfold.wire.ReplyHeader;
 import io.pinfold.wire.Request;
 import io.pinfold.wire.RequestCodec;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -32,13 +33,30 @@ final class Readers {
     /** The ages of writes are too low by up to this time. */
     static final long PRECISION = 100 * MILLI;
 
+    /**
+     * For how long a connected client has lacked a committed write.
+     *
+     * @param withoutPausesNanos the same without the time in which its member was paused, and could not close connections
+     */
+    record Staleness(long nanos, long withoutPausesNanos) {
+        static final Staleness NONE = new Staleness(0, 0);
+
+        Staleness max(Staleness other) {
+            return new Staleness(Math.max(nanos, other.nanos), Math.max(withoutPausesNanos, other.withoutPausesNanos));
+        }
+    }
+
+    private record Pause(int member, long startNanos, long endNanos) {}
+
     private final SimCluster cluster;
+    private final List<Pause> pauses = new ArrayList<>();
+    private final Map<Integer, Reader> readers = new HashMap<>();
 
     /** The time by which each zxid was known to be committed. */
     private final TreeMap<Long, Long> committed = new TreeMap<>();
 
     private final Map<Integer, Integer> disconnections = new HashMap<>();
-    private final Map<Integer, Long> maxStalenessNanos = new HashMap<>();
+    private final Map<Integer, Staleness> maxStaleness = new HashMap<>();
 
     Readers(SimCluster cluster) {
         this.cluster = cluster;
@@ -49,9 +67,13 @@ final class Readers {
         recordCommits();
     }
 
-    /** {@return the age of the oldest committed write that a reply of a member has lacked since the previous call} */
-    long takeMaxStalenessNanos(int member) {
-        return Objects.requireNonNullElse(maxStalenessNanos.remove(member), 0L);
+    void onPause(int member, long nanos) {
+        pauses.add(new Pause(member, cluster.nowNanos(), cluster.nowNanos() + nanos));
+    }
+
+    /** {@return the worst staleness of a member's client since the previous call} */
+    Staleness takeMaxStaleness(int member) {
+        return Objects.requireNonNullElse(maxStaleness.remove(member), Staleness.NONE);
     }
 
     /** {@return the age of the oldest committed write that a member has not applied} */
@@ -68,16 +90,24 @@ final class Readers {
 
     private void recordCommits() {
         committed.putIfAbsent(Collections.max(cluster.view().applied()), cluster.nowNanos());
+        readers.values().forEach(Reader::judgeSilence);
         cluster.after(PRECISION, this::recordCommits);
     }
 
     private void connect(int member) {
         Reader reader = new Reader(member);
+        readers.put(member, reader);
         reader.connection = ConnectionRecorder.connect(cluster, "reader" + member, member, reader);
     }
 
-    private void onReply(int member, long zxid, long pausedNanos) {
-        maxStalenessNanos.merge(member, ageOfWriteAfter(zxid) - pausedNanos, Math::max);
+    private void recordStaleness(int member, long nanos) {
+        long now = cluster.nowNanos();
+        long paused = pauses.stream()
+                .filter(pause -> pause.member == member)
+                .mapToLong(
+                        pause -> Math.max(0, Math.min(pause.endNanos, now) - Math.max(pause.startNanos, now - nanos)))
+                .sum();
+        maxStaleness.merge(member, new Staleness(Math.max(0, nanos), nanos - paused), Staleness::max);
     }
 
     private long ageOfWriteAfter(long zxid) {
@@ -92,10 +122,10 @@ final class Readers {
         private SimConnection connection = SimConnection.NONE;
         private boolean hasSession;
         private int xid;
-        private long sentNanos;
+        /** Whether the member that opened the session still runs, and has not closed the connection. */
+        private boolean isServed;
 
-        /** The longest wait for a reply. A member that is paused cannot close connections, so that time is excused. */
-        private long pausedNanos;
+        private long lastZxid;
 
         Reader(int member) {
             this.member = member;
@@ -116,11 +146,22 @@ final class Readers {
             frames.feed(bytes, bytes.length);
             for (byte[] frame = frames.next(); frame != null; frame = frames.next()) {
                 if (hasSession) {
-                    pausedNanos = Math.max(pausedNanos, cluster.nowNanos() - sentNanos);
-                    onReply(member, zxidOf(frame), pausedNanos);
+                    lastZxid = zxidOf(frame);
+                    recordStaleness(member, ageOfWriteAfter(lastZxid));
+                } else {
+                    lastZxid = committed.lastKey();
+                    isServed = true;
                 }
                 hasSession = true;
                 cluster.after(READ_INTERVAL, this::read);
+            }
+        }
+
+        /** A member that stops answering blocks its clients. This client asks only at intervals, which is not the member's fault. */
+        void judgeSilence() {
+            isServed &= cluster.view().isRunning(member);
+            if (isServed) {
+                recordStaleness(member, ageOfWriteAfter(lastZxid) - READ_INTERVAL);
             }
         }
 
@@ -133,7 +174,6 @@ final class Readers {
         }
 
         private void read() {
-            sentNanos = cluster.nowNanos();
             JuteWriter out = new JuteWriter();
             RequestCodec.writeFrame(out, ++xid, new Request.Exists("/", false));
             connection.send(out.array(), out.size());
@@ -141,6 +181,7 @@ final class Readers {
 
         @Override
         public void closed(String reason) {
+            isServed = false;
             if (hasSession) {
                 disconnections.merge(member, 1, Integer::sum);
             }

@@ -58,8 +58,8 @@ final class Sessions {
                 () -> !stage.cluster.view().hasSession(session));
     }
 
-    /** Stops all members until the holder has given up its session, and requires it to get its lock again. {@return the duration} */
-    long surviveOutage() {
+    /** Stops all members until the holder has given up its session, and requires it to get its lock again. */
+    void surviveOutage() {
         Holder former = Objects.requireNonNull(holder);
         long outage = (41 + stage.cluster.below("outage", 20)) * SECOND;
         long begun = stage.cluster.nowNanos();
@@ -81,6 +81,5 @@ final class Sessions {
         stage.await("OwnSessionClosed", "let the holder past its former session", limit, again::isDone);
         stage.require("OwnSessionClosed", stage.cluster.nowNanos() >= earliest, "the former session ended too early");
         stage.settle();
-        return outage;
     }
 }

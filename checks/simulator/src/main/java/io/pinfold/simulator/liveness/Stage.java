@@ -9,6 +9,10 @@ import io.pinfold.testing.sim.Hardware;
 import io.pinfold.testing.sim.SimCluster;
 import io.pinfold.testing.sim.oracle.Violation;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +38,11 @@ final class Stage {
     final FaultInjector faults;
     final Clients clients;
     final Readers readers;
+    /** The oracles that were excused in this run. */
+    final Set<String> excused = new TreeSet<>();
+    /** The total time that each goal has taken. */
+    final Map<String, Long> waitNanos = new TreeMap<>();
+
     Limits limits;
     int lastElected;
 
@@ -122,12 +131,15 @@ final class Stage {
         cluster.run(cluster.nowNanos() + nanos);
         long messageBytes = conditions.incident() == Incident.LARGE_WRITES ? Survival.LARGE_BYTES : BATCH_BYTES;
         for (int member : cluster.members()) {
-            long staleness = readers.takeMaxStalenessNanos(member);
-            if (staleness > 0 && staleness > limits.staleness(member, messageBytes)) {
-                fail(
+            Readers.Staleness staleness = readers.takeMaxStaleness(member);
+            long limit = staleness.nanos() == 0 ? 0 : limits.staleness(member, messageBytes);
+            if (staleness.nanos() > limit) {
+                require(
                         "Timeliness",
-                        "member " + member + " answered a read without a write that was " + staleness / MILLI
-                                + " ms old");
+                        false,
+                        staleness.withoutPausesNanos() <= limit,
+                        "member " + member + " kept a client that lacked a write for " + staleness.nanos() / MILLI
+                                + " ms");
             }
         }
     }
@@ -141,6 +153,7 @@ final class Stage {
             }
             pass(STEP);
         }
+        waitNanos.merge(goal, cluster.nowNanos() - begun, Long::sum);
         cluster.say("the members " + goal + " in " + (cluster.nowNanos() - begun) / MILLI + " of " + limitNanos / MILLI
                 + " ms");
     }
@@ -149,6 +162,20 @@ final class Stage {
         if (!holds) {
             fail(check, problem);
         }
+    }
+
+    /** Like {@link #require(String, boolean, String)}, but only counts a violation that the circumstances excuse. */
+    void require(String check, boolean holds, boolean isExcused, String problem) {
+        require(check, holds || isExcused, problem);
+        if (!holds) {
+            excused.add(check);
+        }
+    }
+
+    /** Pauses a member, which can neither serve its clients nor send them away meanwhile. */
+    void pause(int member, long nanos) {
+        faults.pause(member, nanos);
+        readers.onPause(member, nanos);
     }
 
     private void fail(String check, String problem) {
@@ -163,9 +190,8 @@ final class Stage {
         electionsDuringPauses += isPausing ? 1 : 0;
         require(
                 "LeaderKept",
-                !isStable
-                        || (isPausing && electionsDuringPauses == 1)
-                        || limits.with(member).isSlowLeader(former),
+                !isStable,
+                (isPausing && electionsDuringPauses == 1) || limits.with(member).isSlowLeader(former),
                 "member " + member + " was elected although member " + former + " was healthy");
     }
 }

@@ -45,8 +45,7 @@ final class Survival {
         this.sessions = new Sessions(stage);
     }
 
-    /** {@return for how long the incidents excused the ensemble from serving, in addition to its elections} */
-    long run() {
+    void run() {
         CompletableFuture<?> lease = clients.hold(cluster.members());
         stage.await("ClientConnects", "grant a lease", SETUP, lease::isDone);
         stage.slowDown(cluster.members());
@@ -64,45 +63,34 @@ final class Survival {
             case NONE -> {}
         }
         cluster.say("the core is " + core + ": " + conditions.incident());
-        long excused = stage.catchUpNanos + cause(core, others);
+        cause(core, others);
         sessions.requireEndOfHolder(0);
         if (stage.catchUpNanos > 0) {
             stage.settle();
             stage.catchUpNanos = 0;
         }
-        return excused;
     }
 
-    private long cause(List<Integer> core, List<Integer> others) {
+    private void cause(List<Integer> core, List<Integer> others) {
         if (conditions.incident() != Incident.OUTAGE) {
             sessions.killHolder();
         }
         switch (conditions.incident()) {
             case LEADER_KILLED -> loseLeader(core, () -> others.forEach(faults::kill));
             case LEADER_POWERED_OFF -> loseLeader(core, () -> others.forEach(faults::powerOff));
-            case LEADER_PAUSED -> loseLeader(stage.limits.usable(), () -> faults.pause(stage.leader(), 1_500 * MILLI));
+            case LEADER_PAUSED -> loseLeader(stage.limits.usable(), () -> stage.pause(stage.leader(), 1_500 * MILLI));
             case LEADER_CUT_OFF -> loseLeader(core, () -> others.forEach(member -> cutOff(member, true)));
             case MINORITY_FAILS -> loseMinority(core, others);
             case REPEATED_PAUSES -> pauseRepeatedly(core, others);
             case OCCASIONAL_PAUSES -> pauseOccasionally(core, others);
-            case DISKS_STALL -> {
-                long stall = stallDisks(core);
-                // The client of a lagging member has to reconnect, and its session resumes only after the stall.
-                return conditions.complication() == Complication.NONE ? 0 : stall;
-            }
+            case DISKS_STALL -> stallDisks(core);
             case LEADER_DISKS_STALL -> stallLeaders();
             case LARGE_WRITES -> writeLargeValues(core, others);
             case FULL_LINK -> new FullLink(stage, others.get(0)).run();
-            case LEADER_DISK_HANGS -> {
-                hangLeader(core, others);
-                return stage.limits.hungLeader();
-            }
-            case OUTAGE -> {
-                return sessions.surviveOutage();
-            }
+            case LEADER_DISK_HANGS -> hangLeader(core, others);
+            case OUTAGE -> sessions.surviveOutage();
             default -> connectLate();
         }
-        return 0;
     }
 
     private List<Integer> chooseCore() {
@@ -214,7 +202,7 @@ final class Survival {
         stage.keepOnly(core, others, member -> {
             switch (cluster.below("minority", 4)) {
                 case 0 -> faults.powerOff(member);
-                case 1 -> faults.pause(member);
+                case 1 -> stage.pause(member, 100 * SETUP);
                 default -> cutOff(member, false);
             }
         });
@@ -250,12 +238,12 @@ final class Survival {
 
     private void pause(int member, long length, long period) {
         if (stage.isPausing) {
-            faults.pause(member, length);
+            stage.pause(member, length);
             cluster.after(period, () -> pause(member, length, period));
         }
     }
 
-    private long stallDisks(List<Integer> core) {
+    private void stallDisks(List<Integer> core) {
         long stall = (3 + cluster.below("stall", 40)) * SECOND;
         long failures = clients.failures();
         int disconnections = stage.readers.disconnections(core);
@@ -265,10 +253,8 @@ final class Survival {
         long end = cluster.nowNanos();
         long limit = 2 * stage.limits.write() + (mayHandOver ? stage.limits.election() : 0);
         stage.await("CommitRate", "write after a stall", limit, () -> clients.hasWrittenSince(end));
-        stage.require(
-                "ConnectionKept", mayHandOver || clients.failures() == failures, "a write failed during the stall");
-        requireReadersKept(core, mayHandOver ? Integer.MAX_VALUE : disconnections);
-        return stall;
+        stage.require("ConnectionKept", clients.failures() == failures, mayHandOver, "a write failed during the stall");
+        requireReadersKept(core, disconnections, mayHandOver);
     }
 
     private void stallLeaders() {
@@ -318,16 +304,19 @@ final class Survival {
         }
         stage.await("BusyPeer", "commit large writes", end - cluster.nowNanos(), stored::isDone);
         stage.require("BusyPeer", !stored.isCompletedExceptionally(), "a large write failed");
-        requireReadersKept(core, leader == stage.lastElected ? disconnections : Integer.MAX_VALUE);
+        requireReadersKept(core, disconnections, leader != stage.lastElected);
         for (int i = 0; i < count; i++) { // or each further snapshot would cost as much as all else in the run
             var unused = bulk.set("/large" + i, new byte[0], -1);
         }
         stage.settle();
     }
 
-    private void requireReadersKept(List<Integer> core, int maxDisconnections) {
+    private void requireReadersKept(List<Integer> core, int disconnections, boolean isExcused) {
         stage.require(
-                "ConnectionKept", stage.readers.disconnections(core) <= maxDisconnections, "a reader was disconnected");
+                "ConnectionKept",
+                stage.readers.disconnections(core) == disconnections,
+                isExcused,
+                "a reader was disconnected");
     }
 
     private void connectLate() {

@@ -6,15 +6,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Repeats runs that found defects. Each names its incidents, because a new kind of incident changes those of all seeds. */
+/**
+ * Repeats runs that found defects. Each names its incidents, because a new kind of incident changes those of all seeds. A seed stops
+ * reaching its situation when the timing changes, so prefer a test that asserts the behaviour.
+ */
 @Tag("long")
 class RememberedSeedsTest {
     @ParameterizedTest(name = "{3}")
     @CsvSource({
-        "490, REPEATED_PAUSES, NONE, a leader blamed its followers for its own pause",
-        "642, LEADER_CUT_OFF, NONE, a candidate waited a whole timeout for one that heard no answers",
-        "887, DISKS_STALL, NONE, a leader took a stall of all disks for one of its own",
-        "1599, LEADER_CUT_OFF, NONE, two candidates kept yielding to one that heard no answers",
         "41, LEADER_DISK_HANGS, RETURNING_FOLLOWER, a leader blamed a follower that waited for its hung disk",
         "15, NONE, HUNG_FOLLOWERS, a follower whose disk hung kept its clients",
         "57, OCCASIONAL_PAUSES, NONE, pauses caused elections for ever",

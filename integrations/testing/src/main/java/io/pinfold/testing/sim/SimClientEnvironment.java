@@ -24,6 +24,8 @@ public final class SimClientEnvironment implements ClientEnvironment {
     private final List<SimConnection> wires = new ArrayList<>();
     private long heldUntilNanos;
     private long latestCallbackNanos;
+    private long lastReceivedNanos;
+    private long longestSilenceNanos;
     private long wallAheadMillis;
     private boolean draining;
     private boolean dead;
@@ -38,6 +40,12 @@ public final class SimClientEnvironment implements ClientEnvironment {
         this.context = context;
         this.name = name;
         this.latestCallbackNanos = context.latestCallbackNanos();
+        this.lastReceivedNanos = context.nowNanos();
+    }
+
+    /** {@return the longest time, so far, during which this process has received no bytes from any server} */
+    public long longestSilenceNanos() {
+        return Math.max(longestSilenceNanos, context.nowNanos() - lastReceivedNanos);
     }
 
     /** {@return the connect string for all members} */
@@ -241,6 +249,8 @@ public final class SimClientEnvironment implements ClientEnvironment {
         @Override
         public void received(byte[] bytes) {
             hear(() -> {
+                longestSilenceNanos = longestSilenceNanos();
+                lastReceivedNanos = context.nowNanos();
                 listener.received(bytes, 0, bytes.length);
                 listener.turnEnded();
             });
