@@ -179,8 +179,10 @@ class JvmShutdownTest {
         var unused =
                 firstClaim.thenRun(() -> LeaseRunner.shutdown(client.runtime()).advanceTo(Phase.GRACE));
         mails(client).putAll(List.of("first", "second"));
+        List<Delivery<String>> batch = new ArrayList<>();
 
-        List<Delivery<String>> batch = mails(client).take(5, SECOND);
+        ensemble.start("main", () -> batch.addAll(mails(client).take(5, SECOND)));
+        ensemble.advance(SECOND);
 
         assertThat(batch).extracting(Delivery::item).containsExactly("first");
     }
