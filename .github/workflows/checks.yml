@@ -1,0 +1,34 @@
+# Runs the parts of .ci/run, which has all the logic; see docs/contributing.md.
+name: Checks
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  commit:
+    if: github.event_name != 'schedule'
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [quick, slow, long]
+    uses: ./.github/workflows/part.yml
+    with:
+      part: ${{ matrix.part }}
+
+  extended:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [newest-jdk, released-tests, search, containers]
+    uses: ./.github/workflows/part.yml
+    with:
+      part: ${{ matrix.part }}

@@ -1,0 +1,31 @@
+name: One part of the checks
+
+on:
+  workflow_call:
+    inputs:
+      part:
+        type: string
+        required: true
+
+jobs:
+  run:
+    runs-on: ubuntu-latest
+    timeout-minutes: 240
+    container:
+      image: node:20-bookworm # Debian 12 with Git and npm, as root
+      options: --init --privileged # tests create namespaces and mount small disks
+      volumes: [/tmp] # Podman cannot store its layers on an overlay file system
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # tests build earlier releases from the history
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        if: inputs.part == 'newest-jdk' || inputs.part == 'containers'
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/prepare-container
+      - run: .ci/run "$PART"
+        env:
+          PART: ${{ inputs.part }}
