@@ -16,6 +16,7 @@ import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.TreeSnapshot;
 import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
+import io.pinfold.internal.OwnWrites;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -84,7 +85,7 @@ public final class DistributedBarrier {
     /** {@return a future that completes like {@link #lower()}, on the client's callback executor} */
     public CompletableFuture<Boolean> lowerAsync() {
         byte[] who = client.runtime().processName().getBytes(StandardCharsets.UTF_8);
-        return Failures.unwrapped(lower(async(), who));
+        return Failures.unwrapped(OwnWrites.reported(lower(async(), who)));
     }
 
     /** Creates the znode exactly once: repeated after a lost reply, it could stop processes for which it was raised since. */
@@ -137,13 +138,13 @@ public final class DistributedBarrier {
      *
      * @param timeout how long to wait; zero asks the server once
      * @return whether it was raised in time
-     * @throws io.pinfold.ConnectionLostException if no server answered
+     * @throws io.pinfold.ConnectionLostException if no server answered, unless the session is only suspended
      * @throws io.pinfold.ClientClosedException if the client is closed
      * @throws InterruptedException if the thread is interrupted
      */
     public boolean awaitRaised(Duration timeout) throws InterruptedException {
         Blocking.failIfInterrupted();
-        return Waiting.inTime(client, path, timeout, this::whenRaised);
+        return RepeatableWait.inTime(client, path, timeout, this::whenRaised);
     }
 
     /**

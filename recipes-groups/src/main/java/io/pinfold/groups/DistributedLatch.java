@@ -161,14 +161,14 @@ public final class DistributedLatch {
      *
      * @param timeout how long to wait; zero asks the server once
      * @return whether it opened in time
-     * @throws io.pinfold.ConnectionLostException if no server answered
+     * @throws io.pinfold.ConnectionLostException if no server answered, unless the session is only suspended
      * @throws io.pinfold.NoNodeException if somebody deleted the latch
      * @throws io.pinfold.ClientClosedException if the client is closed
      * @throws InterruptedException if the thread is interrupted
      */
     public boolean await(Duration timeout) throws InterruptedException {
         Blocking.failIfInterrupted();
-        return Waiting.inTime(client, path, timeout, this::whenOpen);
+        return RepeatableWait.inTime(client, path, timeout, this::whenOpen);
     }
 
     /**

@@ -17,7 +17,6 @@ import io.pinfold.framework.Freshness;
 import io.pinfold.framework.NodeChange;
 import io.pinfold.framework.TreeChange;
 import io.pinfold.framework.TreeSnapshot;
-import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
 import io.pinfold.internal.ListenerHandle;
 import io.pinfold.internal.Timers;
@@ -204,14 +203,14 @@ public final class Group<T> implements AutoCloseable {
      * @param size the minimum number of members
      * @param timeout how long to wait; zero asks the server once
      * @return the group at that moment, or empty if members were missing in time
-     * @throws io.pinfold.ConnectionLostException if no server answered
+     * @throws io.pinfold.ConnectionLostException if no server answered, unless the session is only suspended
      * @throws io.pinfold.ClientClosedException if the group or the client is closed
      * @throws InterruptedException if the thread is interrupted
      */
     public Optional<Members<T>> awaitSize(int size, Duration timeout) throws InterruptedException {
         Blocking.failIfInterrupted();
         requireOpen();
-        return Waiting.atMost(client, path, timeout, othersMissing -> {
+        return RepeatableWait.atMost(client, path, timeout, othersMissing -> {
                     tree.upToDate().thenAccept(now -> {
                         if (members(now) < size) {
                             othersMissing.run();

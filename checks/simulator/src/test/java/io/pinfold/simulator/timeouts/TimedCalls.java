@@ -47,6 +47,8 @@ final class TimedCalls {
     enum Rule {
         /** The call ends at its timeout, unless its first answer is under way on a live connection. */
         WAIT,
+        /** Like {@link #WAIT}, but the call times out instead of failing while its session is suspended. */
+        OBSERVE,
         /** The call ends by its timeout plus a second for the answer. */
         WRITE,
         /** The call ends by its timeout, and its result does not claim an answer of the server. */
@@ -89,6 +91,10 @@ final class TimedCalls {
 
     private void waits(String method, Call<PinfoldClient> call) {
         waits(method, client -> client, call);
+    }
+
+    private <R> void observes(String method, Setup<R> setup, Call<R> call) {
+        rows.add(new Row<>(method, Rule.OBSERVE, setup, call));
     }
 
     private <R> void writes(String method, Setup<R> setup, Action<R> action) {
@@ -227,8 +233,9 @@ final class TimedCalls {
     }
 
     private void barriers() {
-        waits(
+        observes(
                 "DistributedBarrier.awaitRaised(Duration)",
+                client -> client,
                 client -> DistributedBarrier.at(client, PATH).awaitRaised(TIMEOUT));
         waits(
                 "DistributedCyclicBarrier.await(Duration)",
@@ -240,7 +247,7 @@ final class TimedCalls {
                 "DoubleBarrierEntry.leave(Duration)",
                 client -> DistributedDoubleBarrier.at(client, PATH, 1).enter(),
                 entry -> entry.leave(TIMEOUT));
-        waits(
+        observes(
                 "DistributedLatch.await(Duration)",
                 client -> DistributedLatch.open(client, PATH, 0),
                 latch -> latch.await(TIMEOUT));
@@ -250,7 +257,7 @@ final class TimedCalls {
         Setup<Group<String>> group = client -> Group.at(client, PATH, Codec.TEXT);
         waits("Group.join(String,T,Duration)", group, members -> members.join("a", "", TIMEOUT));
         waits("Group.joinAsync(String,T,Duration)", group, members -> forever(members.joinAsync("a", "", TIMEOUT)));
-        waits(
+        observes(
                 "Group.awaitSize(int,Duration)",
                 client -> {
                     group.with(client).join("a", "");

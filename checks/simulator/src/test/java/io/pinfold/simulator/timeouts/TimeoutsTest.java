@@ -98,11 +98,11 @@ class TimeoutsTest {
 
         String report = row.method() + ", " + server + ": " + outcome + " after " + took.toMillis() + " ms";
         assertTrue(took.compareTo(limit(row.rule(), server).plus(TOLERANCE)) <= 0, report);
-        if (row.rule() == Rule.WAIT && server == Server.SLOW) {
-            assertTrue(
-                    !(outcome instanceof PinfoldException)
-                            && !Set.of(false, Optional.empty()).contains(outcome),
-                    report);
+        boolean hasTimedOut = Boolean.FALSE.equals(outcome) || Optional.empty().equals(outcome);
+        if ((row.rule() == Rule.WAIT || row.rule() == Rule.OBSERVE) && server == Server.SLOW) {
+            assertTrue(!(outcome instanceof PinfoldException) && !hasTimedOut, report);
+        } else if (row.rule() == Rule.OBSERVE) {
+            assertTrue(hasTimedOut && took.compareTo(TIMEOUT) >= 0, report);
         } else if (row.rule() != Rule.DEADLINE) {
             Class<? extends PinfoldException> expected =
                     row.rule() == Rule.WAIT ? ConnectionLostException.class : PinfoldException.class;
@@ -113,7 +113,7 @@ class TimeoutsTest {
 
     private static Duration limit(Rule rule, Server server) {
         return switch (rule) {
-            case WAIT -> server == Server.ABSENT ? TIMEOUT : OPERATION_TIMEOUT;
+            case WAIT, OBSERVE -> server == Server.ABSENT ? TIMEOUT : OPERATION_TIMEOUT;
             case WRITE -> TIMEOUT.plus(ANSWER_ALLOWANCE);
             case DEADLINE -> TIMEOUT;
         };
