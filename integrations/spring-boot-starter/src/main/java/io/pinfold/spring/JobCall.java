@@ -1,5 +1,6 @@
 package io.pinfold.spring;
 
+import io.pinfold.PinfoldException;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.framework.Failures;
@@ -7,13 +8,18 @@ import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.locks.JobGuard;
 import io.pinfold.locks.JobRun;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** One call of a method with {@link OncePer}. Confined to the calling thread. */
 final class JobCall {
+    /** A pause can make one attempt time out, and the next one find that the session has expired. */
+    private static final int MAX_ATTEMPTS = 3;
+
     private final JobGuard guard;
     private final LeaseRunner runner;
+    private final JobOutages outages;
     private final JobMetrics metrics;
     private final JobGuard.Job<Exception> method;
     /** Null until the run has begun. */
@@ -21,9 +27,15 @@ final class JobCall {
 
     private boolean failed = true;
 
-    JobCall(JobGuard guard, ClientRuntime runtime, JobMetrics metrics, JobGuard.Job<Exception> method) {
+    JobCall(
+            JobGuard guard,
+            ClientRuntime runtime,
+            JobOutages outages,
+            JobMetrics metrics,
+            JobGuard.Job<Exception> method) {
         this.guard = guard;
         this.runner = new LeaseRunner(runtime);
+        this.outages = outages;
         this.metrics = metrics;
         this.method = method;
     }
@@ -31,10 +43,10 @@ final class JobCall {
     /** Runs the method if it is due, and records the run before it returns. */
     void run() throws Exception {
         try {
-            guard.runIfDue(run -> {
+            despitePause(() -> guard.runIfDue(run -> {
                 scope = LeaseScope.open(run.lease(), runner.begin(run.lease()));
                 method.run(run);
-            });
+            }));
             failed = false;
         } finally {
             if (scope == null) {
@@ -51,7 +63,7 @@ final class JobCall {
     void runInCallersTransaction() throws Exception {
         JobRun run = null;
         try {
-            run = guard.tryBegin().orElse(null);
+            run = despitePause(guard::tryBegin).orElse(null);
             failed = run != null;
         } finally {
             if (run == null) {
@@ -60,6 +72,23 @@ final class JobCall {
         }
         if (run != null) {
             runUntilCompletion(run);
+        }
+    }
+
+    /** Repeats an attempt that a pause of the process has ended before the method started. */
+    private <T> T despitePause(Callable<T> attempt) throws Exception {
+        for (int attempts = 1; ; attempts++) {
+            try {
+                return attempt.call();
+            } catch (PinfoldException e) {
+                if (scope != null) {
+                    throw e;
+                }
+                if (attempts == MAX_ATTEMPTS || !outages.mayBePause(e)) {
+                    outages.failed(e);
+                    throw e;
+                }
+            }
         }
     }
 

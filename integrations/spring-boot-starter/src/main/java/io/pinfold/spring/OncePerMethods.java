@@ -2,7 +2,6 @@ package io.pinfold.spring;
 
 import io.pinfold.ConnectionLostException;
 import io.pinfold.client.PinfoldClient;
-import io.pinfold.client.Session;
 import io.pinfold.locks.JobGuard;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -19,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Runs the methods with {@link OncePer} if they are due. Thread-safe. */
 @SuppressWarnings("serial")
@@ -29,6 +29,7 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
     private static final Logger LOG = LoggerFactory.getLogger(OncePerMethods.class);
 
     private final Map<Target, Job> jobs = new ConcurrentHashMap<>();
+    private final SingletonSupplier<JobOutages> outages;
 
     /** A method of the class of a bean, which may inherit it. */
     private record Target(Class<?> type, Method method) {}
@@ -37,6 +38,8 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
 
     OncePerMethods(BeanFactory beans) {
         super(OncePer.class, beans);
+        this.outages = SingletonSupplier.of(
+                () -> new JobOutages(beans.getBean(PinfoldClient.class).runtime()));
     }
 
     @Override
@@ -81,14 +84,13 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
         PinfoldClient client = beans().getBean(PinfoldClient.class);
         JobMonitor monitor = beans().getBean(JobMonitor.class);
         String path = beans().getBean(RecipePaths.class).job(job.name(), key);
-        Duration outage = disconnectedFor(client.session());
-        if (outage.compareTo(client.runtime().operationTimeout()) >= 0) {
+        if (outages.obtain().isOngoing(client.session())) {
             // Waiting again would keep the scheduler's thread from all other tasks.
             monitor.metrics(job.name()).ended(false);
             throw new ConnectionLostException(
                     path,
-                    "The job " + job.name() + " did not run, because the client has had no connection for "
-                            + outage.toMillis() + " ms. Are the servers running?");
+                    "The job " + job.name() + " did not run, because no server has answered for "
+                            + client.session().silence().toMillis() + " ms. Are the servers running?");
         }
         JobGuard.Builder builder =
                 JobGuard.builder(client, path).catchUp(annotation.catchUp()).interruptOnLoss();
@@ -96,6 +98,7 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
         JobCall call = new JobCall(
                 (annotation.atMostOnce() ? builder.atMostOnce() : builder).build(),
                 client.runtime(),
+                outages.obtain(),
                 monitor.metrics(job.name()),
                 run -> monitor.run(
                         job.name(), key, () -> RollbackWatch.run(method, work, () -> OncePerRun.call(run, work))));
@@ -111,15 +114,6 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
                     job.name());
         }
         return null;
-    }
-
-    private static Duration disconnectedFor(Session session) {
-        return switch (session.state()) {
-            case CONNECTED, READ_ONLY, CLOSED -> Duration.ZERO;
-            case SUSPENDED -> session.stateAge();
-            // The outage began before the expiry, at the latest after a silence of a third of the timeout.
-            case EXPIRED -> session.silence().minus(session.timeout().dividedBy(3));
-        };
     }
 
     private KeyExpression keyOf(OncePer annotation, Method method) {
