@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pinfold.LeaseLostException;
+import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Lease;
+import io.pinfold.locks.DistributedLock;
 import io.pinfold.spring.CurrentLock;
 import io.pinfold.spring.LockNotAcquiredException;
 import io.pinfold.spring.OncePer;
@@ -153,6 +155,27 @@ class AsyncTest {
             assertThatThrownBy(context.getBean(Exports.class)::tryNow).isInstanceOf(LockNotAcquiredException.class);
             work.complete("done");
             assertThat(result.get()).isEqualTo("done");
+        });
+    }
+
+    @Test
+    void callThatIsRefusedBecauseOfAFutureNamesItsMethod() {
+        Stack.with(Last.class, Exports.class).run(context -> {
+            Exports exports = context.getBean(Exports.class);
+            CompletableFuture<String> result = startAndAwaitReturn(context);
+
+            assertThatThrownBy(exports::tryNow)
+                    .hasMessageContainingAll("@Async", "Exports.start", "future")
+                    .hasMessageNotContaining("raise the timeout");
+
+            work.complete("done");
+            result.get();
+            String path = ZnodePath.parent(holder.get().lease().path());
+            try (Lease other = DistributedLock.at(context.getBean(PinfoldClient.class), path)
+                    .acquire()) {
+                assertThat(other.isHeld()).isTrue();
+                assertThatThrownBy(exports::tryNow).hasMessageContaining("raise the timeout");
+            }
         });
     }
 

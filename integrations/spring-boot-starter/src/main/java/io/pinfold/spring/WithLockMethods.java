@@ -42,6 +42,9 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> implements SmartI
     private static final Logger LOG = LoggerFactory.getLogger(WithLockMethods.class);
 
     private final Map<Method, Definition> definitions = new ConcurrentHashMap<>();
+    /** The locks that are held until a future is complete, with the calls that return those futures. */
+    private final Map<LockId, Work> heldForFutures = new ConcurrentHashMap<>();
+
     private final StaleEntityWarnings warnings = new StaleEntityWarnings();
     /** If not, a method with {@code @Async} is locked in the thread of its caller, who does not expect to wait. */
     private final SingletonSupplier<Boolean> asyncEnabled;
@@ -59,7 +62,7 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> implements SmartI
     @Override
     void found(Class<?> type, Method method, WithLock annotation) {
         Class<?> result = method.getReturnType();
-        boolean isFuture = Future.class.isAssignableFrom(result) || CompletionStage.class.isAssignableFrom(result);
+        boolean isFuture = returnsFuture(method);
         boolean finishesLater = isFuture
                 ? !isAsync(method, type)
                 : Flow.Publisher.class.isAssignableFrom(result)
@@ -85,6 +88,11 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> implements SmartI
         if (isUsed()) {
             warnings.checkApplication((ListableBeanFactory) beans());
         }
+    }
+
+    private static boolean returnsFuture(Method method) {
+        Class<?> result = method.getReturnType();
+        return Future.class.isAssignableFrom(result) || CompletionStage.class.isAssignableFrom(result);
     }
 
     private static boolean isAsync(Method method, Class<?> type) {
@@ -139,8 +147,12 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> implements SmartI
         LeasedWork leased = runner.begin(lease);
         LeaseScope scope = LeaseScope.open(lock, lease, leased);
         try {
+            if (returnsFuture(method) && asyncEnabled.obtain()) {
+                heldForFutures.put(lock, work);
+            }
             return callIn(scope, method, work);
         } finally {
+            heldForFutures.remove(lock, work);
             scope.closeAfterTransaction(committed -> {
                 lease.close();
                 leased.close();
@@ -183,17 +195,25 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> implements SmartI
         }
     }
 
-    private static Lease acquire(LockId lock, Duration timeout) {
+    private Lease acquire(LockId lock, Duration timeout) {
         try {
             return DistributedLock.at(lock.client(), lock.path())
                     .tryAcquire(timeout)
                     .orElseThrow(() -> new LockNotAcquiredException(
-                            "The lock " + lock.path() + " was not available within " + timeout.toMillis()
-                                    + " ms. Try again, or raise the timeout of @WithLock",
+                            "The lock " + lock.path() + " was not available within " + timeout.toMillis() + " ms. "
+                                    + advice(lock),
                             null));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new LockNotAcquiredException("Interrupted while waiting for the lock " + lock.path(), e);
         }
+    }
+
+    private String advice(LockId lock) {
+        Work holder = heldForFutures.get(lock);
+        return holder == null
+                ? "Try again, or raise the timeout of @WithLock"
+                : "This process holds it until the future of the @Async method " + holder.name()
+                        + " is complete. That future must not depend on a call that needs the same lock";
     }
 }
