@@ -145,6 +145,7 @@
                 <include>io/pinfold/spring/ConsumerBeansTest.java</include>
                 <include>io/pinfold/spring/DeletedKeyTest.java</include>
                 <include>io/pinfold/spring/JobsTest.java</include>
+                <include>io/pinfold/spring/JsonCodecsTest.java</include>
                 <include>io/pinfold/spring/LostLeaseTest.java</include>
                 <include>io/pinfold/spring/ProtectionCheckTest.java</include>
                 <include>io/pinfold/spring/WithLockMethodsTest.java</include>

@@ -100,6 +100,22 @@ class WebApplicationTest {
         }
     }
 
+    record Parcel(boolean express, int weight, char zone, double price) {}
+
+    @Test
+    void missingPrimitiveFieldsGetTheirDefaults(LiveEnsemble ensemble) {
+        try (ConfigurableApplicationContext bank =
+                start(ensemble, "spring.jackson.deserialization.fail-on-unknown-properties=true")) {
+            Codec<List<Parcel>> parcels =
+                    bank.getBean(JsonCodecs.class).of(new ParameterizedTypeReference<List<Parcel>>() {});
+
+            assertThat(parcels.decode("[{}, {\"weight\":3}]".getBytes(UTF_8)))
+                    .containsExactly(new Parcel(false, 0, '\0', 0), new Parcel(false, 3, '\0', 0));
+            assertThatThrownBy(() -> parcels.decode("[{\"colour\":1}]".getBytes(UTF_8)))
+                    .hasMessageContaining("colour");
+        }
+    }
+
     private static ConfigurableApplicationContext start(LiveEnsemble ensemble, String... properties) {
         return new SpringApplicationBuilder(Bank.class, Api.class)
                 .properties("pinfold.servers=" + ensemble.connectString(), "server.address=127.0.0.1", "server.port=0")

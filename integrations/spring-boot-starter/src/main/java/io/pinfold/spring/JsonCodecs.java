@@ -5,22 +5,27 @@ import io.pinfold.framework.Codec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A bean that creates codecs for JSON with the application's own mapper, and so with its modules and its {@code
  * spring.jackson} properties. It uses the {@code JsonMapper} bean of Jackson 3 if there is one, as in Spring Boot 4, and
- * otherwise the {@code ObjectMapper} bean of Jackson 2. Thread-safe.
+ * otherwise the {@code ObjectMapper} bean of Jackson 2. A missing primitive field gets its default with both. Thread-safe.
  */
 public final class JsonCodecs {
     private final BeanFactory beans;
+    private final SingletonSupplier<Jackson3> jackson3;
 
     JsonCodecs(BeanFactory beans) {
         this.beans = beans;
+        this.jackson3 = SingletonSupplier.of(() -> new Jackson3(beans));
     }
 
     /**
@@ -48,7 +53,7 @@ public final class JsonCodecs {
     private <T> Codec<T> create(Type type) {
         Optional<Codec<T>> codec = Optional.empty();
         if (isPresent("tools.jackson.databind.json.JsonMapper")) {
-            codec = Jackson3.codec(beans, type);
+            codec = jackson3.obtain().codec(type);
         }
         if (codec.isEmpty() && isPresent("com.fasterxml.jackson.databind.ObjectMapper")) {
             codec = Jackson2.codec(beans, type);
@@ -64,11 +69,22 @@ public final class JsonCodecs {
 
     /** Is loaded only if the library is present. */
     private static final class Jackson3 {
-        static <T> Optional<Codec<T>> codec(BeanFactory beans, Type type) {
+        private final BeanFactory beans;
+        /** The mapper that reads, for each mapper of the application. A copy starts with empty caches, so codecs share it. */
+        private final Map<JsonMapper, JsonMapper> readers = new ConcurrentHashMap<>();
+
+        Jackson3(BeanFactory beans) {
+            this.beans = beans;
+        }
+
+        <T> Optional<Codec<T>> codec(Type type) {
             return Optional.ofNullable(beans.getBeanProvider(JsonMapper.class).getIfAvailable())
-                    .map(mapper -> Codec.of(
-                            value -> write(mapper, type, value),
-                            bytes -> mapper.readValue(bytes, mapper.constructType(type))));
+                    .map(mapper -> {
+                        JsonMapper reader = readers.computeIfAbsent(mapper, PrimitiveDefaults::addTo);
+                        return Codec.of(
+                                value -> write(mapper, type, value),
+                                bytes -> reader.readValue(bytes, reader.constructType(type)));
+                    });
         }
 
         private static byte[] write(JsonMapper mapper, Type type, Object value) {
