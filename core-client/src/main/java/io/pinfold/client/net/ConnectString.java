@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,11 @@ public record ConnectString(List<ServerAddress> servers, String chroot) {
         }
         int scheme = text.indexOf("://");
         if (scheme >= 0) {
-            throw flaw(text, "it begins with \"" + text.substring(0, scheme + 3) + "\"; remove that prefix");
+            String prefix = text.substring(0, scheme + 3);
+            String advice = prefix.toLowerCase(Locale.ROOT).endsWith("srv://")
+                    ? ", but DNS SRV records are not supported; list the servers that the records name"
+                    : "; remove that prefix";
+            throw flaw(text, "it begins with \"" + prefix + '"' + advice);
         }
         int slash = text.indexOf('/');
         String hosts = slash < 0 ? text : text.substring(0, slash);

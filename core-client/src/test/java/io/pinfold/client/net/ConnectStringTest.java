@@ -59,6 +59,7 @@ class ConnectStringTest {
                 "::1:2181       | [::1]:2181 if 2181 is the port, else [::1:2181]:2181",
                 "2001:db8::7:80 | [2001:db8::7]:80 if 80 is the port",
                 "a:1:2          | neither host:port nor an IPv6 address",
+                "dns-srv://zk.a | it begins with \"dns-srv://\", but DNS SRV records are not supported; list the servers",
                 "zk://a:1       | it begins with \"zk://\"; remove that prefix",
                 "a;b            | put commas between servers",
                 "a:1;b:1        | put commas between servers",
