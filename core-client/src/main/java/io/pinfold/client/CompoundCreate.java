@@ -63,7 +63,10 @@ final class CompoundCreate extends CompoundCall<Created> {
         this.path = options.guarded()
                 ? ZnodePath.child(ZnodePath.parent(path), "_c_" + core.runtime().newGuid() + '-' + ZnodePath.name(path))
                 : path;
-        this.creation = calls.creation(this.path, data, acl, options);
+        this.creation =
+                options.parents() && options.mode() == CreateMode.CONTAINER && isChroot(chroot.toServer(this.path))
+                        ? calls.creation(this.path, data, acl, CreateOptions.PERSISTENT)
+                        : calls.creation(this.path, data, acl, options);
     }
 
     @Override
@@ -95,8 +98,14 @@ final class CompoundCreate extends CompoundCall<Created> {
         }
         parentRounds++;
         CreateMode mode = parentMode();
-        forEachParent(chroot.toServer(path), parent -> createParent(parent, mode));
+        forEachParent(
+                chroot.toServer(path), parent -> createParent(parent, isChroot(parent) ? CreateMode.PERSISTENT : mode));
         send(attempt());
+    }
+
+    /** The chroot must not be a container: the server would delete it, with its ACL, when the application is idle. */
+    private boolean isChroot(String serverPath) {
+        return serverPath.equals(core.chroot().prefix());
     }
 
     private static void forEachParent(String target, Consumer<String> action) {

@@ -70,7 +70,7 @@ public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, boolea
         return new CreateOptions(mode, acl, idle, parents, guarded);
     }
 
-    /** {@return the same, creating missing parents as container znodes} */
+    /** {@return the same, creating missing parents as container znodes, and a missing chroot as a persistent one} */
     public CreateOptions withParents() {
         return new CreateOptions(mode, acl, ttl, true, guarded);
     }
