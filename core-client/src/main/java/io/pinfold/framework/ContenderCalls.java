@@ -1,6 +1,5 @@
 package io.pinfold.framework;
 
-import io.pinfold.ClientClosedException;
 import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.NoNodeException;
@@ -25,7 +24,9 @@ import io.pinfold.client.Subscription;
 import io.pinfold.client.Watcher;
 import io.pinfold.framework.KnownDirectories.Prediction;
 import io.pinfold.internal.Attempts;
+import io.pinfold.internal.ClosedClient;
 import io.pinfold.internal.FailureKind;
+import io.pinfold.internal.OwnWrites;
 import io.pinfold.internal.SyncedRead;
 import io.pinfold.internal.core.InlineBudget;
 import java.time.Duration;
@@ -219,7 +220,7 @@ final class ContenderCalls implements ContenderActions {
                 .exceptionallyCompose(failure -> {
                     PinfoldException cause = Failures.causeOf(failure);
                     if (cause instanceof OutcomeUnknownException || Failures.mayPass(cause)) {
-                        return CompletableFuture.failedFuture(cause);
+                        return CompletableFuture.failedFuture(OwnWrites.reported(cause));
                     }
                     directories.refuted(prediction, cause);
                     return createAndList(prediction, request, round);
@@ -504,8 +505,7 @@ final class ContenderCalls implements ContenderActions {
             contender.sessionExpired(session.id());
         } else if (state == SessionState.CLOSED) {
             String directory = placeOptions.directory();
-            contender.closed(
-                    new ClientClosedException(directory, "Cannot use " + directory + ": its client was closed"));
+            contender.closed(ClosedClient.failure(session, directory));
         }
         if (lease != null) {
             lease.watchClock(); // the session may have ended, or have a shorter timeout now

@@ -23,6 +23,7 @@ import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.Attempts;
 import io.pinfold.internal.ConditionalWrite;
 import io.pinfold.internal.Futures;
+import io.pinfold.internal.OwnWrites;
 import io.pinfold.internal.SyncedRead;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -200,7 +201,7 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
 
     /** The same for a transaction that must fail if one of the expected znodes has been replaced. */
     CompletableFuture<Optional<List<OpResult>>> once(AsyncClient async, List<Op> ops, Map<String, Stat> expected) {
-        return ConditionalWrite.once(async, ops, marks(), expected);
+        return OwnWrites.reported(ConditionalWrite.once(async, ops, marks(), expected));
     }
 
     /**
@@ -297,7 +298,7 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
                     expected.put(path, before.get().stat());
                 }
             });
-            once(async, ops, expected).whenComplete((results, failure) -> {
+            ConditionalWrite.once(async, ops, marks(), expected).whenComplete((results, failure) -> {
                 if (failure == null) {
                     result.complete(decision.result().apply(wayBack(found, decision, ops, results)));
                 } else {
@@ -340,7 +341,7 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
             } else if (!late && !(cause instanceof OutcomeUnknownException) && Failures.mayPass(cause)) {
                 client.runtime().schedule(Attempts.outageDelay(retries++), this::begin);
             } else {
-                result.completeExceptionally(cause);
+                result.completeExceptionally(OwnWrites.reported(cause));
             }
         }
 

@@ -20,6 +20,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.Attempts;
 import io.pinfold.internal.FailureKind;
+import io.pinfold.internal.OwnWrites;
 import io.pinfold.internal.SyncedRead;
 import io.pinfold.internal.Timers;
 import java.time.Duration;
@@ -428,7 +429,7 @@ final class ValueWriter {
             separate = batch.size();
             putBack(batch);
         } else {
-            fail(cause);
+            fail(OwnWrites.reported(cause));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.pinfold.groups;
 
-import io.pinfold.ClientClosedException;
 import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.NoNodeException;
@@ -20,7 +19,9 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.groups.CyclicBarrierView.Party;
 import io.pinfold.internal.Attempts;
+import io.pinfold.internal.ClosedClient;
 import io.pinfold.internal.FailureKind;
+import io.pinfold.internal.OwnWrites;
 import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -118,7 +119,7 @@ final class CyclicBarrierAttempt {
 
     private void onSession(Session session, SessionState state) {
         if (state == SessionState.CLOSED) {
-            fail(new ClientClosedException(path, "The client was closed while it waited at the barrier " + path));
+            fail(ClosedClient.failure(session, path));
         } else if (state == SessionState.EXPIRED && session == arrivalSession) {
             lost = true; // also while it is unknown whether the own znode exists
             if (round >= 0) {
@@ -324,7 +325,7 @@ final class CyclicBarrierAttempt {
         } else if (FailureKind.of(cause).isOutage()) {
             attempts.retry(cause, this::checkState);
         } else {
-            fail(cause); // also if the server is full
+            fail(OwnWrites.reported(cause)); // also if the server is full
         }
     }
 

@@ -15,6 +15,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.OwnWrites;
 import io.pinfold.internal.SyncedRead;
 import java.time.Instant;
 import java.util.Arrays;
@@ -91,7 +92,8 @@ final class JobRecording {
 
     private CompletableFuture<Void> write(Lease lease, byte[] data, Predicate<PinfoldException> isRepeated) {
         BackgroundWork work = new BackgroundWork(client, options.path(), executor);
-        return write(lease, data, isRepeated, work, null).whenComplete((done, failure) -> work.close());
+        return OwnWrites.reported(write(lease, data, isRepeated, work, null))
+                .whenComplete((done, failure) -> work.close());
     }
 
     /**

@@ -23,6 +23,7 @@ import io.pinfold.framework.PendingAcquire;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.Attempts;
 import io.pinfold.internal.FailureKind;
+import io.pinfold.internal.OwnWrites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -378,9 +379,9 @@ final class PermitAttempt {
             return;
         }
         if (cause.code() == ErrorCode.NO_ROOM) { // a place in the queue waits for capacity, too
-            pending.delayed(cause);
+            pending.delayed(OwnWrites.reported(cause));
         } else if (!FailureKind.of(cause).isOutage()) {
-            fail(cause);
+            fail(OwnWrites.reported(cause));
             return;
         }
         step = step == Step.CREATING ? Step.READING : step;

@@ -12,6 +12,7 @@ import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.OwnWrites;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -48,7 +49,7 @@ final class MinimumHold {
         if (ClockProvider.now().isBefore(until)) {
             return false;
         }
-        Waiting.forChange(() -> record(configuration), path);
+        Waiting.forChange(() -> OwnWrites.reported(record(configuration)), path);
         return true;
     }
 
