@@ -2,7 +2,6 @@ package io.pinfold.client;
 
 import io.pinfold.BadArgumentsException;
 import io.pinfold.CallHistory;
-import io.pinfold.ClientClosedException;
 import io.pinfold.ConnectionLostException;
 import io.pinfold.OperationTimeoutException;
 import io.pinfold.OutcomeUnknownException;
@@ -72,7 +71,7 @@ final class CallFailures {
                 new SessionExpiredException(
                         path, "The session expired while the call on " + path + " waited; it had no effect");
             case CLOSED ->
-                new ClientClosedException(
+                sessionNotifier.closed(
                         path, "The client is closed; the call on " + path + " had no effect. Close the client last");
             case AUTH -> sessionNotifier.authFailed(path);
         };

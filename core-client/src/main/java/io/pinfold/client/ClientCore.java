@@ -205,11 +205,13 @@ final class ClientCore {
 
     void close() {
         shutdown.close();
+        environment.awaitIdleThreads();
     }
 
     /** Like {@link #close()}, but within the grace period it also waits for leases that the application manages itself. */
     void closeAfterLeases(Duration grace) {
         shutdown.closeAfterGrace(Blocking.toNanos(grace));
+        environment.awaitIdleThreads();
     }
 
     /** {@return a future that completes when the loop has finished} */
@@ -348,8 +350,8 @@ final class ClientCore {
             login.close();
         }
         observers.clientClosed();
-        ended.complete(null);
         environment.close();
+        ended.complete(null);
     }
 
     private void guarded(Runnable step) {
@@ -400,6 +402,15 @@ final class ClientCore {
         @Override
         public void unreachable(ServerAddress address, String reason) {
             sessionNotifier.unreachable(address, reason);
+        }
+
+        @Override
+        public void stop(Error error) {
+            if (!session.hasEnded()) {
+                LOG.error("client-stopped client={} reason=an error keeps it from connecting", settings.name(), error);
+                sessionNotifier.stoppedBy(error);
+                session.abort();
+            }
         }
 
         @Override

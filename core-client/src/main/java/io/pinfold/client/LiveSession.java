@@ -1,14 +1,17 @@
 package io.pinfold.client;
 
+import io.pinfold.ClientClosedException;
 import io.pinfold.client.net.ClientEnvironment;
 import io.pinfold.internal.core.ClosingSecret;
 import io.pinfold.internal.core.OpeningSession;
+import io.pinfold.internal.core.StoppedSession;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One session of a client. Thread-safe: only the loop writes, through volatile fields; any thread may read. */
-final class LiveSession implements Session, ClosingSecret, OpeningSession {
+final class LiveSession implements Session, ClosingSecret, OpeningSession, StoppedSession {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long SMALLEST_DEFAULT_MARGIN_NANOS = 1000 * NANOS_PER_MILLI;
     /** The clocks may differ by this much without being a jump, whatever the lease margin is. */
@@ -39,6 +42,7 @@ final class LiveSession implements Session, ClosingSecret, OpeningSession {
     private final Runnable confirmation;
     private volatile long lastContactNanos;
     private volatile boolean isUnreachable;
+    private volatile @Nullable Error stopCause;
 
     /**
      * Creates a session.
@@ -63,6 +67,22 @@ final class LiveSession implements Session, ClosingSecret, OpeningSession {
     @Override
     public boolean isOpening() {
         return id == 0 && !isUnreachable;
+    }
+
+    void stoppedBy(Error error) {
+        stopCause = error;
+    }
+
+    @Override
+    public Optional<ClientClosedException> stopFailure(@Nullable String path) {
+        return Optional.ofNullable(stopCause)
+                .map(error -> new ClientClosedException(
+                        path,
+                        "The client has stopped, because connecting failed with " + error
+                                + (error instanceof LinkageError
+                                        ? ". Check the versions of its libraries, such as Netty"
+                                        : ""),
+                        error));
     }
 
     /** A server accepted the session; the state is {@code CONNECTED} or {@code READ_ONLY}. */

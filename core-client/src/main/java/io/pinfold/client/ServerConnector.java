@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class ServerConnector implements SessionEffects {
     private static final String AWAITS_KDC = "no KDC has answered yet";
     private static final String AWAITS_NAME = "the DNS lookup of its name has not finished";
+    private static final String AWAITS_TLS = "the TLS handshake has not finished";
     private static final String AWAITS_SERVER = "has not answered yet";
 
     /** Drives the session. */
@@ -38,6 +39,11 @@ final class ServerConnector implements SessionEffects {
         /** An attempt has failed. */
         default void unreachable(ServerAddress address, String reason) {}
 
+        /** An error keeps this process from connecting at all. */
+        default void stop(Error error) {
+            session().abort();
+        }
+
         default void closeLater(AbandonedSession session) {}
     }
 
@@ -51,6 +57,9 @@ final class ServerConnector implements SessionEffects {
 
     /** What the attempt waits for before it can contact its server, which is then not to blame for a timeout. */
     private @Nullable String obstacle;
+
+    /** Whether any server has ever answered, which shows that this process is able to connect. */
+    private boolean hasReceived;
 
     ServerConnector(ClientEnvironment environment, @Nullable SaslExchange login, Driver driver) {
         this.environment = environment;
@@ -71,7 +80,12 @@ final class ServerConnector implements SessionEffects {
 
     private void open(int connection, ServerAddress address) {
         awaits(address, null);
-        serverConnection = environment.connect(address.host(), address.port(), new Events(connection, address));
+        Events events = new Events(connection, address);
+        try {
+            serverConnection = environment.connect(address.host(), address.port(), events);
+        } catch (Error e) {
+            driver.submit(() -> events.failed(e));
+        }
     }
 
     private void awaits(ServerAddress address, @Nullable String what) {
@@ -134,7 +148,15 @@ final class ServerConnector implements SessionEffects {
         }
 
         @Override
+        public void securing() {
+            driver.connected();
+            driver.connecting(address, AWAITS_TLS);
+            driver.session().securing(connection, environment.nanoTime());
+        }
+
+        @Override
         public void connected() {
+            awaits(address, null);
             driver.connected();
             try {
                 driver.session().connected(connection, environment.nanoTime());
@@ -145,6 +167,7 @@ final class ServerConnector implements SessionEffects {
 
         @Override
         public void received(byte[] bytes, int offset, int length) {
+            hasReceived = true;
             try {
                 driver.session().received(connection, environment.nanoTime(), bytes, offset, length);
             } catch (RuntimeException e) {
@@ -165,6 +188,17 @@ final class ServerConnector implements SessionEffects {
                 driver.failed(e);
             }
             driver.endTurn();
+        }
+
+        /** Callers without a timeout would never learn of an error that every attempt repeats. A lack of memory can pass. */
+        @Override
+        public void failed(Error error) {
+            if (hasReceived || error instanceof VirtualMachineError) {
+                disconnected(error.toString());
+            } else {
+                driver.stop(error);
+                driver.endTurn();
+            }
         }
     }
 }

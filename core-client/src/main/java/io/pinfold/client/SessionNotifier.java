@@ -132,6 +132,11 @@ final class SessionNotifier implements SessionEvents {
         return new AuthFailedException(path, "The client has stopped, because " + end);
     }
 
+    /** {@return the failure of a call of the closed client, with this message unless an error has stopped the client} */
+    ClientClosedException closed(@Nullable String path, String message) {
+        return current.stopFailure(path).orElseGet(() -> new ClientClosedException(path, message));
+    }
+
     Subscription listen(SessionListener listener, CallbackExecutor callbacks) {
         Listening listening = new Listening(listener, callbacks);
         listeners.put(listening.number, listening);
@@ -236,7 +241,7 @@ final class SessionNotifier implements SessionEvents {
     }
 
     void unreachable(ServerAddress address, String reason) {
-        current.setUnreachable(!reason.equals(ClientSession.NO_ANSWER));
+        current.setUnreachable(!reason.equals(ClientSession.NO_ANSWER) && !reason.equals(ClientSession.SLOW_TLS));
         unanswered.clear();
         tried.put(address, reason);
         failed.add(address);
@@ -284,6 +289,11 @@ final class SessionNotifier implements SessionEvents {
         notifyListeners(SessionState.EXPIRED);
     }
 
+    /** The client is about to stop because of an error. */
+    void stoppedBy(Error error) {
+        current.stoppedBy(error);
+    }
+
     /** The client is about to end the session, if it has one. */
     void closing() {
         if (current.known() == SessionState.CLOSED) {
@@ -300,8 +310,7 @@ final class SessionNotifier implements SessionEvents {
     public void ended(Loss why, String reason) {
         LOG.info("session-ended client={} session={} reason={}", settings.name(), current, reason);
         end = reason;
-        PinfoldException failure =
-                why == Loss.AUTH ? authFailed(null) : new ClientClosedException(null, "The client is closed");
+        PinfoldException failure = why == Loss.AUTH ? authFailed(null) : closed(null, "The client is closed");
         CompletableFuture<Void> waited = attached;
         attached = CompletableFuture.failedFuture(failure);
         waited.completeExceptionally(failure);

@@ -20,6 +20,7 @@ import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
 import io.pinfold.client.Watcher;
 import io.pinfold.internal.Attempts;
+import io.pinfold.internal.ClosedClient;
 import io.pinfold.internal.SyncedRead;
 import java.util.HashSet;
 import java.util.Optional;
@@ -382,7 +383,7 @@ final class EphemeralNodeMaintainer {
                 }
             }
             case CLOSED -> {
-                end(new ClientClosedException(path, "Cannot use " + path + ": its client was closed"));
+                end(ClosedClient.failure(client.session(), path));
                 gone();
             }
         }

@@ -1,6 +1,5 @@
 package io.pinfold.internal;
 
-import io.pinfold.ClientClosedException;
 import io.pinfold.WatchEvent;
 import io.pinfold.WatchMode;
 import io.pinfold.client.AsyncClient;
@@ -120,7 +119,7 @@ public final class PersistentWatch {
 
     private void onSession(SessionState state) {
         if (state == SessionState.CLOSED) {
-            onFailure(new ClientClosedException(path, "Cannot use " + path + ": its client was closed"));
+            onFailure(ClosedClient.failure(client.session(), path));
         } else if (state == SessionState.SUSPENDED || state == SessionState.EXPIRED) {
             listener.outdated(); // a RESYNC event follows when the server has set the watch again
         }

@@ -1,6 +1,5 @@
 package io.pinfold.election;
 
-import io.pinfold.ClientClosedException;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.ClientRuntime.Cancellable;
 import io.pinfold.client.RecipeClient;
@@ -10,6 +9,7 @@ import io.pinfold.framework.Contention;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.PendingAcquire;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.ClosedClient;
 import io.pinfold.internal.Timers;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -111,8 +111,7 @@ final class ElectionAttempt {
     /** Outside the queue nothing else tells that the client was closed. */
     private void endWithClient() {
         if (client.session().state() == SessionState.CLOSED) {
-            pending.fail(new ClientClosedException(
-                    settings.path(), "Cannot use " + settings.path() + ": its client was closed"));
+            pending.fail(ClosedClient.failure(client.session(), settings.path()));
         }
     }
 

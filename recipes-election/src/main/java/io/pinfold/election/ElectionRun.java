@@ -1,6 +1,5 @@
 package io.pinfold.election;
 
-import io.pinfold.ClientClosedException;
 import io.pinfold.LeaseLostException;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
@@ -13,6 +12,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.Backoff;
+import io.pinfold.internal.ClosedClient;
 import io.pinfold.internal.Timers;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
@@ -240,10 +240,7 @@ final class ElectionRun {
     /** The timers of a process stop soon after its last client, so a longer pause would never end. */
     private void endPauseWithClient() {
         if (state == ElectionState.PAUSED && !over.isDone() && client.session().state() == SessionState.CLOSED) {
-            fail(
-                    new ClientClosedException(
-                            settings.path(), "Cannot use " + settings.path() + ": its client was closed"),
-                    CompletableFuture.completedFuture(null));
+            fail(ClosedClient.failure(client.session(), settings.path()), CompletableFuture.completedFuture(null));
         }
     }
 

@@ -20,6 +20,7 @@ import io.pinfold.framework.Place;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.internal.Attempts;
+import io.pinfold.internal.ClosedClient;
 import io.pinfold.internal.Listeners;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.RecipeLifetime;
@@ -331,7 +332,7 @@ public final class LeaderObserver implements AutoCloseable {
         }
         age.outdated();
         if (state == SessionState.CLOSED) {
-            failed(new ClientClosedException(path, "Cannot use " + path + ": its client was closed"));
+            failed(ClosedClient.failure(session, path));
         }
     }
 

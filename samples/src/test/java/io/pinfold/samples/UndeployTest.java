@@ -28,7 +28,8 @@ class UndeployTest {
     void classesOfAnUndeployedApplicationAreCollected() throws Exception {
         ReferenceQueue<ClassLoader> collected = new ReferenceQueue<>();
         try (PinfoldServer server = PinfoldServer.start(ServerConfig.standalone())) {
-            WeakReference<ClassLoader> application = new WeakReference<>(run(server.connectString()), collected);
+            WeakReference<ClassLoader> application =
+                    new WeakReference<>(run(deploy(), server.connectString()), collected);
 
             for (int i = 0; i < 300 && application.get() != null; i++) {
                 System.gc();
@@ -40,16 +41,37 @@ class UndeployTest {
         }
     }
 
-    /** Runs the application like its server. {@return the application's class loader} */
-    private static ClassLoader run(String servers) throws Exception {
+    /** On a busy machine, one of the client's own tasks can look like the application's, so this makes several attempts. */
+    @Test
+    void noThreadOutlivesTheLastClient() throws Exception {
+        ClassLoader application = deploy();
+        try (PinfoldServer server = PinfoldServer.start(ServerConfig.standalone())) {
+            List<Thread> left;
+            int attempts = 0;
+            do {
+                run(application, server.connectString());
+                left = Thread.getAllStackTraces().keySet().stream()
+                        .filter(thread -> thread.getContextClassLoader() == application)
+                        .toList();
+            } while (!left.isEmpty() && ++attempts < 20);
+
+            assertEquals(List.of(), left);
+        }
+    }
+
+    private static ClassLoader deploy() throws Exception {
         List<URL> urls = new ArrayList<>();
         for (String entry : System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
                 .split(File.pathSeparator)) {
             urls.add(Path.of(entry).toUri().toURL());
         }
+        return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    }
+
+    /** Runs the application like its server. {@return the application's class loader} */
+    private static ClassLoader run(ClassLoader application, String servers) throws Exception {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
-        ClassLoader application = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
         try {
             thread.setContextClassLoader(application);
             application

@@ -2,7 +2,7 @@ package io.pinfold.client.net;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +25,6 @@ final class CallbackThreads implements Executor {
     private static final int MOST_READY = 8;
     private static final int MOST = 256;
     private static final int PATIENCE_MILLIS = 10;
-    /** Short, because idle threads keep the class loader of an application that has closed its clients. */
     static final int IDLE_SECONDS = 1;
 
     private final int ready;
@@ -40,21 +39,12 @@ final class CallbackThreads implements Executor {
     private long ended;
 
     /** Starts with one thread for each processor, within limits. */
-    CallbackThreads() {
+    CallbackThreads(ScheduledExecutorService timer, ThreadFactory factory) {
         this(
                 Math.max(FEWEST, Math.min(MOST_READY, Runtime.getRuntime().availableProcessors())),
                 MOST,
-                timer(),
-                new DaemonThreads("pinfold-client-callback"));
-    }
-
-    /** Not the JDK's timer: its thread never ends and would keep the class loader of this class. */
-    private static Executor timer() {
-        ScheduledThreadPoolExecutor timer =
-                new ScheduledThreadPoolExecutor(1, new DaemonThreads("pinfold-client-timer"));
-        timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-        timer.allowCoreThreadTimeOut(true);
-        return task -> timer.schedule(task, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+                task -> timer.schedule(task, PATIENCE_MILLIS, TimeUnit.MILLISECONDS),
+                factory);
     }
 
     CallbackThreads(int ready, int most, Executor later, ThreadFactory factory) {
@@ -96,6 +86,14 @@ final class CallbackThreads implements Executor {
         } catch (OutOfMemoryError noMore) { // the tasks wait, and runWaiting reports them
             return false;
         }
+    }
+
+    void setIdleTime(long nanos) {
+        threads.setKeepAliveTime(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    boolean hasWaitingTasks() {
+        return !threads.getQueue().isEmpty();
     }
 
     /** {@return the number of threads} */

@@ -52,4 +52,7 @@ public interface ClientEnvironment {
 
     /** Releases the resources. Tasks that are submitted later are refused or ignored. */
     void close();
+
+    /** Waits briefly until the threads that are no longer needed after {@link #close} have ended; not on the loop. */
+    default void awaitIdleThreads() {}
 }

@@ -5,11 +5,14 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import org.jspecify.annotations.Nullable;
 
 /** One TCP connection. Confined to the loop. */
 @ChannelHandler.Sharable // reused when a name has several addresses and the first one does not answer
 final class NettyConnection extends ChannelInboundHandlerAdapter implements ServerConnection {
+    private static final int MAX_CAUSES = 8;
+
     private final ServerConnectionListener listener;
     private byte[] scratch = new byte[1 << 13];
     private @Nullable Channel channel;
@@ -53,14 +56,40 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Serv
         }
     }
 
+    /** Ends the connection if the failure is an error or was caused by one. {@return whether it is} */
+    boolean failIfError(@Nullable Throwable failure) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
+            if (cause instanceof Error error) {
+                if (!closed) {
+                    close();
+                    listener.failed(error);
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A step of connecting has thrown. */
+    void failed(Throwable failure) {
+        if (!failIfError(failure)) {
+            failed(failure.toString());
+        }
+    }
+
     @Override
     public void channelActive(ChannelHandlerContext context) {
+        adopt(context, listener::connected);
+    }
+
+    private void adopt(ChannelHandlerContext context, Runnable report) {
         if (closed) {
             context.close();
             return;
         }
         channel = context.channel();
-        listener.connected();
+        report.run();
         listener.turnEnded();
     }
 
@@ -95,6 +124,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Serv
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        failIfError(cause);
         reason = SystemEnvironment.describe(cause);
         context.close();
     }
@@ -103,7 +133,21 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Serv
     ChannelHandler alerts() {
         return new ChannelInboundHandlerAdapter() {
             @Override
+            public void channelActive(ChannelHandlerContext context) {
+                adopt(context, listener::securing);
+            }
+
+            @Override
+            public void userEventTriggered(ChannelHandlerContext context, Object event) {
+                if (event instanceof SslHandshakeCompletionEvent done) {
+                    failIfError(done.cause());
+                }
+                context.fireUserEventTriggered(event);
+            }
+
+            @Override
             public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                failIfError(cause);
                 reason = "TLS failed: "
                         + SystemEnvironment.describe(cause.getCause() == null ? cause : cause.getCause());
                 context.fireExceptionCaught(cause);

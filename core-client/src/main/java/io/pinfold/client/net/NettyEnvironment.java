@@ -4,12 +4,12 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.NetUtil;
-import io.netty.util.concurrent.ScheduledFuture;
 import io.pinfold.tls.TlsConfig;
 import io.pinfold.tls.netty.ReloadingSslContext;
 import java.io.IOException;
@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -33,17 +32,12 @@ import org.jspecify.annotations.Nullable;
  * The environment for production: Netty's event loop, TCP, the JVM's clocks. Thread-safe where the interface says so.
  */
 public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvironment {
-    /**
-     * Recipes pause before they repeat a request. The loop runs this much longer, so that they learn that their client
-     * was closed.
-     */
-    private static final int LAST_PAUSE_MILLIS = 3_000;
-
     /** Random bytes are drawn in batches, because each call of the generator computes several hashes. */
     private static final ThreadLocal<ByteBuffer> RANDOM_BYTES =
             ThreadLocal.withInitial(() -> ByteBuffer.allocate(256).limit(0));
 
     private final EventLoop loop;
+    private final LoopTimers timers;
     private final Executor callbacks;
     private final Executor workers;
     private final @Nullable TlsConfig tlsConfig;
@@ -71,6 +65,7 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
         this.lookups = new HostLookups(resolver, sharedCallbacks(), this::nanoTime);
         this.tlsConfig = tls;
         this.loop = SharedThreads.ofThisJvm().acquire().next();
+        this.timers = new LoopTimers(SharedThreads.ofThisJvm(), loop);
         this.callbacks = callbacks == null ? sharedCallbacks() : callbacks;
         this.workers = callbacks == null ? SharedThreads.ofThisJvm().workerThreads() : callbacks;
     }
@@ -116,12 +111,7 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
 
     @Override
     public Cancellable schedule(long delayNanos, Runnable task) {
-        try {
-            ScheduledFuture<?> scheduled = loop.schedule(task, Math.max(0, delayNanos), TimeUnit.NANOSECONDS);
-            return () -> scheduled.cancel(false);
-        } catch (RejectedExecutionException e) {
-            return () -> {}; // the loop stopped, as close() promises
-        }
+        return timers.schedule(delayNanos, task);
     }
 
     @Override
@@ -132,7 +122,7 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
                 && tlsConfig == null
                 && host.indexOf('%') < 0) { // an address with a zone needs a lookup, too
             // In a later turn of the loop, so that the listener is not called from here.
-            loop.execute(() -> open(connection, host, List.of(literal), port, ""));
+            onLoop(connection, () -> open(connection, host, List.of(literal), port, ""));
         } else {
             // Name lookups and reading keys may block, so they do not run on the loop.
             SharedThreads.ofThisJvm().callbackThreads().execute(() -> lookUp(connection, host, port));
@@ -144,12 +134,23 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
         try {
             loadKeys();
         } catch (IOException e) {
-            onLoop(() -> connection.failed(describe(e)));
+            onLoop(connection, () -> connection.failed(describe(e)));
+            return;
+        } catch (RuntimeException | Error e) {
+            onLoop(connection, () -> connection.failed(e));
             return;
         }
-        onLoop(() -> connection.resolving(true));
+        onLoop(connection, () -> connection.resolving(true));
         var unused = lookups.resolve(host)
-                .thenAccept(addresses -> onLoop(() -> resolved(connection, host, addresses, port)));
+                .whenComplete((addresses, failure) -> onLoop(connection, () -> {
+                    if (failure == null) {
+                        resolved(connection, host, addresses, port);
+                    } else {
+                        lookups.used(host);
+                        connection.resolving(false);
+                        connection.failed(failure);
+                    }
+                }));
     }
 
     private void resolved(NettyConnection connection, String host, List<InetAddress> addresses, int port) {
@@ -165,9 +166,16 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
         }
     }
 
-    private void onLoop(Runnable task) {
+    /** Netty would only log what a step of connecting throws. */
+    private void onLoop(NettyConnection connection, Runnable step) {
         try {
-            loop.execute(task);
+            loop.execute(() -> {
+                try {
+                    step.run();
+                } catch (RuntimeException | Error e) {
+                    connection.failed(e);
+                }
+            });
         } catch (RejectedExecutionException e) {
             return; // the environment was closed meanwhile
         }
@@ -176,7 +184,8 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
     private void loadKeys() throws IOException {
         ReloadingSslContext current = tls;
         if (tlsConfig != null && current == null) {
-            tls = ReloadingSslContext.forClient(tlsConfig);
+            tls = ReloadingSslContext.forClient(
+                    tlsConfig, SharedThreads.ofThisJvm().factory("pinfold-tls"));
         } else if (current != null) {
             current.refresh();
         }
@@ -195,6 +204,12 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
                         .addLast(connection.alerts())
                         .addLast(current.ready(host, connection::failed))
                         .addLast(connection);
+            }
+
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                connection.failed(cause);
+                context.close();
             }
         };
     }
@@ -236,7 +251,10 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
                             ? reason
                             : failures + target.getAddress().getHostAddress() + ": " + reason;
                     // If no file descriptor is free, Netty calls this on a thread of its own.
-                    onLoop(() -> {
+                    onLoop(connection, () -> {
+                        if (connection.failIfError(opened.cause())) {
+                            return;
+                        }
                         if (isLast) {
                             connection.failed(all);
                         } else {
@@ -258,7 +276,7 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
 
     @Override
     public void runWaitingCallbacks() {
-        SharedThreads.ofThisJvm().callbackThreads().runWaiting();
+        SharedThreads.ofThisJvm().runWaitingCallbacks();
     }
 
     @Override
@@ -277,7 +295,17 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
             if (current != null) {
                 current.close();
             }
-            loop.schedule(SharedThreads.ofThisJvm()::release, LAST_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            timers.close();
+            SharedThreads.ofThisJvm().release();
+        }
+    }
+
+    @Override
+    public void awaitIdleThreads() {
+        try {
+            SharedThreads.ofThisJvm().awaitIdleThreads();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // they end without this thread
         }
     }
 }

@@ -5,6 +5,9 @@ public interface ServerConnectionListener {
     /** The lookup of the server's name has begun or ended. */
     default void resolving(boolean isUnderWay) {}
 
+    /** The server has accepted the TCP connection, and the TLS handshake has begun. */
+    default void securing() {}
+
     /** The connection is open. */
     void connected();
 
@@ -16,4 +19,9 @@ public interface ServerConnectionListener {
 
     /** The connection could not be opened, or was closed; this is the last event. */
     void disconnected(String reason);
+
+    /** Like {@link #disconnected}, if the cause is an error in this process. */
+    default void failed(Error error) {
+        disconnected(error.toString());
+    }
 }

@@ -3,49 +3,65 @@ package io.pinfold.client.net;
 import io.netty.channel.EventLoopGroup;
 import io.pinfold.netty.EventLoops;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that all clients of a JVM share: one loop, started for the first client and stopped with the last one, and
- * threads for callbacks and workers. All are daemons. Thread-safe by a lock.
+ * The threads that all clients of a class loader share: one loop, and threads for callbacks and workers. All are daemons.
+ * Idle ones end with the last client, because a container may then unload their classes. Thread-safe by a lock.
  */
 final class SharedThreads {
+    /** How long a thread waits for another task while no client is open. A pool needs a positive time. */
+    private static final long LAST_IDLE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
+
+    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final SharedThreads OF_THIS_JVM = new SharedThreads();
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final CallbackThreads callbacks = new CallbackThreads();
-    private final Executor workers = new ThreadPoolExecutor(
+    private final ThreadTracker tracker = new ThreadTracker(System::nanoTime);
+    /** Not the JDK's timer: its thread never ends and would keep the class loader of this class. */
+    private final ScheduledThreadPoolExecutor timer =
+            new ScheduledThreadPoolExecutor(1, tracker.factory("pinfold-client-timer"));
+
+    private final CallbackThreads callbacks = new CallbackThreads(timer, tracker.factory("pinfold-client-callback"));
+    private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
             CallbackThreads.IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            new DaemonThreads("pinfold-client-worker"));
+            tracker.factory("pinfold-client-worker"));
 
     /** Guarded by the lock. */
     private @Nullable EventLoopGroup loop;
+    /** The open clients, and the last timers of closed ones. Guarded by the lock. */
+    private int loopUsers;
     /** Guarded by the lock. */
-    private int users;
+    private int clients;
 
-    private SharedThreads() {}
+    private SharedThreads() {
+        timer.setKeepAliveTime(CallbackThreads.IDLE_SECONDS, TimeUnit.SECONDS);
+        timer.allowCoreThreadTimeOut(true);
+    }
 
     static SharedThreads ofThisJvm() {
         return OF_THIS_JVM;
     }
 
-    /** {@return the loop; call {@link #release} once for each call of this method} */
+    /** {@return the loop, for a new client; call {@link #release} once for each call of this method} */
     EventLoopGroup acquire() {
         lock.lock();
         try {
-            if (loop == null) {
-                loop = EventLoops.newLoop(new DaemonThreads("pinfold-client-io"));
+            EventLoopGroup acquired = acquireLoop();
+            if (clients++ == 0) {
+                setIdleTime(TimeUnit.SECONDS.toNanos(CallbackThreads.IDLE_SECONDS));
             }
-            users++;
-            return loop;
+            return acquired;
         } finally {
             lock.unlock();
         }
@@ -54,12 +70,68 @@ final class SharedThreads {
     void release() {
         lock.lock();
         try {
-            users--;
+            if (--clients == 0) {
+                setIdleTime(LAST_IDLE_NANOS);
+            }
+            releaseLoop();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void setIdleTime(long nanos) {
+        timer.setKeepAliveTime(nanos, TimeUnit.NANOSECONDS);
+        workers.setKeepAliveTime(nanos, TimeUnit.NANOSECONDS);
+        callbacks.setIdleTime(nanos);
+    }
+
+    /** {@return the loop; call {@link #releaseLoop} once for each call of this method} */
+    EventLoopGroup acquireLoop() {
+        lock.lock();
+        try {
+            if (loop == null) {
+                loop = EventLoops.newLoop(tracker.factory("pinfold-client-io"));
+            }
+            loopUsers++;
+            return loop;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void releaseLoop() {
+        lock.lock();
+        try {
+            loopUsers--;
             EventLoopGroup group = loop;
-            if (users == 0 && group != null) {
+            if (loopUsers == 0 && group != null) {
                 loop = null;
                 group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
             }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Waits briefly until the idle threads have ended, unless a client is open. */
+    void awaitIdleThreads() throws InterruptedException {
+        long deadline = System.nanoTime() + MAX_WAIT_NANOS;
+        for (Thread ending = findEnding(); ending != null && System.nanoTime() - deadline < 0; ending = findEnding()) {
+            if (!callbacks.hasWaitingTasks()) { // the timer's thread would stay for a check that has nothing to find
+                timer.getQueue().stream().filter(timer::remove).forEach(Runnable::run);
+            }
+            ending.join(1);
+        }
+    }
+
+    private @Nullable Thread findEnding() {
+        lock.lock();
+        try {
+            EventLoopGroup running = loop;
+            return clients > 0
+                    ? null
+                    : tracker.findEnding(
+                            thread -> running != null && running.next().inEventLoop(thread));
         } finally {
             lock.unlock();
         }
@@ -84,15 +156,25 @@ final class SharedThreads {
     Executor workerThreads() {
         return task -> {
             try {
-                workers.execute(task);
+                workers.execute(tracker.timed(task));
             } catch (OutOfMemoryError noMoreThreads) {
-                callbacks.execute(task);
+                callbackThreads().execute(task);
             }
         };
     }
 
     /** {@return the executor for tasks that may block} */
-    CallbackThreads callbackThreads() {
-        return callbacks;
+    Executor callbackThreads() {
+        return task -> callbacks.execute(tracker.timed(task));
+    }
+
+    /** Runs the callbacks for which no thread could be started. */
+    void runWaitingCallbacks() {
+        callbacks.runWaiting();
+    }
+
+    /** {@return a factory for a pool that its client shuts down when it is closed} */
+    ThreadFactory factory(String name) {
+        return tracker.factory(name);
     }
 }

@@ -33,11 +33,16 @@ public final class ClientSession {
     /** The reason for a failed attempt whose server had accepted the connection, and may just be slow. */
     public static final String NO_ANSWER = "it does not answer";
 
+    /** The same for an attempt that has timed out during its TLS handshake. */
+    public static final String SLOW_TLS = "the TLS handshake did not finish in time";
+
     private enum Phase {
         /** Between two attempts to connect. */
         PAUSING,
         /** A connection is being opened. */
         CONNECTING,
+        /** The server has accepted the TCP connection; the TLS handshake is under way. */
+        SECURING,
         /** The connection is open; the server has not accepted the session yet. */
         HANDSHAKING,
         /** The server has accepted the session; the SASL login is under way. */
@@ -130,22 +135,37 @@ public final class ClientSession {
         connect(nowNanos);
     }
 
+    /** The server has accepted the requested connection, which is open after its TLS handshake. */
+    public void securing(int number, long nowNanos) {
+        if (number == connection && phase == Phase.CONNECTING) {
+            awaitServer(Phase.SECURING, nowNanos);
+        }
+    }
+
     /** The requested connection is open. */
     public void connected(int number, long nowNanos) {
-        if (number != connection || phase != Phase.CONNECTING) {
+        if (number != connection || !isOpeningConnection()) {
             return;
         }
-        phase = Phase.HANDSHAKING;
+        awaitServer(Phase.HANDSHAKING, nowNanos);
         handshakeSentNanos = nowNanos;
-        servers.connected();
-        phaseEndsNanos = nowNanos + servers.handshakeTimeoutNanos(expectedTimeoutNanos(), identity.exists());
         events.heartbeatSent(nowNanos);
         out.add(identity.request());
     }
 
+    private void awaitServer(Phase next, long nowNanos) {
+        phase = next;
+        servers.connected();
+        phaseEndsNanos = nowNanos + servers.handshakeTimeoutNanos(expectedTimeoutNanos(), identity.exists());
+    }
+
+    private boolean isOpeningConnection() {
+        return phase == Phase.CONNECTING || phase == Phase.SECURING;
+    }
+
     /** Bytes arrived; the caller may reuse the array afterwards. */
     public void received(int number, long nowNanos, byte[] bytes, int offset, int length) {
-        if (number != connection || phase == Phase.PAUSING || phase == Phase.CONNECTING || phase == Phase.ENDED) {
+        if (number != connection || phase == Phase.PAUSING || isOpeningConnection() || phase == Phase.ENDED) {
             return;
         }
         if (heartbeat.isSessionExpired(nowNanos)) {
@@ -292,7 +312,13 @@ public final class ClientSession {
             tickAttached(nowNanos);
         } else if (nowNanos - phaseEndsNanos >= 0) {
             servers.timedOut(phase != Phase.CONNECTING);
-            drop(nowNanos, phase == Phase.CONNECTING ? "it does not accept connections" : NO_ANSWER);
+            drop(
+                    nowNanos,
+                    switch (phase) {
+                        case CONNECTING -> "it does not accept connections";
+                        case SECURING -> SLOW_TLS;
+                        default -> NO_ANSWER;
+                    });
         }
     }
 

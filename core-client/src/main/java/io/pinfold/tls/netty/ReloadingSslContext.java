@@ -23,11 +23,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,13 +52,7 @@ public final class ReloadingSslContext implements AutoCloseable {
     private final Clock clock;
     private final TlsConfig config;
     private final boolean server;
-    private final ThreadPoolExecutor arithmetic = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            5,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory("pinfold-tls", true));
+    private final ThreadPoolExecutor arithmetic;
     private volatile Loaded loaded;
     private String trouble = "";
     private Instant reminded = Instant.MIN;
@@ -68,6 +64,13 @@ public final class ReloadingSslContext implements AutoCloseable {
 
     /** @param clock tells whether certificates are valid */
     ReloadingSslContext(TlsConfig config, boolean server, Clock clock) throws IOException {
+        this(config, server, clock, new DefaultThreadFactory("pinfold-tls", true));
+    }
+
+    private ReloadingSslContext(TlsConfig config, boolean server, Clock clock, ThreadFactory threads)
+            throws IOException {
+        this.arithmetic =
+                new ThreadPoolExecutor(THREADS, THREADS, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
         this.clock = clock;
         this.config = config;
         this.server = server;
@@ -90,6 +93,11 @@ public final class ReloadingSslContext implements AutoCloseable {
     /** Like {@link #forServer}, for a client. */
     public static ReloadingSslContext forClient(TlsConfig config) throws IOException {
         return new ReloadingSslContext(config, false, Clock.systemUTC());
+    }
+
+    /** Like {@link #forClient(TlsConfig)}, with the caller's threads for handshakes. */
+    public static ReloadingSslContext forClient(TlsConfig config, ThreadFactory threads) throws IOException {
+        return new ReloadingSslContext(config, false, Clock.systemUTC(), threads);
     }
 
     /**
@@ -143,7 +151,13 @@ public final class ReloadingSslContext implements AutoCloseable {
 
     /** {@return the TLS handler for a connection to a host; verifies its name if the configuration requires that} */
     public SslHandler connected(ByteBufAllocator allocator, String host, int port) {
-        return withDeadline(loaded.context.newHandler(allocator, host, port, arithmetic));
+        SslHandler handler = loaded.context.newHandler(allocator, host, port, arithmetic);
+        // Netty 4.2 verifies by default, and older versions of 4.1 have no option for it. The JDK would ignore null
+        // here.
+        SSLParameters parameters = handler.engine().getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm(config.hostNamesCompared() ? "HTTPS" : "");
+        handler.engine().setSSLParameters(parameters);
+        return withDeadline(handler);
     }
 
     /** {@return the keys for sockets that Netty does not open} */
@@ -231,8 +245,6 @@ public final class ReloadingSslContext implements AutoCloseable {
                         case WANTED -> ClientAuth.OPTIONAL;
                         case NEEDED -> ClientAuth.REQUIRE;
                     });
-        } else {
-            builder.endpointIdentificationAlgorithm(config.hostNamesCompared() ? "HTTPS" : null);
         }
         SslContext context = builder.build();
         if (server && own != null) {

@@ -89,6 +89,15 @@ class NettyEnvironmentTest {
     }
 
     @Test
+    void taskThatIsScheduledJustAfterTheClosingRuns() throws InterruptedException {
+        environment.close();
+
+        environment.schedule(0, () -> news.add("ran"));
+
+        assertEquals("ran", nextNews());
+    }
+
+    @Test
     void bytesTravelInBothDirectionsAndTheEndIsReported() throws IOException, InterruptedException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             ServerConnection connection = connect("127.0.0.1", server.getLocalPort());

@@ -32,6 +32,30 @@ class HandshakeTest {
         assertEquals(List.of(), harness.news);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 5})
+    void tlsHandshakeOfAlmostTenSecondsCompletes(int servers) {
+        SessionHarness harness = new SessionHarness(servers, 1 << 20, null, false, 30_000);
+        harness.start();
+
+        for (int attempt = 0; attempt < 4; attempt++) {
+            while (!harness.open) {
+                harness.pass(SessionHarness.MILLI);
+            }
+            int securing = harness.connection;
+            harness.input(session -> session.securing(securing, harness.now));
+            for (int millis = 0; millis < 9_900 && harness.open && harness.connection == securing; millis++) {
+                harness.pass(SessionHarness.MILLI);
+            }
+            if (harness.open && harness.connection == securing) {
+                harness.attach();
+                break;
+            }
+        }
+
+        assertEquals("new " + SESSION + " " + TIMEOUT_MILLIS, harness.news.get(harness.news.size() - 1));
+    }
+
     @Test
     void nextServerIsAskedForTheNegotiatedTimeout() {
         SessionHarness harness = new SessionHarness(2);
