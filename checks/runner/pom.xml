@@ -16,6 +16,13 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <test.variants.skipped>true</test.variants.skipped>
+    <!-- The oldest supported versions, which are those of Spring Boot 2.7.18. docs/getting-started.md states them. -->
+    <oldest.netty>4.1.101.Final</oldest.netty>
+    <oldest.slf4j>1.7.36</oldest.slf4j>
+    <oldest.micrometer>1.9.17</oldest.micrometer>
+    <oldest.jackson>2.13.5</oldest.jackson>
+    <oldest.caffeine>2.9.3</oldest.caffeine>
   </properties>
 
   <dependencies>
@@ -70,10 +77,103 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <pinfold.netty>${netty.version}</pinfold.netty>
+            <pinfold.slf4j>${slf4j.version}</pinfold.slf4j>
+            <pinfold.micrometer>${micrometer.version}</pinfold.micrometer>
+            <pinfold.jackson>${jackson.version}</pinfold.jackson>
+            <pinfold.caffeine>${caffeine.version}</pinfold.caffeine>
+          </systemPropertyVariables>
+        </configuration>
+        <executions>
+          <execution>
+            <id>oldest-libraries</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skip>${test.variants.skipped}</skip>
+              <groups>!long</groups>
+              <reportNameSuffix>oldest-libraries</reportNameSuffix>
+              <includes>
+                <include>LibraryVersionsTest</include>
+              </includes>
+              <systemPropertyVariables>
+                <pinfold.netty>${oldest.netty}</pinfold.netty>
+                <pinfold.slf4j>${oldest.slf4j}</pinfold.slf4j>
+                <pinfold.micrometer>${oldest.micrometer}</pinfold.micrometer>
+                <pinfold.jackson>${oldest.jackson}</pinfold.jackson>
+                <pinfold.caffeine>${oldest.caffeine}</pinfold.caffeine>
+              </systemPropertyVariables>
+              <classpathDependencyExcludes>
+                <classpathDependencyExclude>io.netty:*</classpathDependencyExclude>
+                <classpathDependencyExclude>org.slf4j:*</classpathDependencyExclude>
+                <classpathDependencyExclude>ch.qos.logback:*</classpathDependencyExclude>
+                <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
+                <classpathDependencyExclude>com.fasterxml.jackson.core:*</classpathDependencyExclude>
+                <classpathDependencyExclude>com.github.ben-manes.caffeine:*</classpathDependencyExclude>
+              </classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <dependency>
+                  <groupId>io.netty</groupId>
+                  <artifactId>netty-codec-http</artifactId>
+                  <version>${oldest.netty}</version>
+                </dependency>
+                <dependency>
+                  <groupId>io.netty</groupId>
+                  <artifactId>netty-transport-native-epoll</artifactId>
+                  <version>${oldest.netty}</version>
+                  <classifier>linux-x86_64</classifier>
+                </dependency>
+                <dependency>
+                  <groupId>org.slf4j</groupId>
+                  <artifactId>slf4j-nop</artifactId>
+                  <version>${oldest.slf4j}</version>
+                </dependency>
+                <dependency>
+                  <groupId>io.micrometer</groupId>
+                  <artifactId>micrometer-core</artifactId>
+                  <version>${oldest.micrometer}</version>
+                </dependency>
+                <dependency>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-databind</artifactId>
+                  <version>${oldest.jackson}</version>
+                </dependency>
+                <dependency>
+                  <groupId>com.github.ben-manes.caffeine</groupId>
+                  <artifactId>caffeine</artifactId>
+                  <version>${oldest.caffeine}</version>
+                </dependency>
+              </additionalClasspathDependencies>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -93,4 +193,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>long</id>
+      <properties>
+        <test.variants.skipped>false</test.variants.skipped>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -3,12 +3,13 @@ package io.pinfold.client.micrometer;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.Meter.MeterProvider;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
 import io.pinfold.client.ClientObserver;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,18 +42,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class ClientMeters implements ClientObserver {
+    private static final String CLIENT_TAG = "client";
+
     private final MeterRegistry registry;
+    private final String client;
     /** The meters that this object registered. */
     private final Set<Meter> made = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
-    private final MeterProvider<Timer> calls;
-    private final MeterProvider<Counter> retries;
-    private final MeterProvider<Timer> watchWaits;
-    private final MeterProvider<Timer> watchers;
-    private final MeterProvider<Counter> sessionChanges;
-    private final MeterProvider<Timer> leaseWaits;
-    private final MeterProvider<Timer> leaseHolds;
     private final Counter deadLetters;
     /** Its state also follows from the clock, without a report. */
     private volatile @Nullable Session lastSession;
@@ -69,30 +66,35 @@ public final class ClientMeters implements ClientObserver {
     @SuppressWarnings("exports") // users of this class have Micrometer
     public ClientMeters(MeterRegistry registry, String client) {
         this.registry = registry;
-        String tag = "client";
-        calls = Timer.builder("pinfold.call").tag(tag, client).withRegistry(registry);
-        retries = Counter.builder("pinfold.call.retries").tag(tag, client).withRegistry(registry);
-        watchWaits = Timer.builder("pinfold.watch.waited").tag(tag, client).withRegistry(registry);
-        watchers = Timer.builder("pinfold.watch.took").tag(tag, client).withRegistry(registry);
-        sessionChanges =
-                Counter.builder("pinfold.session.changes").tag(tag, client).withRegistry(registry);
-        leaseWaits = Timer.builder("pinfold.lease.waited").tag(tag, client).withRegistry(registry);
-        leaseHolds = Timer.builder("pinfold.lease.held").tag(tag, client).withRegistry(registry);
+        this.client = client;
         // Starts at zero, because a monitoring system sees no increase in a counter that first appears with 1.
-        deadLetters = registry.counter("pinfold.queue.dead.lettered", tag, client);
+        deadLetters = registry.counter("pinfold.queue.dead.lettered", CLIENT_TAG, client);
         made.add(deadLetters);
-        gauge("pinfold.session.connected", this::connected, client);
-        gauge("pinfold.watches", watches::get, client);
-        gauge("pinfold.leases", leases::get, client);
+        gauge("pinfold.session.connected", this::connected);
+        gauge("pinfold.watches", watches::get);
+        gauge("pinfold.leases", leases::get);
     }
 
-    private void gauge(String name, Supplier<Number> value, String client) {
-        made.add(Gauge.builder(name, value).tag("client", client).register(registry));
+    private void gauge(String name, Supplier<Number> value) {
+        made.add(Gauge.builder(name, value).tag(CLIENT_TAG, client).register(registry));
     }
 
     private int connected() {
         Session session = lastSession;
         return session != null && session.state() == SessionState.CONNECTED ? 1 : 0;
+    }
+
+    private void time(String name, Duration took, Tags tags) {
+        record(() -> registry.timer(name, withClient(tags)), timer -> timer.record(took));
+    }
+
+    private void count(String name, int amount, Tags tags) {
+        record(() -> registry.counter(name, withClient(tags)), counter -> counter.increment(amount));
+    }
+
+    /** Older versions of Micrometer have no overloads that take {@link Tags}. */
+    private Iterable<Tag> withClient(Tags tags) {
+        return tags.and(CLIENT_TAG, client);
     }
 
     /** Records with a meter, which is created on first use, unless the client is closed. */
@@ -117,17 +119,17 @@ public final class ClientMeters implements ClientObserver {
     @Override
     public void called(Call call) {
         String outcome = call.failure().map(Enum::name).orElse("OK");
-        record(() -> calls.withTags("kind", call.kind(), "outcome", outcome), timer -> timer.record(call.took()));
+        time("pinfold.call", call.took(), Tags.of("kind", call.kind(), "outcome", outcome));
         if (call.retries() > 0) {
-            record(retries::withTags, counter -> counter.increment(call.retries()));
+            count("pinfold.call.retries", call.retries(), Tags.empty());
         }
     }
 
     @Override
     public void delivered(Delivery delivery) {
         String type = delivery.event().type().name();
-        record(() -> watchWaits.withTag("type", type), timer -> timer.record(delivery.waited()));
-        record(() -> watchers.withTag("type", type), timer -> timer.record(delivery.took()));
+        time("pinfold.watch.waited", delivery.waited(), Tags.of("type", type));
+        time("pinfold.watch.took", delivery.took(), Tags.of("type", type));
     }
 
     @Override
@@ -138,13 +140,13 @@ public final class ClientMeters implements ClientObserver {
     @Override
     public void sessionChanged(Session session, SessionState state) {
         lastSession = session;
-        record(() -> sessionChanges.withTag("state", state.name()), Counter::increment);
+        count("pinfold.session.changes", 1, Tags.of("state", state.name()));
     }
 
     @Override
     public void waited(Waiting waiting) {
         String granted = Boolean.toString(waiting.granted());
-        record(() -> leaseWaits.withTag("granted", granted), timer -> timer.record(waiting.took()));
+        time("pinfold.lease.waited", waiting.took(), Tags.of("granted", granted));
     }
 
     @Override
@@ -155,7 +157,7 @@ public final class ClientMeters implements ClientObserver {
     @Override
     public void leaseEnded(Hold hold) {
         leases.decrementAndGet();
-        record(() -> leaseHolds.withTag("end", hold.end().name()), timer -> timer.record(hold.took()));
+        time("pinfold.lease.held", hold.took(), Tags.of("end", hold.end().name()));
     }
 
     @Override
