@@ -22,6 +22,7 @@ import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -108,17 +109,20 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
             return false;
         }
         boolean isReturning = now < connection.movingUntilNanos || growth <= index.freedOf(connection);
-        return isBeyondLimit(connection, List.of(path), growth, isReturning);
+        return isBeyondLimit(connection, List.of(path), () -> index.growth(path, connection), isReturning);
     }
 
-    /** Before it refuses, this frees the room of closed connections: a client that reconnects may need that of its old one. */
-    private boolean isBeyondLimit(Connection connection, List<String> paths, long growth, boolean isReturning) {
-        if (index.weight() + growth <= memory.baseWatches()) {
+    /**
+     * Before it refuses, this frees the room of closed connections: a client that reconnects may need that of its old one. The growth
+     * can increase meanwhile, because the paths that only those connections have watched are freed too.
+     */
+    private boolean isBeyondLimit(Connection connection, List<String> paths, LongSupplier growth, boolean isReturning) {
+        if (index.weight() + growth.getAsLong() <= memory.baseWatches()) {
             return false;
         }
         boolean isModest = index.sizeOf(connection) + paths.size() <= FEW_WATCHES
                 && paths.stream().allMatch(path -> path.length() <= MAX_RESERVED_PATH);
-        while (index.weight() + growth > limit(isModest, isReturning)) {
+        while (index.weight() + growth.getAsLong() > limit(isModest, isReturning)) {
             if (!index.isSweeping()) {
                 limits.reject(Limit.WATCHES);
                 return true;
@@ -281,18 +285,18 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
                         request.persistentRecursive())
                 .flatMap(List::stream)
                 .toList();
-        long growth = all.stream()
+        LongSupplier growth = () -> all.stream()
                 .distinct()
                 .mapToLong(path -> index.cost(path, connection))
                 .sum();
-        if (growth > 0 && isBeyondLimit(connection, all, growth, true)) {
+        if (growth.getAsLong() > 0 && isBeyondLimit(connection, all, growth, true)) {
             refused.refused(connection, request, now);
             // Every client gets this code: only Pinfold's reads it, and it then tries again.
             int mark = replies.beginFrame(connection, xid, tree.lastZxid(), ErrorCode.NO_ROOM.number());
             connection.out.endFrame(mark);
             return;
         }
-        index.reserve(connection, growth);
+        all.stream().distinct().forEach(path -> index.reserve(path, connection));
         long seen = request.relativeZxid();
         applying(UNKNOWN_ZXID);
         restore(

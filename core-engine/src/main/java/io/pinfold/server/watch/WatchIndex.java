@@ -23,17 +23,13 @@ import org.jspecify.annotations.Nullable;
  * hundred thousand paths with one, and taking away a watcher costs what the watcher had. Events reach the watchers of a
  * path in the order in which they came.
  *
- * <p>The limit for watches applies to their <i>weight</i>. Each of these objects weighs one, and more if its path is long. When an event
- * ends it, the weight stays reserved for its watcher, so that setting the watch again adds nothing, until {@link #freeUnused} frees it.
+ * <p>The limit for watches applies to their <i>weight</i>, which {@link WatchLedger} counts.
  *
  * <p>Confined to the node loop.
  *
  * @param <W> who watches: a connection. Compared by {@code equals}
  */
 public final class WatchIndex<W> {
-    /** So many characters of a path take as much memory as a watch. */
-    private static final int CHARACTERS = 100;
-
     private final HashMap<String, WatchedPath<W>> paths = new HashMap<>();
     /** How many recursive watches there are on each path that has any. */
     private final LinkedHashMap<String, Integer> recursive = new LinkedHashMap<>();
@@ -44,20 +40,15 @@ public final class WatchIndex<W> {
 
     private final WatchTable<W> table = new WatchTable<>();
     private final WatchCounts counts = new WatchCounts();
+    private final WatchLedger<W> ledger = new WatchLedger<>(this::forget);
     private @Nullable WatchedPath<W> newestPath;
     private int count;
     private int nextNumber;
-    private long weight;
     private long change;
 
     /** Sets a watch of one of the kinds in {@link Watch}. */
     public void add(String path, W watcher, int kind) {
-        WatchedPath<W> watched = paths.get(path);
-        if (watched == null) {
-            watched = new WatchedPath<>(path, nextNumber++, newestPath);
-            newestPath = watched;
-            paths.put(path, watched);
-        }
+        WatchedPath<W> watched = pathOf(path);
         WatcherEntry<W> entry = entryOf(watcher);
         Watch<W> watch = table.find(watched, entry);
         if (watch == null) {
@@ -65,40 +56,31 @@ public final class WatchIndex<W> {
             watched.append(watch);
             entry.add(watch);
             table.add(watch);
-            long reused = Math.min(entry.reserved, weightOf(path));
-            entry.reserved -= reused;
-            entry.unused = Math.min(entry.unused, entry.reserved);
-            long growth = weightOf(path) - reused;
-            entry.freed = Math.max(0, entry.freed - growth);
-            addWeight(entry, growth);
+            ledger.set(watched, entry);
         }
         if ((watch.kinds & kind) == 0) {
             watch.kinds |= kind;
             counts.changed(watch, watch.kinds ^ kind);
             count++;
             if (kind == Watch.RECURSIVE) {
-                recursive.merge(path, 1, Integer::sum);
+                recursive.merge(watched.path, 1, Integer::sum);
             }
         }
     }
 
-    /** Keeps room for the next watches of a watcher. */
-    public void reserve(W watcher, long room) {
-        if (room > 0) {
+    /** Keeps room for a watch as if it had fired. The weight grows by its {@link #cost}. */
+    public void reserve(String path, W watcher) {
+        if (cost(path, watcher) > 0) {
+            WatchedPath<W> watched = pathOf(path);
             WatcherEntry<W> entry = entryOf(watcher);
-            entry.reserved += room;
-            addWeight(entry, room);
+            ledger.charge(watched, entry);
+            ledger.keep(watched, entry);
         }
     }
 
     /** Frees the reserved weight that has stayed unused since the previous call. Otherwise each watcher would hold its peak forever. */
     public void freeUnused() {
-        for (WatcherEntry<W> entry : watchers.values()) {
-            addWeight(entry, -entry.unused);
-            entry.freed += entry.unused;
-            entry.reserved -= entry.unused;
-            entry.unused = entry.reserved;
-        }
+        ledger.freeUnused(watchers.values());
     }
 
     /** {@return the weight of a watcher's fired watches that was freed, and that it has not set again} */
@@ -116,13 +98,20 @@ public final class WatchIndex<W> {
         return entry;
     }
 
-    private void addWeight(WatcherEntry<W> entry, long more) {
-        entry.weight += more;
-        weight += more;
+    private WatchedPath<W> pathOf(String path) {
+        WatchedPath<W> watched = paths.get(path);
+        if (watched == null) {
+            watched = new WatchedPath<>(path, nextNumber++, newestPath);
+            newestPath = watched;
+            paths.put(path, watched);
+        }
+        return watched;
     }
 
-    private static int weightOf(String path) {
-        return 1 + path.length() / CHARACTERS;
+    private void forget(WatchedPath<W> watched) {
+        paths.remove(watched.path);
+        newestPath = watched == newestPath ? watched.older : newestPath;
+        watched.unlink();
     }
 
     /** A znode was created. */
@@ -180,7 +169,7 @@ public final class WatchIndex<W> {
             WatcherEntry<W> entry = watch.watcher;
             if ((watch.kinds & (consumed | lasting)) != 0 && !entry.gone && sink.mayHear(entry.watcher, type)) {
                 if (drop(watch, consumed)) {
-                    entry.reserved += weightOf(watchedPath);
+                    ledger.keep(watch.path, entry);
                 }
                 if (entry.toldOf != change) {
                     entry.toldOf = change;
@@ -196,7 +185,7 @@ public final class WatchIndex<W> {
         WatcherEntry<W> entry = watchers.remove(watcher);
         if (entry != null) {
             entry.gone = true;
-            addWeight(entry, -entry.reserved);
+            ledger.freeReserved(entry);
             gone.add(entry);
         }
     }
@@ -205,12 +194,15 @@ public final class WatchIndex<W> {
     public int sweep(int most) {
         int swept = 0;
         while (swept < most && !gone.isEmpty()) {
-            Watch<W> watch = gone.element().first;
-            if (watch == null) {
-                gone.remove();
-            } else {
-                release(watch, Watch.ALL);
+            WatcherEntry<W> entry = gone.element();
+            if (entry.first != null) {
+                release(entry.first, Watch.ALL);
                 swept++;
+            } else if (entry.firstPlaceholder != null) {
+                ledger.remove(entry.firstPlaceholder);
+                swept++;
+            } else {
+                gone.remove();
             }
         }
         return swept;
@@ -270,22 +262,32 @@ public final class WatchIndex<W> {
 
     /** {@return the weight of all watches, including what is reserved} */
     public long weight() {
-        return weight;
+        return ledger.weight();
     }
 
-    /** {@return the weight of a new watch; 0 if the watcher already has one of any kind on the path} */
+    /** {@return the part of the weight that is due to long paths, each of which counts once} */
+    public long pathWeight() {
+        return ledger.pathWeight();
+    }
+
+    /** {@return the weight that a watcher would have if it were the only one} */
+    public long weightOf(W watcher) {
+        WatcherEntry<W> entry = watchers.get(watcher);
+        return entry == null ? 0 : entry.weight;
+    }
+
+    /** {@return the weight of a new watch; 0 if the watcher already has one of any kind, or a placeholder, on the path} */
     public long cost(String path, W watcher) {
-        return find(path, watcher) == null ? weightOf(path) : 0;
+        return find(path, watcher) == null ? ledger.cost(path, paths.get(path), watchers.get(watcher)) : 0;
     }
 
     /** {@return by how much a new watch would increase the weight, after it has used up what is reserved for its watcher} */
     public long growth(String path, W watcher) {
         WatcherEntry<W> entry = watchers.get(watcher);
-        long uncovered = weightOf(path) - (entry == null ? 0 : entry.reserved);
-        return uncovered > 0 && find(path, watcher) == null ? uncovered : 0;
+        return entry == null ? cost(path, watcher) : ledger.uncovered(cost(path, watcher), entry);
     }
 
-    /** {@return the number of paths that are watched} */
+    /** {@return the number of paths that are watched, or kept for watches that have fired} */
     public int pathCount() {
         return paths.size();
     }
@@ -373,14 +375,14 @@ public final class WatchIndex<W> {
     /** Ends some kinds of a watch without reserving its weight, and forgets its watcher once that has nothing left. */
     private void release(Watch<W> watch, int kinds) {
         if (drop(watch, kinds)) {
-            addWeight(watch.watcher, -weightOf(watch.path.path));
+            ledger.refund(watch.path, watch.watcher);
             if (watch.watcher.weight == 0 && watch.watcher.freed == 0) {
                 watchers.remove(watch.watcher.watcher, watch.watcher);
             }
         }
     }
 
-    /** Ends some kinds of a watch, and forgets the watch and its path once they have nothing left. {@return whether the watch is gone} */
+    /** Ends some kinds of a watch, and forgets the watch once it has none left. {@return whether it is gone, so that the ledger must be told} */
     private boolean drop(Watch<W> watch, int kinds) {
         if ((watch.kinds & kinds & Watch.RECURSIVE) != 0) {
             recursive.computeIfPresent(watch.path.path, (path, left) -> left == 1 ? null : left - 1);
@@ -394,11 +396,6 @@ public final class WatchIndex<W> {
         }
         table.remove(watch);
         watch.path.remove(watch);
-        if (watch.path.first == null) {
-            paths.remove(watch.path.path);
-            newestPath = watch.path == newestPath ? watch.path.older : newestPath;
-            watch.path.unlink();
-        }
         watch.watcher.remove(watch);
         return true;
     }

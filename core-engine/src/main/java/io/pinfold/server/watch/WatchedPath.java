@@ -9,6 +9,8 @@ final class WatchedPath<W> {
     final int number;
     /** How many of its watches operators see. */
     int listed;
+    /** How many watches and placeholders keep it in memory. */
+    int holders;
 
     @Nullable
     Watch<W> first;

@@ -11,9 +11,9 @@ final class WatcherEntry<W> {
     long toldOf;
 
     int size;
-    /** The weight of its watches, including {@link #reserved}. */
+    /** The weight that it would have as the only watcher, including {@link #reserved} and its placeholders. */
     long weight;
-    /** The weight of its watches that have fired, which its next ones use up. */
+    /** The room that its fired watches have left, which its next ones use up. */
     long reserved;
     /** The part of {@link #reserved} that it has not needed since the last call of {@link WatchIndex#freeUnused}. */
     long unused;
@@ -27,31 +27,22 @@ final class WatcherEntry<W> {
     @Nullable
     Watch<W> first;
 
+    /** The newest of its placeholders; see {@link WatchLedger}. */
+    @Nullable
+    Watch<W> firstPlaceholder;
+
     WatcherEntry(W watcher, int number) {
         this.watcher = watcher;
         this.number = number;
     }
 
     void add(Watch<W> watch) {
-        watch.nextOfWatcher = first;
-        if (first != null) {
-            first.previousOfWatcher = watch;
-        }
-        first = watch;
+        first = watch.linkBefore(first);
         size++;
     }
 
     void remove(Watch<W> watch) {
+        first = watch.unlinkFrom(first);
         size--;
-        Watch<W> before = watch.previousOfWatcher;
-        Watch<W> after = watch.nextOfWatcher;
-        if (before == null) {
-            first = after;
-        } else {
-            before.nextOfWatcher = after;
-        }
-        if (after != null) {
-            after.previousOfWatcher = before;
-        }
     }
 }

@@ -6,25 +6,37 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.WatchEvent;
 import io.pinfold.ZnodePath;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The index beside plain sets that are searched from end to end. */
 @Tag("slow")
 class WatchPropertiesTest {
-    private static final String[] PATHS = {"/", "/a", "/b", "/a/b", "/a/c", "/a/b/c", "/a/" + "d".repeat(250)};
+    private static final String[] PATHS = {
+        "/",
+        "/a",
+        "/b",
+        "/a/b",
+        "/a/c",
+        "/a/b/c",
+        "/a/" + "d".repeat(250),
+        "/a/" + "e".repeat(100),
+        "/" + "f".repeat(700)
+    };
 
     private record Entry(int watcher, String path, int kind) {}
 
     private final Set<Entry> naive = new LinkedHashSet<>();
-    private final Map<Integer, Long> reserved = new HashMap<>();
+    /** The watches that have fired since their watcher last set one on another path. */
+    private final Set<Entry> fired = new HashSet<>();
+
     private final WatchIndex<Integer> index = new WatchIndex<>();
 
     @Test
@@ -36,7 +48,14 @@ class WatchPropertiesTest {
                 assertTrue(naive.size() <= index.count());
                 if (!index.isSweeping()) {
                     assertEquals(naive.size(), index.count());
-                    assertEquals(expectedWeight(), index.weight());
+                    assertTrue(weightOf(Stream.concat(naive.stream(), fired.stream())) <= index.weight());
+                }
+                if (random.nextInt(50) == 0) {
+                    sweep();
+                    index.freeUnused();
+                    index.freeUnused();
+                    fired.clear();
+                    assertEquals(weightOf(naive.stream()), index.weight());
                 }
             }
             for (int watcher = 0; watcher < 40; watcher++) {
@@ -44,8 +63,9 @@ class WatchPropertiesTest {
             }
             sweep();
             naive.clear();
-            reserved.clear();
-            assertEquals(0, index.pathCount() + index.watcherCount() + index.count() + index.weight());
+            fired.clear();
+            assertEquals(
+                    0, index.pathCount() + index.watcherCount() + index.count() + index.weight() + index.pathWeight());
         }
     }
 
@@ -67,7 +87,7 @@ class WatchPropertiesTest {
                 sweep();
             }
             naive.removeIf(entry -> entry.watcher == watcher);
-            reserved.remove(watcher);
+            fired.removeIf(entry -> entry.watcher == watcher);
         } else if (choice == 13) {
             int type = 1 + random.nextInt(5);
             boolean there = naive.removeIf(
@@ -78,6 +98,7 @@ class WatchPropertiesTest {
             List<String> told = new ArrayList<>();
             EventSink<Integer> sink = (to, type, at) -> told.add(type.number() + " " + at + " to " + to);
             int change = random.nextInt(3);
+            long weight = index.weight();
             if (change == 0) {
                 index.created(path, sink);
             } else if (change == 1) {
@@ -87,11 +108,8 @@ class WatchPropertiesTest {
             }
             assertEquals(new TreeSet<>(told).size(), told.size(), when);
             assertEquals(expected(path, change), new TreeSet<>(told), when);
+            assertEquals(weight, index.weight(), when);
         }
-    }
-
-    private static long weightOf(String path) {
-        return 1 + path.length() / 100;
     }
 
     private boolean isWatching(int watcher, String path) {
@@ -101,17 +119,20 @@ class WatchPropertiesTest {
     private void fire(Entry entry) {
         naive.remove(entry);
         if (!isWatching(entry.watcher, entry.path)) {
-            reserved.merge(entry.watcher, weightOf(entry.path), Long::sum);
+            fired.add(new Entry(entry.watcher, entry.path, 0));
         }
     }
 
-    private long expectedWeight() {
-        long watched = naive.stream()
-                .map(entry -> new Entry(entry.watcher, entry.path, 0))
+    private static long weightOf(Stream<Entry> entries) {
+        List<String> paths = entries.map(entry -> new Entry(entry.watcher, entry.path, 0))
                 .distinct()
-                .mapToLong(entry -> weightOf(entry.path))
-                .sum();
-        return watched + reserved.values().stream().mapToLong(Long::longValue).sum();
+                .map(Entry::path)
+                .toList();
+        return paths.size()
+                + paths.stream()
+                        .distinct()
+                        .mapToLong(path -> path.length() / 100)
+                        .sum();
     }
 
     private static boolean matches(int kind, int type) {
@@ -119,10 +140,13 @@ class WatchPropertiesTest {
     }
 
     private void add(int watcher, String path, int kind) {
-        long cost = isWatching(watcher, path) ? 0 : weightOf(path);
-        long reused = Math.min(cost, reserved.getOrDefault(watcher, 0L));
-        assertEquals(cost - reused, index.growth(path, watcher));
-        reserved.merge(watcher, -reused, Long::sum);
+        long growth = index.growth(path, watcher);
+        long weight = index.weight();
+        if (fired.remove(new Entry(watcher, path, 0)) || isWatching(watcher, path)) {
+            assertEquals(0, growth);
+        } else {
+            fired.removeIf(entry -> entry.watcher == watcher);
+        }
         naive.add(new Entry(watcher, path, kind));
         switch (kind) {
             case 0 -> index.add(path, watcher, Watch.DATA);
@@ -130,6 +154,7 @@ class WatchPropertiesTest {
             case 2 -> index.add(path, watcher, Watch.PERSISTENT);
             default -> index.add(path, watcher, Watch.RECURSIVE);
         }
+        assertEquals(growth, Math.max(0, index.weight() - weight));
     }
 
     private Set<String> expected(String path, int change) {
