@@ -767,6 +767,7 @@
                 <sim.planted>all</sim.planted>
                 <sim.seeds>500</sim.seeds>
                 <sim.links>60</sim.links>
+                <pinfold.failovers>2000</pinfold.failovers>
               </systemPropertyVariables>
             </configuration>
           </plugin>

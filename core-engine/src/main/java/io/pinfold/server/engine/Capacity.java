@@ -9,6 +9,21 @@ import static io.pinfold.server.engine.SharedMemory.WATCH_BYTES;
  * The current limits of one member. They follow one rule: growth beyond the budget is refused, and nothing is taken back. Whatever
  * sessions, watches and connections need beyond their base shares is a loan from the data's share, and lowers the data limit. Immutable.
  *
+ * <p>There are two reserves for watches, whose weight {@code WatchLedger} counts. The one for failover is half of the base limit, and in an
+ * ensemble also half a watch for each borrowed one. It serves restored watches, those that a client sets within a session timeout after it
+ * has moved, and fired ones whose room was freed. Its borrowed part is closed to the data, to new sessions and to new watches, but not to
+ * connections, because a failover needs those too. The reserve for locks is a further sixteenth of the base limit. Connections with at most
+ * 64 watches can use both reserves, for paths of up to 1,000 characters; see {@link WatchManager}.
+ *
+ * <p>The data has a reserve of a sixteenth of its limit, which {@code DataBudget} divides. A write may use it if it adds at most 8 KiB, and
+ * either changes only ephemeral znodes and containers, or checks or deletes an ephemeral znode without increasing the number of persistent
+ * ones. If the stored data exceeds the limit by more than the reserve, each restart grants another one. A snapshot keeps the former data of
+ * znodes that change, and starts again if that and the current data together exceed the limit by an eighth.
+ *
+ * <p>A loan reaches the leader without an acknowledgement, and lapses while this member is disconnected; see {@link ClientMemory}. Writes
+ * that are in flight by then, or that are made during such an interruption, can take the data above the lower limit. The data then cannot
+ * grow until it is below that limit again.
+ *
  * @param lentBytes by how much the clients lower the data limit
  * @param sessions the limit for sessions
  * @param connections the limit for connections; 0 for none
@@ -43,9 +58,12 @@ record Capacity(long lentBytes, long sessions, long connections, long newWatches
         long room = ensemble.mayBorrow ? Math.max(lent, free) : 0;
         long besideSessions = Math.max(forConnections + forWatches, ensemble.largestLoanBytes - forSessions);
         long sessions = count(budget.baseSessions(), excess(room, besideSessions) / SESSION_BYTES);
-        long connections = count(budget.baseConnections(), excess(room, forSessions + forWatches) / CONNECTION_BYTES);
+        long unborrowedWatches = (long) budget.baseWatches() + budget.failoverWatches();
+        long usedByWatches = excess(use.watches(), unborrowedWatches) * WATCH_BYTES;
+        long connections =
+                count(budget.baseConnections(), excess(room, forSessions + usedByWatches) / CONNECTION_BYTES);
         long watchRoom = excess(room, forSessions + forConnections);
-        long allWatches = (long) budget.baseWatches() + budget.failoverWatches() + watchRoom / WATCH_BYTES;
+        long allWatches = unborrowedWatches + watchRoom / WATCH_BYTES;
         return new Capacity(
                 lent,
                 sessions,
@@ -56,6 +74,11 @@ record Capacity(long lentBytes, long sessions, long connections, long newWatches
                 // The reserve for locks begins at this limit, so it must not fall below the watches that it has
                 // admitted.
                 Math.max(allWatches, Math.min(before.allWatches, use.watches())));
+    }
+
+    /** {@return what a calculation for another use may keep of this one} That is the loan, which the data cannot take back. */
+    Capacity loanOnly() {
+        return new Capacity(lentBytes, 0, 0, 0, 0);
     }
 
     private static long excess(long amount, long threshold) {

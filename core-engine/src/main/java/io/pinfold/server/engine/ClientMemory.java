@@ -3,6 +3,7 @@ package io.pinfold.server.engine;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.Replica;
 import io.pinfold.server.tree.DataTree;
+import io.pinfold.server.tree.Limit;
 import io.pinfold.server.watch.WatchIndex;
 import io.pinfold.wire.JuteWriter;
 import java.util.Map;
@@ -69,8 +70,11 @@ final class ClientMemory {
     }
 
     private Capacity capacity(boolean mayBorrow) {
-        long largestLoan = limits.largestLoanOfPeers(replica.membership(), self);
-        return Capacity.of(budget, use(), new Capacity.Ensemble(hasPeers(), mayBorrow, largestLoan), capacity);
+        return Capacity.of(budget, use(), ensemble(mayBorrow), capacity);
+    }
+
+    private Capacity.Ensemble ensemble(boolean mayBorrow) {
+        return new Capacity.Ensemble(peers() > 0, mayBorrow, limits.largestLoanOfPeers(replica.membership(), self));
     }
 
     /** The leader ignores the data limit of an observer. */
@@ -84,20 +88,30 @@ final class ClientMemory {
         return membership.isVoter(self);
     }
 
-    private boolean hasPeers() {
-        return replica.membership().members().size() > 1;
+    private int peers() {
+        return Math.max(0, replica.membership().members().size() - 1);
     }
 
-    /** {@return whether this member could also hold the watches of one that has as many} A single client takes all its watches along. */
-    boolean watchesSurviveFailover() {
-        return !hasPeers() || 2 * watches.weight() <= capacity().allWatches();
+    /**
+     * {@return whether this limit would admit this member's share of the connections and watches of a failed member that has as many} Any
+     * of the remaining members may get the heaviest connection, and watchers of every long path.
+     */
+    boolean survivesFailover(Limit limit) {
+        // Finding the heaviest connection looks at every watcher, so the worst case is tried first.
+        if (peers() == 0 || admits(limit, use().afterFailover(peers(), watches.weight()))) {
+            return true;
+        }
+        Connection heaviest = watches.heaviest();
+        long undivided = watches.pathWeight() + (heaviest == null ? 0 : watches.weightOf(heaviest));
+        return admits(limit, use().afterFailover(peers(), undivided));
     }
 
-    /** {@return whether this member could also take its share of the connections of one that has as many} */
-    boolean connectionsSurviveFailover() {
-        long members = replica.membership().members().size();
-        long limit = capacity().connections();
-        return !hasPeers() || limit == 0 || connections.all().size() * members <= limit * (members - 1);
+    private boolean admits(Limit limit, MemoryUse use) {
+        Capacity then =
+                Capacity.of(budget, use, ensemble(mayBorrow()), capacity().loanOnly());
+        return limit == Limit.WATCHES
+                ? use.watches() <= then.allWatches()
+                : then.connections() == 0 || use.connections() <= then.connections();
     }
 
     void onPeerUp(int peer, MeteredLink link) {

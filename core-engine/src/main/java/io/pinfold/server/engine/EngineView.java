@@ -293,9 +293,9 @@ public final class EngineView {
         return switch (limit) {
             case DATA -> limits.use(limit, use.dataBytes(), dataLimit(), true);
             case SESSIONS -> limits.use(limit, use.sessions(), capacity.sessions(), true);
-            case WATCHES -> limits.use(limit, use.watches(), capacity.newWatches(), memory.watchesSurviveFailover());
+            case WATCHES -> limits.use(limit, use.watches(), capacity.newWatches(), memory.survivesFailover(limit));
             case CONNECTIONS ->
-                limits.use(limit, use.connections(), capacity.connections(), memory.connectionsSurviveFailover());
+                limits.use(limit, use.connections(), capacity.connections(), memory.survivesFailover(limit));
             default -> limits.use(limit, 0, 0, true);
         };
     }

@@ -8,4 +8,24 @@ package io.pinfold.server.engine;
  * @param watches the watches as their limit counts them, including the room that is kept for those that have fired
  * @param connections the connections of clients
  */
-record MemoryUse(long dataBytes, long sessions, long watches, long connections) {}
+record MemoryUse(long dataBytes, long sessions, long watches, long connections) {
+    /**
+     * {@return the use after this member has taken its share of the clients of a member with the same load} A connection cannot be divided,
+     * so the share includes room for a whole one. While the remaining members have that much, one of them can take the next client.
+     *
+     * @param remaining the number of members that share those clients
+     * @param undividedWatches the part of the watches that each of these members may have to take in full
+     */
+    MemoryUse afterFailover(int remaining, long undividedWatches) {
+        return new MemoryUse(
+                dataBytes,
+                sessions,
+                watches + share(watches, undividedWatches, remaining),
+                connections + share(connections, 1, remaining));
+    }
+
+    private static long share(long total, long undivided, int members) {
+        long divided = Math.max(0, total - undivided);
+        return total - divided + divided / members;
+    }
+}

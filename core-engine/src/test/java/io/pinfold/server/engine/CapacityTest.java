@@ -47,11 +47,10 @@ class CapacityTest {
             assertTrue(
                     after.dataLimit() >= Math.min(before.dataLimit(), after.use.dataBytes()),
                     () -> before + " " + after);
-            // Restored watches can claim more room for the next failover than is free, but they take none from the
-            // others.
+            assertTrue(after.use.connections() <= after.capacity.connections(), after::toString);
+            // Restored watches can claim more room for the next failover than is free.
             if (after.use.watches() <= after.capacity.newWatches()) {
                 assertTrue(after.use.sessions() <= after.capacity.sessions(), after::toString);
-                assertTrue(after.use.connections() <= after.capacity.connections(), after::toString);
             }
         });
     }
@@ -72,6 +71,33 @@ class CapacityTest {
         forEachStep((before, after) -> assertTrue(
                 !after.ensemble.hasPeers() || after.capacity.allWatches() >= after.capacity.newWatches() * 3 / 2,
                 after::toString));
+    }
+
+    /** {@code HeapBudgetTest} keeps the rows of the sizing table below these fractions. */
+    @Test
+    void twoThirdsOfTheBaseConnectionsAndThreeQuartersOfTheBaseWatchesSurviveEveryFailover() {
+        forEachStep((before, after) -> {
+            long watches = after.budget.baseWatches() * 3L / 4;
+            long connections = after.budget.baseConnections() * 2L / 3;
+            MemoryUse row = new MemoryUse(after.use.dataBytes(), after.use.sessions(), watches, connections);
+            MemoryUse moved = row.afterFailover(2, watches);
+            Capacity capacity = Capacity.of(after.budget, moved, after.ensemble, Capacity.NONE);
+            assertTrue(moved.watches() <= capacity.allWatches(), after::toString);
+            assertTrue(moved.connections() <= capacity.connections(), after::toString);
+        });
+    }
+
+    @Test
+    void restoredWatchesLeaveRoomForTheConnectionsThatBringThem() {
+        SharedMemory of128Megabytes =
+                new SharedMemory(64 << 20, 16 << 20, 26_214, 52_428, 26_214, 2_184, 21_845, false);
+        MemoryUse moved = new MemoryUse(0, 6_000, 2_000 * 35, 2_000).afterFailover(2, 35);
+
+        Capacity capacity = Capacity.of(of128Megabytes, moved, new Ensemble(true, true, 0), Capacity.NONE);
+
+        assertEquals(new MemoryUse(0, 6_000, 105_017, 3_000), moved);
+        assertTrue(moved.connections() <= capacity.connections(), capacity::toString);
+        assertTrue(moved.watches() <= capacity.allWatches(), capacity::toString);
     }
 
     @Test

@@ -42,6 +42,7 @@ class HeapBudgetTest {
             assertTrue(cells[3] < budget.sessions() * 0.8, row);
             assertTrue(cells[4] < budget.connections() * 2 / 3, row);
             assertTrue(cells[5] < budget.watches() * 3 / 4, row);
+            assertTrue(cells[6] * 120 <= cells[5], row); // a fired watch counts for up to two minutes
         }
     }
 
