@@ -104,9 +104,9 @@ class MeteredLinkTest {
     void idleRoundTripIgnoresTheQueueOfThePeerAndFollowsTheRoute() throws MalformedFrameException {
         answerAt(30 * MILLI);
         for (int second = 1; second <= 6; second++) {
-            link.advance(second * 1_000 * MILLI);
+            link.advance(second * 1_000L * MILLI);
             link.onFrame(second <= 3 ? 50_000 : 100);
-            answerAt((second * 1_000 + 400) * MILLI);
+            answerAt((second * 1_000L + 400) * MILLI);
 
             assertEquals((second < 6 ? 30 : 400) * MILLI, link.idleRoundTripNanos());
         }
