@@ -17,7 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.ObjIntConsumer;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,16 +34,17 @@ public final class Consumption implements AutoCloseable {
 
     private final ClaimDispatcher<?> source;
     private final String path;
-    private final int workers;
-    /** Starts the worker with this index in a group. */
-    private final ObjIntConsumer<WorkerGroup> starter;
+    /** For each worker, a future that completes when its latest run has ended and the items of that run are settled. */
+    private final AtomicReferenceArray<CompletableFuture<Void>> ends;
+    /** Runs a worker until its group is stopped, and then completes the future. */
+    private final BiConsumer<WorkerGroup, CompletableFuture<Void>> starter;
 
     private final ClientRuntime runtime;
     private final LeaseRunner runner;
     private final Duration firstPause;
     private final Executor handlers;
-    /** The latest group. Each of its workers starts when its predecessor in the group before has ended. */
-    private final AtomicReference<WorkerGroup> latest;
+    /** The latest group. A worker joins it when its run in an earlier group has ended. */
+    private final AtomicReference<WorkerGroup> latest = new AtomicReference<>(new WorkerGroup());
 
     private final AtomicReference<@Nullable PinfoldException> failure = new AtomicReference<>();
     /** Completes when this object is closed, or has ended with its queue or its client. */
@@ -53,14 +56,14 @@ public final class Consumption implements AutoCloseable {
             ClaimDispatcher<T> queue, int workers, QueueOptions<T> options, Executor handlers, Handler<T> handler) {
         this.source = queue;
         this.path = options.layout().root();
-        this.workers = workers;
-        this.starter = (group, index) -> new Worker<>(group, group.endOf(index), queue, handler).next();
+        this.ends = new AtomicReferenceArray<>(workers);
+        IntStream.range(0, workers).forEach(worker -> ends.set(worker, CompletableFuture.completedFuture(null)));
+        this.starter = (group, end) -> new Worker<>(group, end, queue, handler).next();
         this.runtime = options.client().runtime();
         this.runner =
                 new LeaseRunner(runtime).inOtherThreads().forHandlers().interruptOnLoss(options.interruptOnLoss());
         this.firstPause = options.redeliveryPause();
         this.handlers = handlers;
-        this.latest = new AtomicReference<>(new WorkerGroup(workers));
     }
 
     static <T> Consumption start(
@@ -70,10 +73,32 @@ public final class Consumption implements AutoCloseable {
         }
         Consumption consumption = new Consumption(queue, workers, options, handlers, handler);
         consumption.closeWithJvm();
-        for (int i = 0; i < workers; i++) {
-            consumption.starter.accept(consumption.latest(), i);
-        }
+        consumption.startIdleWorkers();
         return consumption;
+    }
+
+    private void startIdleWorkers() {
+        IntStream.range(0, ends.length()).forEach(this::startIfIdle);
+    }
+
+    /** A busy worker looks for the latest group itself when it ends, so pauses leave nothing behind. */
+    private void startIfIdle(int worker) {
+        WorkerGroup group = latest();
+        CompletableFuture<Void> previous = ends.get(worker);
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        if (!isClosed() && !group.isStopped() && previous.isDone() && ends.compareAndSet(worker, previous, end)) {
+            var unused = end.thenRun(() -> {
+                if (!group.equals(latest())) {
+                    startIfIdle(worker);
+                }
+            });
+            starter.accept(group, end);
+        }
+    }
+
+    private CompletableFuture<Void> allEnded() {
+        return CompletableFuture.allOf(
+                IntStream.range(0, ends.length()).mapToObj(ends::get).toArray(CompletableFuture<?>[]::new));
     }
 
     private WorkerGroup latest() {
@@ -117,15 +142,8 @@ public final class Consumption implements AutoCloseable {
      */
     public void resume() {
         WorkerGroup previous = latest();
-        WorkerGroup next = new WorkerGroup(workers);
-        if (!isClosed() && previous.isStopped() && latest.compareAndSet(previous, next)) {
-            if (isClosed()) { // close() may have stopped the previous group instead
-                next.stop();
-            }
-            for (int i = 0; i < workers; i++) {
-                int index = i;
-                var unused = previous.endOf(index).thenRun(() -> starter.accept(next, index));
-            }
+        if (!isClosed() && previous.isStopped() && latest.compareAndSet(previous, new WorkerGroup())) {
+            startIdleWorkers();
         }
     }
 
@@ -137,7 +155,7 @@ public final class Consumption implements AutoCloseable {
      * @return false after the timeout; the handlers that still run are then logged
      */
     public boolean awaitHandlers(Duration timeout) {
-        return runner.await(latest().ended(), timeout);
+        return runner.await(allEnded(), timeout);
     }
 
     /** {@return whether the consumption is {@linkplain #pause paused}, and can be resumed} */
@@ -168,7 +186,7 @@ public final class Consumption implements AutoCloseable {
      */
     public CompletableFuture<Void> closeAsync() {
         close();
-        return latest().ended().copy();
+        return allEnded();
     }
 
     /** Every worker reports the end. Closing the queue or the client is an ordinary way to end the workers. */

@@ -64,6 +64,29 @@ class PausedConsumptionTest {
         assertEquals(1, orders.size());
     }
 
+    @SimulatedTest(members = 1)
+    void workerContinuesAfterAnyNumberOfPausesDuringItsHandler(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> orders = WorkQueue.at(client, "/orders", Codec.TEXT);
+        orders.putAll(List.of("slow", "next"));
+        List<String> begun = new ArrayList<>();
+        Consumption worker = orders.consume(1, task -> ensemble.start(client, "handler", task::run), order -> {
+            begun.add(order.item());
+            ensemble.advance(Duration.ofSeconds(1));
+        });
+        ensemble.until(() -> !begun.isEmpty());
+
+        for (int i = 0; i < 50_000; i++) {
+            worker.pause();
+            worker.resume();
+        }
+        ensemble.advance(Duration.ofSeconds(5));
+
+        assertEquals(List.of("slow", "next"), begun);
+        worker.pause();
+        assertTrue(worker.awaitHandlers(MINUTE));
+    }
+
     @SimulatedTest
     void closedConsumptionIsNotResumed(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         WorkQueue<String> orders = WorkQueue.at(client, "/orders", Codec.TEXT);
