@@ -183,16 +183,18 @@ final class ItemProducer {
             async.exists(layout().root(), null).whenComplete((stat, failure) -> known(failure, () -> {}));
         } else if (bucket == null) {
             buckets.newest(closedBucket).whenComplete((number, failure) -> known(failure, () -> bucket = number));
-        } else if (needsTime() && !context.clock().isFresh(context.now())) {
-            context.askTime().whenComplete((nothing, failure) -> known(failure, () -> {}));
         } else if (!capacity.isFor(waiting.element().size(), context.now())) {
+            askTimeAhead();
             buckets.count().whenComplete((items, failure) -> measured(capacity, items, failure));
         } else if (!volume.isFor(waiting.element().bytes(), context.now())) {
+            askTimeAhead();
             long begun = context.now();
             buckets.bytes().whenComplete((bytes, failure) -> {
                 capacity.extend(context.now() - begun); // or slow checks would outdate each other for ever
                 measured(volume, bytes, failure);
             });
+        } else if (lacksTime(waiting.element())) {
+            context.askTime().whenComplete((nothing, failure) -> known(failure, () -> {}));
         } else {
             List<PendingPut> next = nextTickets();
             if (next.isEmpty()) {
@@ -212,10 +214,15 @@ final class ItemProducer {
         }
     }
 
-    private boolean needsTime() {
-        return waiting.stream()
-                .limit(MAX_ITEMS)
-                .anyMatch(pending -> !pending.options.delay().isZero());
+    private boolean lacksTime(PendingPut pending) {
+        return !pending.options.delay().isZero() && !context.clock().isFreshForPut(pending.since);
+    }
+
+    /** The answer arrives before that of the size check. After a failure, the put that lacks the time asks again. */
+    private void askTimeAhead() {
+        if (waiting.stream().limit(MAX_ITEMS).anyMatch(this::lacksTime)) {
+            context.askTime();
+        }
     }
 
     private void measured(CapacityAllowance bound, @Nullable Number size, @Nullable Throwable failure) {
@@ -253,7 +260,8 @@ final class ItemProducer {
             bytes += pending.bytes();
             items += pending.size();
             boolean isDuplicate = pending.dedupKey != null && !dedupKeys.add(pending.dedupKey);
-            if (!next.isEmpty() && (singles > 0 || isDuplicate || items > most || bytes > largest)) {
+            if (lacksTime(pending)
+                    || !next.isEmpty() && (singles > 0 || isDuplicate || items > most || bytes > largest)) {
                 break;
             }
             if (pending.send()) {

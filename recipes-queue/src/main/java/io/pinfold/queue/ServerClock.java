@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 final class ServerClock {
     /** Two clocks drift apart by some milliseconds in this time. */
     private static final long FRESH_NANOS = Duration.ofMinutes(1).toNanos();
+    /** A due time is stored, so it must not come from a clock that was corrected long before. */
+    private static final long FRESH_FOR_PUT_NANOS = Duration.ofSeconds(1).toNanos();
 
     private boolean known;
     private long sentNanos;
@@ -26,6 +28,11 @@ final class ServerClock {
 
     boolean isFresh(long nowNanos) {
         return known && nowNanos - receivedNanos < FRESH_NANOS;
+    }
+
+    /** {@return whether the timestamp is recent enough for a put that was submitted then, however long it has waited} */
+    boolean isFreshForPut(long submittedNanos) {
+        return known && submittedNanos - sentNanos < FRESH_FOR_PUT_NANOS;
     }
 
     /** {@return a time that the leader's clock has reached} */

@@ -92,10 +92,20 @@ public final class SimulatedFaults implements Faults {
      * Sets the wall clock of a client's process forward, as an operator or a time service does.
      *
      * @param client the client
-     * @param time by how much
+     * @param time by how much; a negative time sets the clock back
      */
     public void setWallClockForward(PinfoldClient client, Duration time) {
         ensemble.find(client).process().setWallClockForward(time.toMillis());
+    }
+
+    /**
+     * Sets the wall clock of a member's machine forward. The clock keeps its offset when the member restarts.
+     *
+     * @param member the member's number
+     * @param time by how much; a negative time sets the clock back
+     */
+    public void setWallClockForward(int member, Duration time) {
+        faults.jumpWall(member, time.toMillis());
     }
 
     /**

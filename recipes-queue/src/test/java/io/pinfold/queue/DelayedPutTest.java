@@ -1,0 +1,98 @@
+package io.pinfold.queue;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.Codec;
+import io.pinfold.testing.OpType;
+import io.pinfold.testing.junit.SimulatedTest;
+import io.pinfold.testing.kit.SimulatedEnsemble;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+
+/** The due time of an item comes from a time that the leader had at most a second before the put was submitted. */
+class DelayedPutTest {
+    private static final Layout LAYOUT = new OwnLayout("/queue");
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final PutOptions DELAYED = PutOptions.DEFAULT.withDelay(SECOND);
+
+    @SimulatedTest(members = 1)
+    void dueTimeFollowsTheLeadersClockASecondAfterAnyStep(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        Random random = new Random(ensemble.seed());
+        List<WorkQueue<String>> queues = List.of(queue(client, 0), queue(client, 1_000));
+        for (int round = 0; round < 20; round++) {
+            WorkQueue<String> queue = queues.get(random.nextInt(2));
+            ensemble.faults().setWallClockForward(1, Duration.ofMinutes(random.nextInt(-120, 121)));
+            ensemble.advance(SECOND.plusMillis(random.nextInt(2_000)));
+            if (random.nextBoolean()) {
+                var unused = queue.putAsync("shares the transaction");
+            }
+
+            Item item = find(client, queue.put("delayed", DELAYED));
+
+            long putAt = client.get(LAYOUT.item(item)).stat().ctime();
+            assertEquals(SECOND.toMillis(), item.due() - putAt, 200, "round " + round);
+        }
+    }
+
+    @SimulatedTest(members = 1)
+    void steadyPutsFinishAlthoughARequestTakesLongerThanASecond(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> queue = queue(client, 1_000);
+        queue.put("first");
+        ensemble.faults().delayCallbacks(client, Duration.ofSeconds(6));
+        List<CompletableFuture<Receipt>> puts = new ArrayList<>();
+
+        for (int i = 0; i < 50; i++) {
+            puts.add(queue.putAsync("delayed", DELAYED));
+            ensemble.advance(Duration.ofMillis(1_100));
+        }
+
+        assertTrue(puts.subList(0, 10).stream().allMatch(CompletableFuture::isDone));
+    }
+
+    @SimulatedTest(members = 1)
+    void timeIsAskedTogetherWithTheSizeCheck(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = queue(client, 1_000);
+        queue.put("first", DELAYED);
+        ensemble.advance(SECOND.multipliedBy(2));
+        ensemble.faults().pause(1);
+        CompletableFuture<Void> time = ensemble.faults().onRequest(client, OpType.SET, 1);
+        CompletableFuture<Void> size = ensemble.faults().onRequest(client, OpType.CHILDREN, 1);
+
+        var unused = queue.putAsync("second", DELAYED);
+        ensemble.advance(Duration.ofMillis(100));
+
+        assertTrue(time.isDone() && size.isDone());
+    }
+
+    @SimulatedTest(members = 1)
+    void timeIsAskedOnceHoweverLongThePutWaits(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = queue(client, 1);
+        queue.put("first");
+        CompletableFuture<Receipt> put = queue.putAsync("second", DELAYED);
+        ensemble.advance(Duration.ofSeconds(90));
+
+        queue.take().ack();
+        ensemble.await(put);
+
+        assertEquals(1, client.get(LAYOUT.clock()).stat().version());
+    }
+
+    private static WorkQueue<String> queue(PinfoldClient client, int maxItems) {
+        return WorkQueue.builder(client, LAYOUT.root(), Codec.TEXT).maxItems(maxItems).build();
+    }
+
+    private static Item find(PinfoldClient client, Receipt receipt) {
+        return client.children(LAYOUT.bucket(0)).stream()
+                .flatMap(name -> LAYOUT.parse(0, name).stream())
+                .filter(item -> item.id().equals(receipt.id()))
+                .findFirst()
+                .orElseThrow();
+    }
+}
