@@ -215,7 +215,9 @@ final class ItemProducer {
     }
 
     private boolean lacksTime(PendingPut pending) {
-        return !pending.options.delay().isZero() && !context.clock().isFreshForPut(pending.since);
+        return !pending.options.delay().isZero()
+                && !pending.isExpired()
+                && !context.clock().isFreshForPut(pending.since);
     }
 
     /** The answer arrives before that of the size check. After a failure, the put that lacks the time asks again. */
@@ -240,7 +242,7 @@ final class ItemProducer {
             proceed();
             return;
         }
-        waiting.removeIf(pending -> !pending.waits && pending.done.complete(null));
+        waiting.removeIf(pending -> (!pending.waits || pending.isExpired()) && pending.done.complete(null));
         endUnsent();
         context.later(crowded.next(), this::proceed);
     }

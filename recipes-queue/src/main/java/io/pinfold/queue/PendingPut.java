@@ -41,6 +41,8 @@ final class PendingPut {
 
     private enum Stage {
         WAITING,
+        /** It will never be sent, but its caller waits to learn whether the queue is full. */
+        EXPIRED,
         /** The items may be in the queue. */
         SENT,
         WITHDRAWN
@@ -74,8 +76,11 @@ final class PendingPut {
         this.since = since;
     }
 
-    /** {@return whether it will be sent; false if the caller has withdrawn it} */
+    /** {@return whether it will be sent; false if the caller has withdrawn it, or it has expired and is withdrawn now} */
     boolean send() {
+        if (isExpired()) {
+            withdraw();
+        }
         return stage.compareAndSet(Stage.WAITING, Stage.SENT);
     }
 
@@ -88,10 +93,14 @@ final class PendingPut {
         return stage.get() == Stage.SENT;
     }
 
+    boolean isExpired() {
+        return stage.get() == Stage.EXPIRED;
+    }
+
     /** {@return whether no caller waits for it and it is not under way} */
     boolean isOver() {
         Stage now = stage.get();
-        return now == Stage.WITHDRAWN || now == Stage.WAITING && done.isDone();
+        return now == Stage.WITHDRAWN || now != Stage.SENT && done.isDone();
     }
 
     /** It was sent, and the server has not put the items. */
@@ -108,12 +117,19 @@ final class PendingPut {
         withdraw();
     }
 
+    /** Like {@link #abandon}, but a put that has not been sent stays until its size check; any thread. */
+    void expire() {
+        isAbandoned = true;
+        stage.compareAndSet(Stage.WAITING, Stage.EXPIRED);
+    }
+
     /** {@return whether it will never be sent; any thread} */
     boolean withdraw() {
-        if (stage.compareAndSet(Stage.WAITING, Stage.WITHDRAWN)) {
+        boolean isWithdrawn = stage.updateAndGet(now -> now == Stage.SENT ? now : Stage.WITHDRAWN) == Stage.WITHDRAWN;
+        if (isWithdrawn) {
             done.cancel(false);
         }
-        return stage.get() == Stage.WITHDRAWN;
+        return isWithdrawn;
     }
 
     /** {@return the receipts of the items} */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class PutSubmitter<T> {
     static final Duration NO_TIMEOUT = ChronoUnit.FOREVER.getDuration();
 
-    /** How long a write that was sent before its timeout may still wait for its answer. */
+    /** How long a write or a size check that is under way at the timeout may still wait for its answer. */
     private static final Duration ANSWER_ALLOWANCE = Duration.ofSeconds(1);
 
     /** The size limit of a server's request, less the queue's own part. */
@@ -223,14 +223,26 @@ final class PutSubmitter<T> {
         }
     }
 
-    /** Nothing is sent after the timeout, but a put that is under way gets the allowance for its answer. */
-    private static @Nullable Receipt answer(PendingPut pending, Duration timeout)
+    /** Nothing is sent after the timeout, but a put that is under way, or its size check, gets the allowance. */
+    private @Nullable Receipt answer(PendingPut pending, Duration timeout)
             throws ExecutionException, InterruptedException, TimeoutException {
         try {
             return Blocking.get(pending.done, Blocking.toNanos(timeout));
         } catch (TimeoutException e) {
-            pending.abandon();
+            boolean isBounded = queue.maxItems() > 0 || queue.maxBytes() > 0;
+            if (isBounded && !context.isOffline() && !producer.wasFullSince(pending.since)) {
+                pending.expire();
+            } else {
+                pending.abandon();
+            }
+        }
+        try {
             return Blocking.get(pending.done, ANSWER_ALLOWANCE.toNanos());
+        } catch (TimeoutException e) {
+            if (pending.withdraw()) {
+                return pending.done.get(); // it is complete now
+            }
+            throw e;
         }
     }
 

@@ -132,8 +132,8 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /**
-     * Puts an item, and gives up after a timeout. Nothing is sent after the timeout, but an item that was sent before it
-     * waits up to one more second for the server's answer.
+     * Puts an item, and gives up after a timeout. Nothing is sent after the timeout, but the call waits up to one
+     * more second for the answer to an item that was sent before it, or to the check whether the queue is full.
      *
      * @param item the item
      * @param options the priority, the delay and the keys

@@ -1,6 +1,7 @@
 package io.pinfold.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -100,6 +101,60 @@ class TimedWritesTest {
         ensemble.faults().pause(1);
 
         assertThrows(OperationTimeoutException.class, () -> queue.offer("third", PutOptions.DEFAULT, TIMEOUT));
+    }
+
+    /** A request takes up to 150 ms, which is more than many of the timeouts. */
+    @SimulatedTest(members = 1)
+    void sizeCheckThatOutlastsTheTimeoutDecidesWhetherTheQueueIsFull(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        PinfoldClient distant = ensemble.client("distant");
+        ensemble.faults().delayCallbacks(distant, Duration.ofMillis(150));
+        WorkQueue<String> near = WorkQueue.at(client, "/queue", Codec.TEXT);
+        near.putAll(List.of("a".repeat(100), "b".repeat(100)));
+        distant.exists("/queue");
+        Random random = new Random(ensemble.seed());
+        for (int round = 0; round < 40; round++) {
+            boolean isFull = random.nextBoolean();
+            WorkQueueBuilder<String> builder = WorkQueue.builder(distant, "/queue", Codec.TEXT);
+            WorkQueue<String> queue = (random.nextBoolean()
+                            ? builder.maxItems(isFull ? 2 : 100)
+                            : builder.maxItems(0).maxBytes(isFull ? 200 : 10_000))
+                    .build();
+            for (int offer = 0; offer < 2; offer++) { // the first one also has to find the bucket
+                PutOptions options = PutOptions.DEFAULT.withDelay(Duration.ofSeconds(random.nextInt(2)));
+                Duration timeout = Duration.ofMillis(1 + random.nextInt(200));
+                int size = near.size();
+                Duration latest = ensemble.elapsed().plus(timeout).plus(TIMEOUT);
+                try {
+                    assertEquals(isFull, queue.offer("c", options, timeout).isEmpty());
+                    size += isFull ? 0 : 1;
+                } catch (OperationTimeoutException tooSlow) {
+                    assertFalse(isFull, tooSlow::toString);
+                }
+                assertTrue(ensemble.elapsed().compareTo(latest) <= 0);
+                ensemble.advance(TIMEOUT.multipliedBy(2));
+                assertEquals(size, near.size());
+            }
+        }
+    }
+
+    @SimulatedTest(members = 1)
+    void putIsNotSentWhenItsSizeCheckFindsRoomAfterTheTimeout(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> queue = WorkQueue.at(client, "/queue", Codec.TEXT);
+        queue.put("first");
+        ensemble.advance(TIMEOUT);
+        ensemble.faults().pause(1);
+        ensemble.start("operator", () -> {
+            ensemble.advance(Duration.ofMillis(200));
+            ensemble.faults().resume(1);
+        });
+
+        assertThrows(
+                OperationTimeoutException.class, () -> queue.offer("late", PutOptions.DEFAULT, Duration.ofMillis(100)));
+
+        queue.put("last");
+        assertEquals(2, queue.size());
     }
 
     @SimulatedTest
