@@ -12,13 +12,10 @@ import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.Admission;
 import io.pinfold.internal.shutdown.Admission.Operation;
-import io.pinfold.mistakes.MistakeLog;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +24,6 @@ import org.jspecify.annotations.Nullable;
  * except for {@code pending}.
  */
 final class JobAttempt {
-    private static final MistakeLog LOG = new MistakeLog(JobGuard.class);
-
-    /** The jobs of a client that had their warning. Thread-safe. */
-    private record WrongClocks(Set<String> paths) {}
-
     /** The last record, and the slot that is due. */
     private record Slot(Optional<JobRecord> last, OptionalLong due) {}
 
@@ -161,20 +153,35 @@ final class JobAttempt {
     private CompletableFuture<Slot> readSlot() {
         return recording
                 .read()
-                .thenCompose(last -> UserCode.call(() -> {
-                    Instant now = options.clock().instant();
-                    last.flatMap(record -> options.schedule().wrongClock(record, now))
-                            .ifPresent(this::reportWrongClock);
-                    return new Slot(last, options.schedule().due(last, now));
-                }));
+                .thenCompose(last -> UserCode.call(options.clock()::instant).thenCompose(now -> slotAt(last, now)));
     }
 
-    private void reportWrongClock(String reason) {
-        WrongClocks reported =
-                client.runtime().shared(WrongClocks.class, () -> new WrongClocks(ConcurrentHashMap.newKeySet()));
-        if (reported.paths().add(options.path())) {
-            LOG.warn("job-clock-wrong path={} reason={}", options.path(), reason);
+    private CompletableFuture<Slot> slotAt(Optional<JobRecord> last, Instant now) {
+        JobSchedule schedule = options.schedule();
+        if (last.isEmpty() || !schedule.isAhead(last.get(), now)) {
+            return CompletableFuture.completedFuture(new Slot(last, schedule.due(last, now)));
         }
+        return findWrongClock(last.get(), now).thenApply(cause -> {
+            cause.report(client.runtime(), options.path(), last.get(), now);
+            return new Slot(last, schedule.due(cause.ignoresRecord() ? Optional.empty() : last, now));
+        });
+    }
+
+    /** The leader's clock may be behind as well, so its present time never lets a job with atMostOnce run again. */
+    private CompletableFuture<WrongClock> findWrongClock(JobRecord record, Instant now) {
+        JobSchedule schedule = options.schedule();
+        if (schedule.isFromAWrongClock(record, now)) {
+            return CompletableFuture.completedFuture(WrongClock.WRITER_WAS_AHEAD);
+        }
+        if (options.atMostOnce()) {
+            return CompletableFuture.completedFuture(WrongClock.UNDECIDED);
+        }
+        return recording
+                .leaderTime()
+                .thenApply(leader -> leader.map(time -> schedule.isAhead(record, time)
+                                ? WrongClock.BOTH_WERE_AHEAD
+                                : WrongClock.PROCESS_IS_BEHIND)
+                        .orElse(WrongClock.UNDECIDED));
     }
 
     private void refuse() {

@@ -45,7 +45,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Clocks.</b> Each process determines the current period by its own clock. If clocks differ by less than a
  * period, a run may start earlier or later, but never twice. Records of a process whose clock was far ahead are
- * ignored, and a process whose clock is far behind runs nothing; the server's clock distinguishes the two cases.
+ * ignored, and a process whose clock is far behind runs nothing; the server's clock distinguishes the two cases. A
+ * record that is more than a period ahead of both this process and the ensemble's leader is ignored too, so periods may
+ * be repeated if both clocks are behind. With {@link Builder#atMostOnce()}, the job waits instead.
  *
  * <p><b>Changed periods.</b> The period of a job may change at any time. After a switch from hourly to daily, the day
  * of the last completed hour counts as completed. After a switch from daily to hourly, only the first hour of the last

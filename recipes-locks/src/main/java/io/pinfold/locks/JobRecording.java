@@ -1,12 +1,16 @@
 package io.pinfold.locks;
 
+import io.pinfold.ConnectionLostException;
+import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.LeaseLostException;
 import io.pinfold.NodeExistsException;
 import io.pinfold.Op;
+import io.pinfold.OpResult;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.TransactionFailedException;
+import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.RecipeClient;
@@ -15,6 +19,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.OwnWrites;
 import io.pinfold.internal.SyncedRead;
 import java.time.Instant;
@@ -55,6 +60,31 @@ final class JobRecording {
     CompletableFuture<Optional<JobRecord>> readIfPresent() {
         return Failures.ifRefused(
                 async.get(options.path(), null).thenApply(JobRecord::read), ErrorCode.NO_NODE, Optional.empty());
+    }
+
+    /**
+     * {@return the time of the ensemble's leader; empty if the servers refuse to tell it} The transaction dates a child
+     * that it also creates and deletes, because the time of the record is evidence and must stay.
+     */
+    CompletableFuture<Optional<Instant>> leaderTime() {
+        String probe =
+                ZnodePath.child(options.path(), "clock-" + client.runtime().newGuid());
+        byte[] nothing = {};
+        List<Op> ops = List.of(
+                new Op.Create(probe, nothing, options.acl(), CreateMode.PERSISTENT, -1),
+                Op.set(probe, nothing),
+                Op.delete(probe));
+        return IdempotentWrite.repeat(() -> async.multi(ops))
+                .thenApply(results -> ((OpResult.DataSet) results.get(1)).stat().mtime())
+                .thenApply(millis -> Optional.of(Instant.ofEpochMilli(millis)))
+                .exceptionallyCompose(failure -> switch (FailureKind.of(failure)) {
+                    case NO_ROOM, REFUSED -> CompletableFuture.completedFuture(Optional.empty());
+                    case TRANSIENT, FINAL -> CompletableFuture.failedFuture(failure);
+                    case OUTCOME_UNKNOWN -> // it changes nothing, so it fails like a read
+                        CompletableFuture.failedFuture(new ConnectionLostException(
+                                options.path(),
+                                "Cannot tell whether " + options.path() + " is due: no server answered"));
+                });
     }
 
     /**

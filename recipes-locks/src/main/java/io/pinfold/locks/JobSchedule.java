@@ -29,39 +29,28 @@ record JobSchedule(JobSlots slots, int catchUp) {
             return OptionalLong.of(current);
         }
         JobRecord record = last.get();
-        long done = slotOf(record);
-        if (isFromAWrongClock(done, current, record.written())) {
+        if (isFromAWrongClock(record, now)) {
             return OptionalLong.of(current);
         }
-        long next = Math.max(done + 1, current - catchUp);
+        long next = Math.max(slotOf(record) + 1, current - catchUp);
         return next <= current ? OptionalLong.of(next) : OptionalLong.empty();
     }
 
-    /** {@return which clock is wrong and what follows, if the record is more than a slot ahead of this process's clock} */
-    Optional<String> wrongClock(JobRecord record, Instant now) {
-        long current = slots.slotAt(now);
-        long done = slotOf(record);
-        if (done <= current + 1) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                isFromAWrongClock(done, current, record.written())
-                        ? "a process whose clock is ahead ran the job at " + record.written()
-                                + ", so its run is ignored. Set the clock of that process"
-                        : "the clock of this process says " + now + ", but the job last ran at " + record.written()
-                                + ", so this process runs nothing. Set its clock");
+    /** {@return whether a record is more than a slot ahead of a clock} Smaller differences are normal. */
+    boolean isAhead(JobRecord record, Instant time) {
+        return slotOf(record) > slots.slotAt(time) + 1;
+    }
+
+    /**
+     * {@return whether a later slot was completed by a process whose clock was ahead} The server's clock at that time
+     * decides, because this process's clock may be behind instead.
+     */
+    boolean isFromAWrongClock(JobRecord record, Instant now) {
+        return isAhead(record, now) && isAhead(record, record.written());
     }
 
     /** If the schedule has changed, slot numbers cannot be compared, but times can. */
     private long slotOf(JobRecord record) {
         return record.begin().map(slots::slotAt).orElse(record.slot());
-    }
-
-    /**
-     * {@return whether a later slot was completed by a process whose clock was ahead} The server's clock decides,
-     * because this process's clock may be behind instead. Differences of less than a slot are normal.
-     */
-    private boolean isFromAWrongClock(long done, long current, Instant written) {
-        return done > current + 1 && done > slots.slotAt(written) + 1;
     }
 }

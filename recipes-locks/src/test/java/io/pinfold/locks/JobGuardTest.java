@@ -381,6 +381,26 @@ class JobGuardTest extends RecipeScene {
         assertFalse(guard.runIfDue(run -> {}));
     }
 
+    /** Only the leader's time tells this case from clocks that were corrected. See also {@code JobClockTest}. */
+    @Test
+    void processWhoseClockIsBehindAsksTheLeaderAndRunsNothing() throws Exception {
+        JobGuard.Builder job = JobGuard.builder(client, path).period(Duration.ofHours(1));
+        assertTrue(job.build().runIfDue(run -> {}));
+        JobOptions options = new JobOptions(
+                path,
+                new JobSchedule(new JobSlots.Fixed(Duration.ofHours(1), Duration.ZERO), 0),
+                InstantSource.system(),
+                false,
+                Duration.ZERO,
+                "test",
+                Acl.OPEN);
+
+        Instant leader = get(new JobRecording(client, options).leaderTime()).orElseThrow();
+
+        assertTrue(leader.toEpochMilli() >= client.get(path).stat().mtime());
+        assertFalse(job.clock(() -> leader.minus(Duration.ofDays(1))).build().runIfDue(run -> {}));
+    }
+
     @Test
     void slotIsStillDueIfTheCallerGaveUpWhileItWasRecorded() throws Exception {
         giveUpWhileRecording(hourly(client).atMostOnce());

@@ -275,6 +275,19 @@ final class Beginner {
                                     .runIfDue(run -> {});
                         }),
                 new Mistake(
+                        "a clock that is behind, for a job that runs at most once",
+                        "job-clock-wrong path=/once reason=the clock of this process says *. Either its clock is behind:"
+                                + " set it. Or the clocks were ahead at that run: *",
+                        client -> {
+                            JobGuard.Builder job = JobGuard.builder(client, "/once")
+                                    .period(Duration.ofHours(1))
+                                    .atMostOnce();
+                            job.build().runIfDue(run -> {});
+                            job.clock(Clock.offset(Clock.systemUTC(), Duration.ofDays(-1)))
+                                    .build()
+                                    .runIfDue(run -> {});
+                        }),
+                new Mistake(
                         "a clock that is ahead",
                         "job-clock-wrong path=/ahead reason=a process whose clock is ahead ran the job at *, so"
                                 + " its run is ignored. Set the clock of that process",
