@@ -27,7 +27,12 @@ final class LeaderBeans {
 
     private record Bean(String name, Lifecycle lifecycle) {}
 
-    private record Failure(String reason, Instant time) {}
+    private record Failure(String reason, Instant time) {
+        /** The clock may have been set back since. */
+        boolean isRecent(Instant now) {
+            return Duration.between(time, now).abs().compareTo(TURN) < 0;
+        }
+    }
 
     private final InstantSource clock;
     private final List<Bean> beans = new CopyOnWriteArrayList<>();
@@ -96,7 +101,7 @@ final class LeaderBeans {
                 .filter(bean -> !bean.lifecycle().isRunning())
                 .map(bean -> "the bean " + bean.name())
                 .collect(Collectors.joining(" and "));
-        if (last != null && clock.instant().isBefore(last.time().plus(TURN))) {
+        if (last != null && last.isRecent(clock.instant())) {
             checks.bad(check, last.reason());
         } else if (last != null) {
             checks.unknown(check, last.reason() + " at " + last.time() + ", and another instance has led since");

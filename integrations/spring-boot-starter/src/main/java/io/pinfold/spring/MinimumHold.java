@@ -6,6 +6,7 @@ import io.pinfold.ErrorCode;
 import io.pinfold.Op;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.AsyncClient;
+import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
@@ -13,10 +14,13 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.Waiting;
 import io.pinfold.internal.OwnWrites;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.slf4j.Logger;
@@ -28,13 +32,20 @@ import org.slf4j.LoggerFactory;
  */
 final class MinimumHold {
     private static final Logger LOG = LoggerFactory.getLogger(MinimumHold.class);
+    /** The difference between the instances' clocks that needs no warning. */
+    private static final Duration USUAL_SKEW = Duration.ofMinutes(1);
 
+    /** The locks of a client that had their warning. Thread-safe. */
+    private record FarAhead(Set<String> paths) {}
+
+    private final ClientRuntime runtime;
     private final AsyncClient async;
     private final String path;
     private final Lease lease;
     private volatile boolean recorded;
 
     MinimumHold(RecipeClient client, String path, Lease lease) {
+        this.runtime = client.runtime();
         this.async = client.async(Runnable::run);
         this.path = path;
         this.lease = lease;
@@ -47,10 +58,26 @@ final class MinimumHold {
                         async.get(path, null).thenApply(MinimumHold::parse), ErrorCode.NO_NODE, Instant.MIN),
                 path);
         if (ClockProvider.now().isBefore(until)) {
+            warnIfFarAhead(until, configuration);
             return false;
         }
         Waiting.forChange(() -> OwnWrites.reported(record(configuration)), path);
         return true;
+    }
+
+    /** The time still applies, because it may come from a longer or an extended lockAtLeastFor. */
+    private void warnIfFarAhead(Instant until, LockConfiguration configuration) {
+        if (until.isAfter(configuration.getLockAtLeastUntil().plus(USUAL_SKEW))
+                && runtime.shared(FarAhead.class, () -> new FarAhead(ConcurrentHashMap.newKeySet()))
+                        .paths()
+                        .add(path)) {
+            LOG.warn(
+                    "lock-at-least-far-ahead path={} until={} reason=the task is skipped for longer than its"
+                            + " lockAtLeastFor. If this instance's clock is behind, set it. If a clock was ahead at the"
+                            + " last run, delete this znode",
+                    path,
+                    until);
+        }
     }
 
     /** Records the time of an extended lock. Does not block. */

@@ -45,6 +45,8 @@ class LeadersTest {
         assertThat(verdict(broken).result()).isEqualTo(Verdict.Result.UNKNOWN);
         assertThat(verdict(broken).reason()).contains("importer could not be started");
         assertThat(verdict(sound).isGood()).isTrue();
+        now.set(Instant.EPOCH.minus(Duration.ofHours(2)));
+        assertThat(verdict(broken).result()).as("after the clock was set back").isEqualTo(Verdict.Result.UNKNOWN);
         broken.stop();
         sound.stop();
     }
