@@ -9,8 +9,6 @@ import java.util.function.Predicate;
 
 /** Makes delayed items free when they are due by the leader's clock. Confined to the queue's executor. */
 final class DueTimer {
-    private static final Duration MAX_SLEEP = Duration.ofSeconds(30);
-
     private final QueueContext context;
     private final ClaimableItems claimable;
     private final Runnable onDue;
@@ -52,7 +50,8 @@ final class DueTimer {
         }
         if (knowsTime()) {
             Duration left = Duration.ofMillis(due.getAsLong() - context.clock().atLeast(context.now()));
-            timers.later(left.compareTo(MAX_SLEEP) < 0 ? left : MAX_SLEEP, onDue);
+            Duration trusted = context.clock().freshFor(context.now());
+            timers.later(left.compareTo(trusted) < 0 ? left : trusted, onDue);
         } else if (!isAskingTime) {
             askTime();
         }

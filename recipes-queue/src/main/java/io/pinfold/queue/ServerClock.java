@@ -30,6 +30,11 @@ final class ServerClock {
         return known && nowNanos - receivedNanos < FRESH_NANOS;
     }
 
+    /** {@return how much longer {@link #isFresh} is true} */
+    Duration freshFor(long nowNanos) {
+        return Duration.ofNanos(FRESH_NANOS - (nowNanos - receivedNanos));
+    }
+
     /** {@return whether the timestamp is recent enough for a put that was submitted then, however long it has waited} */
     boolean isFreshForPut(long submittedNanos) {
         return known && submittedNanos - sentNanos < FRESH_FOR_PUT_NANOS;

@@ -36,8 +36,27 @@ class DelayedPutTest {
             Item item = find(client, queue.put("delayed", DELAYED));
 
             long putAt = client.get(LAYOUT.item(item)).stat().ctime();
-            assertEquals(SECOND.toMillis(), item.due() - putAt, 200, "round " + round);
+            long error = item.due() - putAt - SECOND.toMillis();
+            assertTrue(Math.abs(error) < 200, "round " + round + " is off by " + error + " ms");
         }
+    }
+
+    @SimulatedTest(members = 1)
+    void consumerTrustsAClockThatWasBehindForAMinuteAtMost(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> producer = queue(client, 0);
+        ensemble.faults().setWallClockForward(1, Duration.ofHours(-2));
+        producer.put("first", DELAYED);
+        WorkQueue<String> consumer = queue(ensemble.client("consumer"), 0);
+        consumer.take().ack();
+        ensemble.faults().setWallClockForward(1, Duration.ofHours(2));
+        CompletableFuture<Delivery<String>> next = consumer.takeAsync();
+        ensemble.advance(Duration.ofSeconds(25));
+
+        producer.put("second", DELAYED);
+        ensemble.advance(Duration.ofSeconds(35));
+
+        assertTrue(next.isDone());
     }
 
     @SimulatedTest(members = 1)
@@ -85,7 +104,9 @@ class DelayedPutTest {
     }
 
     private static WorkQueue<String> queue(PinfoldClient client, int maxItems) {
-        return WorkQueue.builder(client, LAYOUT.root(), Codec.TEXT).maxItems(maxItems).build();
+        return WorkQueue.builder(client, LAYOUT.root(), Codec.TEXT)
+                .maxItems(maxItems)
+                .build();
     }
 
     private static Item find(PinfoldClient client, Receipt receipt) {
