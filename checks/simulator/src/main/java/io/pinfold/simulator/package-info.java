@@ -27,7 +27,7 @@
  *   <li>Network: broken, slow, half-open and one-way connections; partitions; late messages.
  *   <li>Disks: lost, kept or partly written sectors without an fsync; failed fsyncs; full or slow disks; unreadable
  *       sectors; flipped bits.
- *   <li>Clocks: different speeds; jumps of the wall clock by hours.
+ *   <li>Clocks: different speeds; jumps of the wall clocks of members and programs by hours, in both directions.
  *   <li>Cluster: hand-overs, membership changes, loss of a majority of the disks, operators.
  * </ul>
  *

@@ -11,7 +11,9 @@ import io.pinfold.server.engine.EngineHarness.Client;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
+import java.io.IOException;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -217,6 +219,48 @@ class ContainerManagerTest {
         assertNotNull(team.member(2).tree.get("/t"));
         team.run(4000);
         assertNull(team.member(2).tree.get("/t"));
+    }
+
+    @Test
+    @Tag("slow")
+    void timesToLiveAreNormalAfterRandomClockStepsAndRestarts() throws IOException {
+        Random random = new Random(Long.getLong("pinfold.seed", 1));
+        EngineTeam team = new EngineTeam(
+                3,
+                new Policy(true, Policy.Login.DEFAULT, true, false, false, false, new Policy.Removal(500, 10_000, 0)));
+        for (int round = 0; round < 10; round++) {
+            for (int phase = 0; phase < 4; phase++) {
+                if (random.nextBoolean()) {
+                    int restarted = 1 + random.nextInt(3);
+                    team.kill(restarted);
+                    team.start(restarted);
+                }
+                team.members().forEach(member -> member.aheadMillis = random.nextInt(-2, 3) * 60L * MINUTE);
+                team.run(1500);
+                createWithTtl(team, "/ttl-" + round + "-" + phase);
+            }
+            team.members().forEach(member -> member.aheadMillis = 0);
+            team.run(100);
+            createWithTtl(team, "/new");
+
+            team.run(3000);
+            assertNotNull(team.member(1).tree.get("/new"), "round " + round);
+            team.run(3000);
+            assertNull(team.member(1).tree.get("/new"), "round " + round);
+            for (int phase = 0; phase < 4; phase++) {
+                assertNull(team.member(1).tree.get("/ttl-" + round + "-" + phase), "round " + round);
+            }
+        }
+    }
+
+    private static void createWithTtl(EngineTeam team, String path) {
+        EngineClient writer = team.member(1).session();
+        team.run(100);
+        writer.send(new Request.Create(
+                OpCode.CREATE_TTL, path, null, Acl.OPEN, CreateMode.PERSISTENT_WITH_TTL.flag(), 4000));
+        team.settleSubmitted(1);
+        team.run(100);
+        assertNotNull(team.member(1).tree.get(path));
     }
 
     private static void writeSteadily(EngineTeam team, EngineClient writer, int millis) {

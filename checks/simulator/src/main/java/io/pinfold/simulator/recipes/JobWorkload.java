@@ -51,8 +51,8 @@ final class JobWorkload implements RecipeWorkload {
         JobGuard.Builder builder = JobGuard.builder(programRun.client(), PATH)
                 .period(PERIOD)
                 .catchUp(programRun.below("missed", 2))
-                .clock(() ->
-                        Instant.ofEpochMilli(programRun.simClientEnvironment().wallMillis() + skew));
+                // Larger steps permit repetitions, so ClockStepsTest checks them.
+                .clock(() -> Instant.ofEpochMilli(context.environment().nowNanos() / ProgramRun.MILLI + skew));
         attempt(programRun, (atMostOnce ? builder.atMostOnce() : builder).build());
     }
 

@@ -1,6 +1,7 @@
 package io.pinfold.simulator.recipes;
 
 import io.pinfold.testing.sim.SimContext;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A program that runs, is killed and restarted, each time in a new process with a new client. Confined to the
@@ -8,6 +9,8 @@ import io.pinfold.testing.sim.SimContext;
  */
 final class Program implements ProgramGroup.Actor {
     private static final int RESTARTED_WITHIN = 500;
+    private static final int CLOCK_STEP_WITHIN = 10_000;
+    private static final int LARGEST_STEP_MINUTES = 120;
 
     /** The code of a program for one process. */
     @FunctionalInterface
@@ -43,6 +46,18 @@ final class Program implements ProgramGroup.Actor {
     public void start() {
         ProgramRun first = run;
         first.run(() -> script.begin(first));
+        stepClockLater(first);
+    }
+
+    /** Sets the wall clock of a process forward or back from time to time. */
+    private void stepClockLater(ProgramRun process) {
+        process.within("clock.time", CLOCK_STEP_WITHIN, () -> {
+            if (!calm) {
+                int minutes = process.below("clock.step", 2 * LARGEST_STEP_MINUTES) - LARGEST_STEP_MINUTES;
+                process.simClientEnvironment().setWallClockForward(TimeUnit.MINUTES.toMillis(minutes));
+                stepClockLater(process);
+            }
+        });
     }
 
     /** Ends the creation of new work; scripts check {@link ProgramRun#isCalm}. */

@@ -87,7 +87,7 @@ public final class SimClientEnvironment implements ClientEnvironment {
     /**
      * Sets the wall clock forward.
      *
-     * @param millis by how much
+     * @param millis by how much; negative to set it back
      */
     public void setWallClockForward(long millis) {
         wallAheadMillis += millis;
