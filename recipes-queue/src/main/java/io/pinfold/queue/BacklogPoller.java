@@ -1,8 +1,11 @@
 package io.pinfold.queue;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Instead, a consumer lists one bucket near the head of the queue, and claims a run of consecutive items from a random position in
  * it. The range of that position doubles after a lost race and shrinks after a complete run. Some runs begin at the head, so that no
- * item is passed over for long. Twice a second, the consumer also looks for new items and checks its own claims.
+ * item is passed over for long. Twice a second, the consumer also looks for new and cancelled items, and checks its own claims.
  *
  * <p>In between, {@link ClaimableItems} is out of date. That is safe, because the server rejects the claim of an item that is claimed or
  * deleted, and because new items are always learned in the order of their arrival, which the order within a key depends on.
@@ -52,6 +55,9 @@ final class BacklogPoller implements ItemChooser {
 
     /** How many runs this consumer should begin at the head. It earns them in proportion to its share of the claims. */
     private double headRuns;
+
+    /** The bucket that was last searched for cancelled items. */
+    private int searched = -1;
 
     private int ownClaims;
     /** The child version of the claims' directory at the last poll, which counts each claim twice; null before the first poll. */
@@ -96,10 +102,20 @@ final class BacklogPoller implements ItemChooser {
     void poll() {
         listener.deletionsMissed();
         int lastKnown = claimable.lastBucket();
+        listBlockingBucket(lastKnown);
         CompletableFuture<Void> newItems = reader.listBuckets().thenCompose(all -> listInOrder(all, lastKnown));
         CompletableFuture<Integer> version =
                 reader.await(environment.childVersion(environment.layout().claims()));
         var unused = newItems.thenAcceptBoth(version, (listed, current) -> polled(current));
+    }
+
+    /** No run may reach the bucket of a cancelled item that seems to hold up its key, so such buckets are listed in turn. */
+    private void listBlockingBucket(int before) {
+        NavigableSet<Integer> buckets = claimable.blockingBuckets().headSet(before, false);
+        if (!buckets.isEmpty()) {
+            searched = requireNonNullElse(buckets.higher(searched), buckets.first());
+            var unused = reader.listItems(searched);
+        }
     }
 
     private CompletableFuture<Void> listInOrder(List<Integer> buckets, int first) {

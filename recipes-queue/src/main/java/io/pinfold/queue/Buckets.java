@@ -39,16 +39,20 @@ record Buckets(QueueContext context) {
     }
 
     /**
-     * {@return whether an item is in the queue}
+     * {@return an item, if it is in the queue}
      *
      * @param id the id of the item
      * @param zxid the transaction that put it, which determines the bucket
      */
-    CompletableFuture<Boolean> holds(String id, long zxid) {
+    CompletableFuture<Optional<Item>> find(String id, long zxid) {
         return numbers()
                 .thenCompose(all -> Futures.filter(all, number -> wasOpen(number, zxid)))
-                .thenCompose(buckets -> Futures.filter(buckets, number -> holds(number, id)))
-                .thenApply(buckets -> !buckets.isEmpty());
+                .thenCompose(buckets -> findIn(buckets, id));
+    }
+
+    /** {@return an item, if it is in the queue} Lists all buckets. */
+    CompletableFuture<Optional<Item>> find(String id) {
+        return numbers().thenCompose(all -> findIn(all, id));
     }
 
     private CompletableFuture<Boolean> wasOpen(int number, long zxid) {
@@ -59,9 +63,23 @@ record Buckets(QueueContext context) {
                         && (stat.get().version() == 0 || stat.get().mzxid() >= zxid));
     }
 
-    private CompletableFuture<Boolean> holds(int number, String id) {
-        return items(number)
-                .thenApply(items -> items.stream().anyMatch(item -> item.id().equals(id)));
+    private CompletableFuture<Optional<Item>> findIn(List<Integer> buckets, String id) {
+        return Futures.map(
+                        buckets,
+                        number -> items(number)
+                                .thenApply(items -> items.stream()
+                                        .filter(item -> item.id().equals(id))
+                                        .findAny()))
+                .thenApply(found -> found.stream().flatMap(Optional::stream).findAny());
+    }
+
+    /** Deletes a bucket in the background if it is closed and empty. Consumers do that only when a claim ends. */
+    void deleteIfUsedUp(int number) {
+        String bucket = context.layout().bucket(number);
+        context.async()
+                .exists(bucket, null)
+                .thenAccept(found -> found.filter(stat -> stat.version() != 0 && stat.numChildren() == 0)
+                        .ifPresent(stat -> context.async().delete(bucket, stat.version())));
     }
 
     /** {@return the items of a bucket; none if it is missing} */

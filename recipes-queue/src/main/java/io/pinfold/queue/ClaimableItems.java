@@ -6,12 +6,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 
 /**
  * A consumer's copy of the queue's state: which items exist and which of them are free, in the order of delivery.
@@ -231,6 +233,17 @@ final class ClaimableItems {
         return delayed.isEmpty()
                 ? OptionalLong.empty()
                 : OptionalLong.of(delayed.first().due());
+    }
+
+    /** {@return the buckets with an item that holds up its key while it waits for its due time or for more urgent items} */
+    NavigableSet<Integer> blockingBuckets() {
+        int mostUrgent = first().map(Item::priority).orElse(Integer.MAX_VALUE);
+        return byKey.values().stream()
+                .filter(ofKey -> ofKey.size() > 1)
+                .map(TreeSet::first)
+                .filter(item -> item.priority() > mostUrgent || delayed.contains(item))
+                .map(Item::bucket)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** {@return the closed buckets that are empty} */

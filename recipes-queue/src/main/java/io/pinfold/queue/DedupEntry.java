@@ -30,14 +30,22 @@ record DedupEntry(@Nullable String itemId, int version) {
                 FREE);
     }
 
-    private static CompletableFuture<DedupEntry> read(QueueContext context, String path, Node node) {
-        byte[] data = node.data();
+    /** {@return the item with a key, if there is one; fails with NoNode if the key has no entry} */
+    static CompletableFuture<Optional<Item>> findItem(QueueContext context, String key) {
+        return context.async().get(context.layout().dedup(key), null).thenCompose(node -> findItem(context, node));
+    }
+
+    private static CompletableFuture<Optional<Item>> findItem(QueueContext context, Node entry) {
+        byte[] data = entry.data();
         String id = data == null ? "" : new String(data, StandardCharsets.UTF_8);
-        return new Buckets(context)
-                .holds(id, node.stat().mzxid())
-                .thenCompose(isThere -> isThere
+        return new Buckets(context).find(id, entry.stat().mzxid());
+    }
+
+    private static CompletableFuture<DedupEntry> read(QueueContext context, String path, Node node) {
+        return findItem(context, node)
+                .thenCompose(item -> item.isPresent()
                         ? CompletableFuture.completedFuture(
-                                new DedupEntry(id, node.stat().version()))
+                                new DedupEntry(item.get().id(), node.stat().version()))
                         : context.async().exists(path, null).thenApply(now -> withoutItem(node.stat(), now)));
     }
 

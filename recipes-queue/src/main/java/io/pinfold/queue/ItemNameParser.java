@@ -50,6 +50,11 @@ final class ItemNameParser {
                 (int) number));
     }
 
+    /** {@return whether a text can be the ID in a name} */
+    static boolean isId(String text) {
+        return text.length() == ID_LENGTH && consistsOf(GUID, text, 0, ID_LENGTH);
+    }
+
     private static boolean isTime(String name, int from, int to) {
         int length = to - from;
         return (length == 1 || (length > 1 && length <= 15 && name.charAt(from) != '0'))

@@ -34,7 +34,7 @@ import java.util.concurrent.Flow;
  * }</pre>
  *
  * <p><b>Guarantee.</b> An item whose put returned is in the queue exactly once, even if replies were lost. It stays
- * until it is acknowledged, rejected or moved, of which exactly one happens, once. One consumer at a time gets it. If
+ * until it is acknowledged, rejected, moved or cancelled, of which exactly one happens, once. One consumer at a time gets it. If
  * that consumer dies or releases it, another one gets it with a larger fencing token. So an item may be handled more
  * than once, but {@link Delivery#ackWith} stores the results exactly once.
  *
@@ -297,6 +297,60 @@ public final class WorkQueue<T> implements AutoCloseable {
         return submitter.put(item, options, timeout, others);
     }
 
+    // ---- cancel ----------------------------------------------------------------------------------------------------
+
+    /**
+     * Removes an item unless a consumer holds it. That frees its capacity and its dedup key, and lets the next item of
+     * its key go. To cancel a dead letter, call this method on {@link #deadLetters()}.
+     *
+     * <p>The call lists the names of all items, so {@link #cancelByDedupKey} is cheaper in a large queue. It does not
+     * wait through outages, or for puts that have not returned yet.
+     *
+     * @param id the {@link Receipt#id()} of the item
+     * @return whether the item was cancelled, or why not
+     * @throws io.pinfold.OutcomeUnknownException if the item may or may not be cancelled, because a lost reply could not
+     *     be resolved, or the thread was interrupted while it waited; its flag is then set again. The call can be repeated
+     * @throws io.pinfold.PinfoldException if a request fails otherwise; the item was not cancelled
+     * @throws IllegalArgumentException if the text is not a valid item ID
+     * @throws UnsupportedOperationException if the queue has one of Curator's formats, which do not store the ID
+     */
+    public CancelResult cancel(String id) {
+        return Waiting.forChange(ItemCanceller.byId(newContext(), id)::start, path());
+    }
+
+    /**
+     * Cancels an item without blocking.
+     *
+     * @param id the {@link Receipt#id()} of the item
+     * @return a future that completes like {@link #cancel}, on the client's callback executor. Cancelling the future
+     *     does not stop the call
+     */
+    public CompletableFuture<CancelResult> cancelAsync(String id) {
+        return Failures.unwrapped(ItemCanceller.byId(newContext(), id).start());
+    }
+
+    /**
+     * Like {@link #cancel}, for the item that has a dedup key. Lists only the bucket of that item. A dead letter has no
+     * dedup key any more.
+     *
+     * @param dedupKey the {@linkplain PutOptions#withDedupKey dedup key} with which the item was put
+     * @return whether the item was cancelled, or why not
+     */
+    public CancelResult cancelByDedupKey(String dedupKey) {
+        return Waiting.forChange(ItemCanceller.byDedupKey(newContext(), dedupKey)::start, path());
+    }
+
+    /**
+     * Cancels the item that has a dedup key, without blocking.
+     *
+     * @param dedupKey the dedup key with which the item was put
+     * @return like {@link #cancelAsync}
+     */
+    public CompletableFuture<CancelResult> cancelByDedupKeyAsync(String dedupKey) {
+        return Failures.unwrapped(
+                ItemCanceller.byDedupKey(newContext(), dedupKey).start());
+    }
+
     // ---- take ------------------------------------------------------------------------------------------------------
 
     /**
@@ -544,7 +598,12 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     private QueueInspector queueInspector() {
-        return new QueueInspector(new QueueContext(context.client(), context.layout(), queueOptions.acl()));
+        return new QueueInspector(newContext());
+    }
+
+    /** {@return a context with its own executor, on which the caller's code cannot hold up the queue} */
+    private QueueContext newContext() {
+        return new QueueContext(context.client(), context.layout(), queueOptions.acl());
     }
 
     /**

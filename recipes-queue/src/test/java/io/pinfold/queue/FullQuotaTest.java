@@ -18,6 +18,7 @@ import io.pinfold.testing.FaultProxy;
 import io.pinfold.testing.OpType;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +68,20 @@ class FullQuotaTest {
         try (PinfoldClient client = PinfoldClient.connect(address)) {
             client.create("/app", null);
             fillAndDrain(client);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void itemIsCancelledAlthoughTheQuotaIsExceeded(boolean isZooKeeper) throws Exception {
+        start(isZooKeeper);
+        try (PinfoldClient client = PinfoldClient.connect(address)) {
+            WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT);
+            List<Receipt> receipts = queue.putAll(Collections.nCopies(100, "item"));
+            setQuota(client);
+            assertThrows(QuotaExceededException.class, () -> client.create("/app/other", null));
+
+            assertEquals(CancelResult.CANCELLED, queue.cancel(receipts.get(0).id()));
         }
     }
 

@@ -19,13 +19,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs {@link ItemSource} against a model of the server, with random puts, rival claims, reply orders and faults. */
+/** Runs {@link ItemSource} against a model of the server, with random puts, cancellations, rival claims, reply orders and faults. */
 class ItemSourceModelTest {
     private static final int BUCKET_SIZE = 200;
 
@@ -40,6 +41,9 @@ class ItemSourceModelTest {
         final List<Item> items = new ArrayList<>();
 
         final Deque<Item> held = new ArrayDeque<>();
+        /** The keys that the rivals do not get to. */
+        final Set<String> waitingKeys = new HashSet<>();
+
         boolean hasUrgentItems = true;
         int puts;
         int refusals;
@@ -76,11 +80,30 @@ class ItemSourceModelTest {
         }
 
         void rivalsTake(int count) {
-            for (Item item : items.stream().limit(count).toList()) {
+            for (Item item : items.stream()
+                    .filter(any -> !waitingKeys.contains(any.keyToken()))
+                    .limit(count)
+                    .toList()) {
                 if (!server.exists(layout.marker(item))) {
                     server.create(layout.marker(item));
                     end(item, true);
                 }
+            }
+        }
+
+        /** Adds an item that no rival takes. The last bucket must have room. */
+        Item put(int priority, long due, String key) {
+            waitingKeys.add(key);
+            Item item = new Item(puts / BUCKET_SIZE, priority, due, key, new UUID(1, puts).toString(), puts++);
+            items.add(item);
+            server.create(layout.item(item));
+            return item;
+        }
+
+        /** Like the server, refuses to delete a claimed item. */
+        void cancel(Item item) {
+            if (!held.contains(item)) {
+                remove(item);
             }
         }
 
@@ -127,14 +150,18 @@ class ItemSourceModelTest {
 
         private void end(Item item, boolean removes) {
             if (removes) {
-                items.remove(item);
-                server.delete(layout.item(item));
-                if (item.bucket() < (puts - 1) / BUCKET_SIZE
-                        && items.stream().noneMatch(other -> other.bucket() == item.bucket())) {
-                    server.delete(layout.bucket(item.bucket()));
-                }
+                remove(item);
             }
             server.delete(layout.marker(item));
+        }
+
+        private void remove(Item item) {
+            items.remove(item);
+            server.delete(layout.item(item));
+            if (item.bucket() < (puts - 1) / BUCKET_SIZE
+                    && items.stream().noneMatch(other -> other.bucket() == item.bucket())) {
+                server.delete(layout.bucket(item.bucket()));
+            }
         }
 
         void traffic() {
@@ -151,6 +178,8 @@ class ItemSourceModelTest {
                 case 4, 5, 6, 7, 8, 9 -> traffic();
                 case 10, 11, 12, 13, 14, 15 -> server.advance(Duration.ofMillis(600));
                 case 16, 17, 18, 19, 20, 21 -> source.start();
+                case 22, 23, 24, 25, 26, 27 ->
+                    cancel(items.get(random.nextInt(random.nextBoolean() ? 10 : items.size())));
                 default -> server.answerOne();
             }
             claim();
@@ -342,6 +371,42 @@ class ItemSourceModelTest {
 
         assertEquals(checks + 1, world.checksOfClaims);
         assertEquals(Optional.of(urgent), world.source.next(false));
+    }
+
+    /** No run reaches a bucket that has only delayed items, or only items of a low priority. */
+    @ParameterizedTest
+    @CsvSource({"500, 1", "900, 0"})
+    void pollingConsumerLearnsThatTheFirstItemOfAKeyWasCancelled(int priority, long due) {
+        World world = new World(1);
+        world.hasUrgentItems = false;
+        List<Item> blockers = new ArrayList<>();
+        for (int bucket = 0; bucket < 3; bucket++) {
+            world.put(1);
+            blockers.add(world.put(priority, due, "=order" + bucket));
+            world.put(priority, due, "=stays" + bucket);
+            world.put(500, 0, "=stays" + bucket);
+            world.put(BUCKET_SIZE - 4);
+        }
+        world.rivalsTake(world.items.size());
+        world.put(1);
+        List<Item> blocked = blockers.stream()
+                .map(blocker -> world.put(500, 0, blocker.keyToken()))
+                .toList();
+        world.put(3_000);
+        world.answerAll();
+        world.traffic();
+        world.answerAll();
+        assertTrue(blocked.stream().noneMatch(world.claimable::isFree));
+
+        blockers.forEach(world::cancel);
+        for (int poll = 0; poll < blockers.size(); poll++) {
+            world.traffic();
+            world.server.advance(PollingPolicy.INTERVAL);
+            world.answerAll();
+            assertEquals(State.POLLING, world.source.state());
+        }
+
+        assertTrue(blocked.stream().allMatch(world.claimable::isFree));
     }
 
     @Test

@@ -99,6 +99,49 @@ class ReleasedConsumersTest extends TwoClients {
         assertEquals(List.of(), queue.inspect().claims());
     }
 
+    /** Each key has a reminder for tomorrow, an item whose cancellation races with the consumers, and a last item. */
+    @ParameterizedTest
+    @ValueSource(strings = {"47831256", "c1de3bed"})
+    void releasedConsumersSkipCancelledItemsAndContinueWithTheirKeys(String release, @TempDir Path directory)
+            throws Exception {
+        int keys = 100;
+        WorkQueue<String> queue =
+                open(WorkQueue.builder(other, path, Codec.TEXT).bucketSize(16).build());
+        Class<?> released = open(compileRelease(release, directory)).loadClass("Released");
+        for (int i = 0; i < 2; i++) {
+            open((AutoCloseable) released.getMethod("consume", String.class, String.class, BiConsumer.class)
+                    .invoke(null, "127.0.0.1:" + port, path, handler(byReleased)));
+        }
+        List<String> racing = new ArrayList<>();
+        for (int key = 1; key < keys; key++) {
+            PutOptions options = PutOptions.DEFAULT.withKey("k" + key);
+            queue.put(key + ":0", options.withDelay(Duration.ofDays(1)).withDedupKey("reminder" + key));
+            racing.add(queue.putAll(List.of(key + ":1", key + ":2"), options)
+                    .get(0)
+                    .id());
+        }
+
+        List<CancelResult> results = new ArrayList<>();
+        for (int key = 1; key < keys; key++) {
+            if (key % 2 == 0) { // the reminder still keeps the consumers away
+                results.add(queue.cancel(racing.get(key - 1)));
+            }
+            assertEquals(CancelResult.CANCELLED, queue.cancelByDedupKey("reminder" + key));
+            if (key % 2 == 1) {
+                results.add(queue.cancel(racing.get(key - 1)));
+            }
+        }
+        eventually(() -> queue.size() == 0);
+
+        for (int key = 1; key < keys; key++) {
+            assertEquals(
+                    results.get(key - 1) == CancelResult.CANCELLED ? List.of("2/1") : List.of("1/1", "2/1"),
+                    deliveries.get(Integer.toString(key)),
+                    "key " + key);
+        }
+        assertEquals(List.of(), queue.inspect().claims());
+    }
+
     /** The first delivery of a few items fails. */
     private BiConsumer<String, Integer> handler(AtomicInteger counter) {
         return (item, count) -> {

@@ -54,6 +54,8 @@ public enum Mistake {
     LIMIT_RAISED(RecipeFamily.QUEUE),
     /** A dead letter is put back first and acknowledged afterwards. */
     MOVED_IN_TWO_STEPS(RecipeFamily.QUEUE),
+    /** An item counts as cancelled although a consumer holds it. */
+    CANCEL_BELIEVED(RecipeFamily.QUEUE),
     /** The locks for items differ from those of programs with Curator. */
     LOCKED_ELSEWHERE(RecipeFamily.QUEUE),
     /** A number is read and then written without a version check. */

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a queue with the reports of its producers and consumers. Each item whose put returned is acknowledged exactly
- * once. Nothing else is delivered, and no item after its acknowledgement. Items keep their order where required, equal
+ * Checks a queue with the reports of its producers and consumers. Each item whose put returned is acknowledged or cancelled
+ * exactly once. Nothing else is delivered, and no item after that. Items keep their order where required, equal
  * items exclude each other, and only rejected or too often delivered items become dead letters. Confined to the
  * simulation thread.
  */
@@ -280,6 +280,13 @@ final class QueueChecker {
             }
         } else if (outcome == Outcome.REFUSED) {
             history.doubts--;
+        }
+    }
+
+    /** A cancellation, which was reported like an acknowledgement, has not found an item in the queue. */
+    void notFound(String item, String who) {
+        if (!history(item).strayed && isQueued.test(item)) {
+            violations.violated(NOTHING_LOST, who + " could not find " + item + ", which is in the queue");
         }
     }
 

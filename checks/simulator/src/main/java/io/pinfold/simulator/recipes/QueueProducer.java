@@ -1,5 +1,6 @@
 package io.pinfold.simulator.recipes;
 
+import io.pinfold.queue.CancelResult;
 import io.pinfold.queue.PutOptions;
 import io.pinfold.queue.Receipt;
 import io.pinfold.queue.WorkQueue;
@@ -8,7 +9,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Puts items into a queue, one by one and several in one transaction. Confined to the simulation thread. */
+/**
+ * Puts items into a queue, one by one and several in one transaction, and cancels some. Confined to the simulation
+ * thread.
+ */
 final class QueueProducer implements Program.Script {
     private static final int LARGEST_BURST = 3;
     private static final int IMPATIENT = 300;
@@ -57,7 +61,9 @@ final class QueueProducer implements Program.Script {
 
     private CompletableFuture<Receipt> put(ProgramRun run, WorkQueue<String> queue) {
         String item = sharedQueue.newItem(run.holder());
-        PutOptions options = sharedQueue.options(run);
+        boolean cancels = sharedQueue.curatorKind() == null && run.oneIn("cancels", 4);
+        boolean byKey = cancels && run.oneIn("byKey", 2);
+        PutOptions options = byKey ? sharedQueue.options(run).withDedupKey(item) : sharedQueue.options(run);
         checker.putBegun(List.of(item), run.holder(), options);
         if (context.has(Mistake.PUT_BELIEVED)) {
             checker.putEnded(item, Outcome.DONE);
@@ -70,7 +76,32 @@ final class QueueProducer implements Program.Script {
                 }
             });
         }
-        return put.whenComplete((receipt, failure) -> ended(item, receipt, failure));
+        return put.whenComplete((receipt, failure) -> {
+            ended(item, receipt, failure);
+            if (cancels && receipt != null && !receipt.duplicate()) {
+                run.within("regret", 1 << run.below("patience", 10), () -> cancel(run, queue, item, receipt, byKey));
+            }
+        });
+    }
+
+    private void cancel(ProgramRun run, WorkQueue<String> queue, String item, Receipt receipt, boolean byKey) {
+        checker.ackBegun(item);
+        (byKey ? queue.cancelByDedupKeyAsync(item) : queue.cancelAsync(receipt.id()))
+                .thenCompose(result -> {
+                    if (result != CancelResult.GONE) {
+                        return CompletableFuture.completedFuture(result);
+                    }
+                    checker.notFound(item, run.holder());
+                    return queue.deadLetters().cancelAsync(receipt.id());
+                })
+                .whenComplete((result, failure) -> {
+                    boolean isBelieved = result == CancelResult.HELD && context.has(Mistake.CANCEL_BELIEVED);
+                    boolean isRefused = failure == null && result != CancelResult.CANCELLED && !isBelieved;
+                    checker.ackEnded(item, run.holder(), isRefused ? Outcome.REFUSED : Outcome.of(failure));
+                });
+        if (!sharedQueue.isStrict()) {
+            RandomCrash.survived(run);
+        }
     }
 
     private void ended(String item, @Nullable Receipt receipt, @Nullable Throwable failure) {

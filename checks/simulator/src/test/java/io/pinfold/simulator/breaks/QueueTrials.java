@@ -10,6 +10,7 @@ import io.pinfold.PinfoldException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.Waiting;
+import io.pinfold.queue.CancelResult;
 import io.pinfold.queue.Consumption;
 import io.pinfold.queue.CuratorQueueKind;
 import io.pinfold.queue.Delivery;
@@ -28,6 +29,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -183,6 +186,26 @@ final class QueueTrials {
                     queue.deliveries().subscribe(subscriber);
                     Waiting.forever(subscriber.over);
                 }));
+    }
+
+    static void addCancellationsTo(Map<String, Supplier<Trial>> all) {
+        all.put("cancellation by ID", () -> cancelling(WorkQueue::cancel));
+        all.put("cancellation by dedup key", () -> cancelling((queue, id) -> queue.cancelByDedupKey("k")));
+    }
+
+    /** The state shows whether the item and its dedup key are left. */
+    private static Use cancelling(BiFunction<WorkQueue<String>, String, CancelResult> cancel) {
+        AtomicReference<String> id = new AtomicReference<>("");
+        PutOptions once = PutOptions.DEFAULT.withDedupKey("k");
+        return Use.changing(
+                other -> id.getAndSet(queue(other).put("a", once).id()),
+                "true [a]",
+                "false [b]",
+                other -> queue(other).put("b", once).duplicate() + " " + drain(other),
+                (client, other) -> {
+                    assertEquals(CancelResult.CANCELLED, cancel.apply(queue(client), id.get()));
+                    return null;
+                });
     }
 
     /** Requests one item after the other, until it has handled all. */

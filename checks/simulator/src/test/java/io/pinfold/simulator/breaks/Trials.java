@@ -29,6 +29,7 @@ final class Trials {
         ConfigTrials.addTo(ALL);
         GroupTrials.addTo(ALL);
         QueueTrials.addTo(ALL);
+        QueueTrials.addCancellationsTo(ALL);
     }
 
     private Trials() {}
