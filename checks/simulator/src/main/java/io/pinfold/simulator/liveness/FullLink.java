@@ -49,6 +49,7 @@ final class FullLink {
         leader = stage.lastElected;
         disconnections = stage.readers.disconnections(List.of(member));
         cluster.members().forEach(other -> stage.hardware.setBandwidth(member, other, megabits));
+        stage.behindFullLink = member;
         cluster.say("the links of member " + member + " carry " + megabits + " Mbit/s");
 
         upload(client);

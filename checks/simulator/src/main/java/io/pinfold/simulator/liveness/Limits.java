@@ -64,6 +64,12 @@ record Limits(Hardware hardware, List<Integer> members, List<Integer> usable) {
         return 2 * SECOND + 4 * write();
     }
 
+    /** {@return the limits if a member cannot be part of the majority} */
+    Limits without(int member) {
+        return new Limits(
+                hardware, members, usable.stream().filter(one -> one != member).toList());
+    }
+
     /** {@return the limits if one more member turns out to be usable} */
     Limits with(int member) {
         return new Limits(

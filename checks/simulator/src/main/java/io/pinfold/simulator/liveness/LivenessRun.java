@@ -165,7 +165,8 @@ final class LivenessRun {
      */
     private void requireLeaseKept() {
         long silence = clients.silenceBeforeLossNanos().orElse(-1);
-        boolean mayBeSilent = stage.limits.fsync() + stage.limits.roundTrip() > SECOND
+        Limits majority = stage.limits.without(stage.behindFullLink);
+        boolean mayBeSilent = majority.fsync() + majority.roundTrip() > SECOND
                 || conditions.incident() == Incident.OUTAGE
                 || conditions.incident() == Incident.DISKS_STALL;
         stage.require(

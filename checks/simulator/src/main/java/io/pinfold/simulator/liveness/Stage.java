@@ -54,6 +54,9 @@ final class Stage {
 
     boolean isPausing;
 
+    /** The member whose links were full, so that no commit could count on it; 0 for none. */
+    int behindFullLink;
+
     /** Pauses about as long as the timeout may cause their first election late, and only then does the timeout grow. */
     int electionsDuringPauses;
 
