@@ -31,6 +31,18 @@ public record Stat(
         int numChildren,
         long pzxid) {
 
+    /**
+     * {@return the version of the data or of the ACL after one more change}
+     *
+     * <p>Versions overflow, and skip -1, which means any version in a request. Pinfold before 0.6 and Apache ZooKeeper before 3.10
+     * do not skip it, so prefer the version in the server's reply.
+     *
+     * @param version the version before the change
+     */
+    public static int nextVersion(int version) {
+        return version == -2 ? 0 : version + 1;
+    }
+
     /** {@return whether the znode is deleted at the end of the session that created it} */
     public boolean isEphemeral() {
         return ephemeralOwner != 0;

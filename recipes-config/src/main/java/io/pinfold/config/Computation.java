@@ -1,5 +1,6 @@
 package io.pinfold.config;
 
+import io.pinfold.Stat;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ final class Computation {
             if (!begin(update)) {
                 return now;
             }
-            now = update.tryOn(now, now == before ? version : version + 1);
+            now = update.tryOn(now, now == before ? version : Stat.nextVersion(version));
         }
         begin(null);
         return now;

@@ -64,7 +64,7 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
                                                 .stat()
                                                 .version())
                                 : version >= 0
-                                        ? CompletableFuture.completedFuture(version + 1)
+                                        ? CompletableFuture.completedFuture(Stat.nextVersion(version))
                                         : versionOf(async, path, data)))
                 .thenApply(now -> new Versioned<>(value, now))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
@@ -106,9 +106,9 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
                     Optional<Node> before = found.getOrDefault(path, Optional.empty());
                     T next = change.apply(
                             before.map(Node::data).map(codec::decode).orElse(initial));
-                    Versioned<T> after = new Versioned<>(
-                            next, before.map(node -> node.version() + 1).orElse(0));
-                    return new Decision<>(new TreeMap<>(Map.of(path, codec.encode(next))), back -> after);
+                    return new Decision<>(
+                            new TreeMap<>(Map.of(path, codec.encode(next))),
+                            back -> new Versioned<>(next, back.get(0).version()));
                 })
                 .begin();
     }
@@ -149,6 +149,11 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
      * @param data the published data, which stand in for an unknown {@code life}; otherwise null
      */
     record Undo(Op op, @Nullable Stat life, byte @Nullable [] data) {
+        /** {@return the version that the publication gave the key} */
+        int version() {
+            return op instanceof Op.SetData set ? set.version() : 0;
+        }
+
         /** {@return the metadata of the key, or empty if it is no longer the published znode} */
         CompletableFuture<Optional<Stat>> published(AsyncClient async) {
             if (life != null) {
@@ -318,7 +323,10 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
                 Optional<Node> before = found.getOrDefault(path, Optional.empty());
                 if (before.isPresent()) {
                     Node old = before.get();
-                    back.add(0, new Undo(new Op.SetData(path, old.data(), old.version() + 1), old.stat(), null));
+                    int version = results.isPresent() && results.get().get(i) instanceof OpResult.DataSet set
+                            ? set.stat().version()
+                            : Stat.nextVersion(old.version());
+                    back.add(0, new Undo(new Op.SetData(path, old.data(), version), old.stat(), null));
                 } else if (decision.values().containsKey(path)) {
                     Stat created = results.isPresent() && results.get().get(i) instanceof OpResult.Created made
                             ? made.stat()

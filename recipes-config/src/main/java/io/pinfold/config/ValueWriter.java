@@ -390,7 +390,7 @@ final class ValueWriter {
                 marker.written();
                 turns.writeAnswered(sentNanos);
                 giveWay(now.cversion());
-                finish(from.version() + 1);
+                finish(now.version());
             } else {
                 refused(from, Failures.causeOf(failure));
                 expire();
@@ -483,7 +483,7 @@ final class ValueWriter {
             } else if (node != null && marker.says(node)) {
                 known = null; // another client may have written since
                 marker.written();
-                finish(from.version() + 1);
+                finish(Stat.nextVersion(from.version()));
             } else if (node != null && refused) {
                 startOver(false);
             } else if (node != null && again) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.pinfold.CreateMode;
 import io.pinfold.Op;
+import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.CreateOptions;
@@ -57,7 +58,7 @@ final class WriterMarker {
 
     /** Records that the transaction took effect. */
     void written() {
-        version++;
+        version = Stat.nextVersion(version);
     }
 
     /** {@return whether the transaction took effect, according to the znode} */

@@ -140,7 +140,7 @@ final class LeaderZnode {
 
     private void readAndContinue(Change change, CandidateData wanted) {
         Failures.unwrapped(SyncedRead.get(async, lease.path())).whenComplete((node, failure) -> {
-            if (node != null && node.version() > version && Arrays.equals(node.data(), wanted.bytes())) {
+            if (node != null && node.version() != version && Arrays.equals(node.data(), wanted.bytes())) {
                 written(change, wanted, node.version());
             } else if (node != null) {
                 version = node.version();

@@ -33,6 +33,7 @@ final class ProducerMark {
     private static final byte[] BLOCK = {1};
 
     private final QueueContext context;
+    private final int lastVersion;
     private String path = "";
     private int version = NOT_MADE;
     /**
@@ -45,7 +46,13 @@ final class ProducerMark {
     private volatile @Nullable String kept;
 
     ProducerMark(QueueContext context) {
+        this(context, Integer.MAX_VALUE);
+    }
+
+    /** @param lastVersion the version at which another znode takes over, because servers differ in how versions wrap around */
+    ProducerMark(QueueContext context, int lastVersion) {
         this.context = context;
+        this.lastVersion = lastVersion;
     }
 
     String path() {
@@ -54,6 +61,9 @@ final class ProducerMark {
 
     /** {@return the operation that counts the next transaction} */
     Op next() {
+        if (version == lastVersion) {
+            leave();
+        }
         if (idle.getAndSet(null) == null) {
             path = context.layout().producers() + '/' + context.runtime().newGuid();
             version = NOT_MADE;

@@ -2,6 +2,7 @@ package io.pinfold.server.tree;
 
 import io.pinfold.Acl;
 import io.pinfold.ErrorCode;
+import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import io.pinfold.wire.Request;
 import java.util.List;
@@ -210,7 +211,7 @@ final class WriteRules {
         if (differs(request.version(), node.version())) {
             return refuse(ErrorCode.BAD_VERSION);
         }
-        Txn.SetData txn = new Txn.SetData(path, request.data(), node.version() + 1);
+        Txn.SetData txn = new Txn.SetData(path, request.data(), Stat.nextVersion(node.version()));
         if (isTooLong(txn)) {
             return refuse(ErrorCode.BAD_ARGUMENTS, Limit.TRANSACTION_SIZE);
         }
@@ -247,7 +248,7 @@ final class WriteRules {
         if (differs(request.version(), node.aversion())) {
             return refuse(ErrorCode.BAD_VERSION);
         }
-        Txn.SetAcl txn = new Txn.SetAcl(path, acl, node.aversion() + 1);
+        Txn.SetAcl txn = new Txn.SetAcl(path, acl, Stat.nextVersion(node.aversion()));
         if (isTooLong(txn)) {
             return refuse(ErrorCode.BAD_ARGUMENTS, Limit.TRANSACTION_SIZE);
         }

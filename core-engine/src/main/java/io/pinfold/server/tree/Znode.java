@@ -234,7 +234,7 @@ public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource, ReplyB
         if (kind() == NodeKind.TTL) {
             return idleMillis > ttlMillis();
         }
-        if (dataLength() > 0 && version > 0) {
+        if (dataLength() > 0 && version != 0) {
             return false;
         }
         return childrenCreated() > 0 || neverUsedMillis > 0 && idleMillis > neverUsedMillis;

@@ -183,7 +183,7 @@ final class NaiveTree {
             Node node = needLegalNode(set.path());
             needVersion(set.version(), node.version);
             node.data = set.data();
-            node.version++;
+            node.version = Stat.nextVersion(node.version);
             node.mzxid = zxid + 1;
             node.mtime = time;
             return new OpResult.DataSet(stat(set.path()));
@@ -194,7 +194,7 @@ final class NaiveTree {
             Node node = needLegalNode(set.path());
             needVersion(set.version(), node.aversion);
             node.acl = acl;
-            node.aversion++;
+            node.aversion = Stat.nextVersion(node.aversion);
             return new OpResult.DataSet(stat(set.path()));
         } else if (op instanceof Request.Check check) {
             needSession(session);

@@ -1,6 +1,7 @@
 package io.pinfold.server.tree;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -45,6 +46,34 @@ class TxnPreparerTest {
         assertNotEquals(session, id);
         assertEquals(3, id >>> 56);
         drain();
+    }
+
+    @Test
+    void versionsSkipTheOneThatMatchesAny() {
+        accept(create("/a", 0));
+        drain();
+        tree.get("/a").version = -2;
+        tree.get("/a").aversion = -2;
+
+        accept(prepare(new Request.SetData("/a", null, -2)));
+        accept(prepare(new Request.SetAcl("/a", Acl.OPEN, -2)));
+        drain();
+
+        assertEquals(0, tree.get("/a").version());
+        assertEquals(0, tree.get("/a").aversion());
+    }
+
+    @Test
+    void containerWithWrittenDataStaysWhenItsVersionOverflows() {
+        accept(create(OpCode.CREATE_CONTAINER, "/a", 4, -1, Acl.OPEN, session));
+        drain();
+        tree.get("/a").version = Integer.MAX_VALUE;
+
+        accept(prepare(new Request.SetData("/a", new byte[1], -1)));
+        drain();
+
+        assertEquals(Integer.MIN_VALUE, tree.get("/a").version());
+        assertFalse(tree.get("/a").isDue(2, 1));
     }
 
     @Test

@@ -97,7 +97,7 @@ final class HistoryCommand implements Callable<Integer> {
                 .append(change.operation())
                 .append(' ')
                 .append(line(change.path().getBytes(UTF_8)));
-        if (change.version() >= 0) {
+        if (change.version() != -1) {
             line.append("  version ").append(change.version());
         }
         History.Content before = change.before();
@@ -130,7 +130,7 @@ final class HistoryCommand implements Callable<Integer> {
                 }
                 json.writeStringField("operation", change.operation());
                 json.writeStringField("path", change.path());
-                if (change.version() >= 0) {
+                if (change.version() != -1) {
                     json.writeNumberField("version", change.version());
                 }
                 History.Content before = change.before();

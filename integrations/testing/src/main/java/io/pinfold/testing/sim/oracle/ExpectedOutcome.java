@@ -4,6 +4,7 @@ import io.pinfold.Acl;
 import io.pinfold.AuthId;
 import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
+import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
@@ -100,7 +101,7 @@ final class ExpectedOutcome {
         if (request instanceof Request.SetData set) {
             ModelNode node = legal(state, set.path());
             version(set.version(), node.version);
-            return new Txn.SetData(set.path(), set.data(), node.version + 1);
+            return new Txn.SetData(set.path(), set.data(), Stat.nextVersion(node.version));
         }
         if (request instanceof Request.Check check) {
             version(check.version(), legal(state, check.path()).version);
@@ -111,7 +112,7 @@ final class ExpectedOutcome {
             List<Acl> acl = stored(set.acl(), logins);
             ModelNode node = legal(state, set.path());
             version(set.version(), node.aversion);
-            return new Txn.SetAcl(set.path(), acl, node.aversion + 1);
+            return new Txn.SetAcl(set.path(), acl, Stat.nextVersion(node.aversion));
         }
         throw new IllegalArgumentException(request.opCode() + " changes no znode");
     }

@@ -2,6 +2,7 @@ package io.pinfold.testing.sim.oracle;
 
 import io.pinfold.Acl;
 import io.pinfold.OpResult;
+import io.pinfold.Stat;
 import io.pinfold.WatchEvent;
 import io.pinfold.ZnodePath;
 import io.pinfold.server.tree.NodeKind;
@@ -154,7 +155,7 @@ final class State {
         }
         if (op instanceof Txn.SetData set) {
             ModelNode node = change(set.path());
-            require(set.version() == node.version + 1, "skips a version of " + set.path());
+            require(set.version() == Stat.nextVersion(node.version), "skips a version of " + set.path());
             node.data = set.data();
             node.version = set.version();
             node.mzxid = zxid;
@@ -164,7 +165,7 @@ final class State {
         }
         if (op instanceof Txn.SetAcl set) {
             ModelNode node = change(set.path());
-            require(set.aversion() == node.aversion + 1, "skips a version of the list of " + set.path());
+            require(set.aversion() == Stat.nextVersion(node.aversion), "skips a version of the list of " + set.path());
             node.acl = set.acl();
             node.aversion = set.aversion();
             return new OpResult.DataSet(node.stat());
