@@ -763,6 +763,7 @@
                 <life.seeds>10</life.seeds>
                 <pinfold.closing.seeds>2000</pinfold.closing.seeds>
                 <pinfold.znodes>100000</pinfold.znodes>
+                <pinfold.roundTrip>large</pinfold.roundTrip>
                 <search.histories>4000</search.histories>
                 <sim.planted>all</sim.planted>
                 <sim.seeds>500</sim.seeds>

@@ -79,6 +79,7 @@ final class OperatorServices {
                 (int) config.minSessionTimeout().toMillis(),
                 (int) config.maxSessionTimeout().toMillis(),
                 config.maxClientCnxns(),
+                config.maxFrameBytes(),
                 !config.members().isEmpty() || follows,
                 node.nowNanos(),
                 words(config),
@@ -181,8 +182,8 @@ final class OperatorServices {
             node.every(ClientAcceptor.KEY_SECONDS, tls.keys()::refresh);
         }
         Path dir = config.dataDir();
-        SnapshotProvider.Host snapshots =
-                new SnapshotProvider.Host(dir, member, logins, logins, config.disabledCommands());
+        SnapshotProvider.Host snapshots = new SnapshotProvider.Host(
+                dir, member, logins, logins, config.disabledCommands(), config.maxFrameBytes());
         return new AdminHttpServer(
                 info,
                 member,

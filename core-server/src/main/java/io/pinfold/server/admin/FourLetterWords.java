@@ -116,6 +116,7 @@ public record FourLetterWords(MemberInfo info, AdminHttpServer.Member member) {
                 + (request.info().dataDir() == null ? "" : "\nDisk free MB: " + (free < 0 ? "unknown" : free >> 20))
                 + "\nData free: " + (request.view().dataLimit() - request.view().dataSize())
                 + "\nQuotas enforced: " + request.view().enforcesQuotas()
+                + "\nRequest limit: " + request.info().maxRequestBytes()
                 + "\nSessions: " + request.view().sessions().size()
                 + (follows
                         ? "\nFollows: ZooKeeper"

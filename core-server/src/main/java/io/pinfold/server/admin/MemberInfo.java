@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param minSessionMillis shortest session timeout
  * @param maxSessionMillis longest session timeout
  * @param maxClientCnxns connections of one address
+ * @param maxRequestBytes the length of the longest request of a client
  * @param ensemble whether there are, or may be, other members
  * @param startNanos when it started, on the engine's clock
  * @param words the four-letter words that are answered
@@ -40,6 +41,7 @@ public record MemberInfo(
         int minSessionMillis,
         int maxSessionMillis,
         int maxClientCnxns,
+        int maxRequestBytes,
         boolean ensemble,
         long startNanos,
         Set<String> words,

@@ -18,13 +18,15 @@ public interface SnapshotProvider {
      * @param login knows the super user
      * @param people connects clients, and writes the audit log
      * @param disabled the commands that the configuration turns off
+     * @param maxRequestBytes the length of the longest request of a client
      */
     record Host(
             @Nullable Path dataDir,
             AdminHttpServer.Member member,
             Operator.Login login,
             ConsoleProvider.People people,
-            Set<String> disabled) {}
+            Set<String> disabled,
+            int maxRequestBytes) {}
 
     /** Makes the commands of one member. */
     Transfers open(Host host);

@@ -98,6 +98,7 @@ class LongAnswersTest {
                 1,
                 1,
                 0,
+                0,
                 false,
                 0,
                 WORDS,

@@ -41,6 +41,11 @@ record ExistingZnode(Likeness likeness, @Nullable Stat stat, List<Acl> acl) {
         return likeness == Likeness.REPLACEABLE || (likeness == Likeness.DIFFERENT && policy == ExistingPolicy.REPLACE);
     }
 
+    /** {@return whether a restore broke off before the znode had its value, its sequence counter and its ACL} */
+    boolean isUnfinished() {
+        return InterimAcl.isIn(acl);
+    }
+
     /** {@return how many children were ever created below it} */
     long childrenCreated() {
         return stat == null ? 0 : SequenceCounter.of(stat);

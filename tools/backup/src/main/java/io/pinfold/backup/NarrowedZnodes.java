@@ -17,16 +17,20 @@ final class NarrowedZnodes {
     private record Former(int version, List<Acl> acl) {}
 
     private final PinfoldClient client;
+    private final RequestLimit limit;
     private final Map<String, Former> former = new HashMap<>();
 
-    NarrowedZnodes(PinfoldClient client) {
+    NarrowedZnodes(PinfoldClient client, RequestLimit limit) {
         this.client = client;
+        this.limit = limit;
     }
 
     /** {@return the change that lets only those use a znode who may use the present and the new content} */
     CompletableFuture<Stat> narrow(ZnodeState node, Stat stat, List<Acl> present) {
         former.putIfAbsent(node.path(), new Former(stat.version(), present)); // a second attempt finds the interim list
-        return client.async().setAcl(node.path(), InterimAcl.whileReplaced(present, node.acl()), stat.aversion());
+        List<Acl> both = InterimAcl.whileReplaced(present, node.acl());
+        return client.async()
+                .setAcl(node.path(), limit.fitsAcl(node.path(), both) ? both : InterimAcl.SHORTEST, stat.aversion());
     }
 
     /** The transaction was carried out, so the former lists do not count any more. */

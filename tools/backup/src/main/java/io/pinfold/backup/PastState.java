@@ -9,13 +9,16 @@ import io.pinfold.server.tree.ZnodeState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -167,16 +170,18 @@ final class PastState {
             waiting.computeIfAbsent(parent, absent -> new ArrayList<>()).add(node);
             return;
         }
-        try {
-            out.add(node);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        if (node.childrenCreated() > 0) {
-            writtenParents.add(node.path());
-            List<ZnodeState> children = waiting.remove(node.path());
-            if (children != null) {
-                children.forEach(child -> write(child, out));
+        // A recursion would overflow the stack in a deep tree.
+        Deque<ZnodeState> ready = new ArrayDeque<>(List.of(node));
+        while (!ready.isEmpty()) {
+            ZnodeState next = ready.remove();
+            try {
+                out.add(next);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            if (next.childrenCreated() > 0) {
+                writtenParents.add(next.path());
+                ready.addAll(Objects.requireNonNullElse(waiting.remove(next.path()), List.of()));
             }
         }
     }

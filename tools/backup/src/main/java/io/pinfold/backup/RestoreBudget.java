@@ -1,7 +1,6 @@
 package io.pinfold.backup;
 
 import static io.pinfold.wire.QuotaText.amount;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pinfold.ErrorCode;
 import io.pinfold.NoAuthException;
@@ -10,8 +9,11 @@ import io.pinfold.Op;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.wire.Ancestors;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,10 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Adds up what a restore needs, and compares its peak with the hard quotas and the ensemble's data limit. Confined to one thread. */
 final class RestoreBudget {
-    /** A trial that shows whether the servers enforce a quota must exceed it, and must fit into one request. */
-    private static final int MAX_TRIAL_BYTES = 800_000;
-
     private final PinfoldClient client;
+    private final RequestLimit requestLimit;
     /** By the path of the subtree. A znode counts for the nearest quota at or above it. */
     private final Map<String, Quota> quotas = new TreeMap<>();
 
@@ -70,17 +70,29 @@ final class RestoreBudget {
      * @param freeBytes how much the data may grow; null if the servers do not report it
      * @param enforcesQuotas null if the servers do not report it
      */
-    RestoreBudget(PinfoldClient client, @Nullable Long freeBytes, @Nullable Boolean enforcesQuotas) {
+    RestoreBudget(
+            PinfoldClient client,
+            RequestLimit requestLimit,
+            @Nullable Long freeBytes,
+            @Nullable Boolean enforcesQuotas) {
         this.client = client;
+        this.requestLimit = requestLimit;
         this.growth = new Amount("bytes", freeBytes == null ? -1 : Math.max(0, freeBytes), 0);
         this.enforcesQuotas = enforcesQuotas;
         if (freeBytes == null) {
             unchecked.add("the data limit, because the servers have none or do not answer the four-letter word load");
         }
-        findQuotas("");
+        if (!requestLimit.isKnown()) {
+            unchecked.add("the request limit, because the servers do not report their jute.maxbuffer");
+        }
+        Deque<String> subtrees = new ArrayDeque<>(List.of(""));
+        while (!subtrees.isEmpty()) {
+            findQuota(subtrees.remove(), subtrees);
+        }
     }
 
-    private void findQuotas(String subtree) {
+    /** @param below receives the subtrees that may have further quotas */
+    private void findQuota(String subtree, Deque<String> below) {
         String directory = SystemZnodes.QUOTAS + subtree;
         try {
             List<String> names = client.children(directory);
@@ -96,7 +108,7 @@ final class RestoreBudget {
             }
             names.stream()
                     .filter(name -> !name.equals(SystemZnodes.LIMITS) && !name.equals(SystemZnodes.STATS))
-                    .forEach(name -> findQuotas(subtree + "/" + name));
+                    .forEach(name -> below.add(subtree + "/" + name));
         } catch (NoNodeException e) {
             // The quota was deleted a moment ago.
         } catch (NoAuthException e) {
@@ -107,6 +119,10 @@ final class RestoreBudget {
 
     boolean seesAllQuotas() {
         return seesAllQuotas;
+    }
+
+    RequestLimit requestLimit() {
+        return requestLimit;
     }
 
     /** {@return the limits that could stop the restore although nothing was found, each with the reason} */
@@ -122,13 +138,11 @@ final class RestoreBudget {
      */
     void add(String path, int znodes, long bytes, long size) {
         growth.add(size);
-        for (String at = path; !quotas.isEmpty() && at.length() > 1; at = ZnodePath.parent(at)) {
-            Quota quota = quotas.get(at);
-            if (quota != null) {
-                quota.znodes.add(znodes);
-                quota.bytes.add(bytes);
-                return;
-            }
+        List<String> above = quotas.containsKey(path) ? List.of(path) : Ancestors.of(path, quotas.keySet());
+        Quota nearest = above.isEmpty() ? null : quotas.get(above.get(0));
+        if (nearest != null) {
+            nearest.znodes.add(znodes);
+            nearest.bytes.add(bytes);
         }
     }
 
@@ -174,8 +188,9 @@ final class RestoreBudget {
     /** {@return whether the servers would reject so much growth because of a quota; null if no trial can show that} */
     private @Nullable Boolean tryToExceed(String subtree, long znodes, long bytes) {
         String prefix = ZnodePath.child(subtree, SequenceCounter.COUNTED);
-        long bytesPerZnode = prefix.getBytes(UTF_8).length + 64L;
-        if (bytes > MAX_TRIAL_BYTES || znodes > (MAX_TRIAL_BYTES - bytes) / bytesPerZnode) {
+        // The trial must exceed the quota and fit into one request, perhaps together with the subtree's own creation.
+        long room = requestLimit.transactionBytes() - TrialTransaction.EXTRA_BYTES - bytes;
+        if (znodes >= room / RequestLimit.bytesOf(List.of(Op.create(prefix + znodes, null)))) {
             return null;
         }
         List<Op> ops = new ArrayList<>();

@@ -33,10 +33,13 @@ import picocli.CommandLine.Spec;
             "While --replace changes a znode, only clients that both access control lists admit can use it."
                     + " If the restore is interrupted there, the list has the entry ip:0.0.0.0 until the next restore;"
                     + " without a login, only the super user can continue.",
+            "A znode that is too large for one request is created first, and gets its value afterwards. In between, it is"
+                    + " empty and has such a temporary list. If the path or the list is too long for that entry, only the"
+                    + " restoring client can use the znode.",
             "So that no sequence number repeats, the restore creates and deletes znodes named"
                     + " pinfold-restore, which watches can see. A Pinfold server needs only one for each parent. On ZooKeeper, other clients get"
                     + " NOAUTH when they create children there while more than a few hundred are created.",
-            "Without the admin permission on an existing parent, or on ZooKeeper, it needs one for each number, and prints how"
+            "Without the admin permission on an existing parent, on ZooKeeper, or below a path that takes half a request, it needs one for each number, and prints how"
                     + " long that takes. After an interruption, the counter is too low until you run the restore again; after"
                     + " kill -9, the temporary access control list also stays until then.",
             "The advance check cannot try writes to a znode whose access control list is replaced, or the creation of its"
@@ -73,7 +76,7 @@ final class RestoreCommand implements Callable<Integer> {
         if (!new Selection(top).contains(selection.top())) {
             throw new IOException(file + " has only " + top + " and what is below it");
         }
-        try (PinfoldClient client = connector.connect("restore", null, false)) {
+        try (PinfoldClient client = connector.connectForLongRequests("restore")) {
             PrintWriter out = spec.commandLine().getOut();
             if (options.restore(file, selection, connector, client, out, new Checklist(RestoreOptions.PLACED))) {
                 requireNewerTokens(header);
@@ -92,7 +95,7 @@ final class RestoreCommand implements Callable<Integer> {
         }
         long zxid = latest.either(known -> known, reason -> 0L);
         if (zxid < header.zxid()) {
-            throw SubtreeRestore.givesOldTokens(zxid, header);
+            throw EnsembleProbe.givesOldTokens(zxid, header);
         }
     }
 }

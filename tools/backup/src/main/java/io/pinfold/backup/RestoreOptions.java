@@ -78,14 +78,16 @@ final class RestoreOptions {
                     survey.examples().get(0)));
         }
         RestoreBudget budget = budget(connector, client);
-        new RestoreRehearsal(client, selection, policy, survey, budget).run(file);
-        budget.unchecked().forEach(limit -> out.println("not checked in advance: " + limit));
+        new RestoreRehearsal(client, selection, policy, survey, budget)
+                .run(file)
+                .forEach(limit -> out.println("not checked in advance: " + limit));
         if (isDryRun) {
             return survey.missing() > 0;
         }
         String last = policy == ExistingPolicy.REPLACE ? "overwriting %,d" : "keeping %,d";
         print(out, "Creating %,d znodes; %,d exist unchanged; " + last + " with different content", survey);
-        SubtreeRestore restore = new SubtreeRestore(client, selection, policy, survey, reports(survey, out));
+        SubtreeRestore restore =
+                new SubtreeRestore(client, selection, policy, survey, budget.requestLimit(), reports(survey, out));
         restore.reportTo(out::println);
         long placed;
         InterruptOnExit signals = new InterruptOnExit(out::println);
@@ -115,8 +117,12 @@ final class RestoreOptions {
         Map<String, String> facts = EnsembleStatus.firstAnswer(connector);
         String free = facts.get("Data free");
         String enforced = facts.get("Quotas enforced");
+        String longest = facts.get("Request limit");
         return new RestoreBudget(
-                client, free == null ? null : Long.valueOf(free), enforced == null ? null : Boolean.valueOf(enforced));
+                client,
+                longest == null ? RequestLimit.UNKNOWN : RequestLimit.of(Integer.parseInt(longest)),
+                free == null ? null : Long.valueOf(free),
+                enforced == null ? null : Boolean.valueOf(enforced));
     }
 
     private static void print(PrintWriter out, String format, RestoreSurvey survey) {

@@ -1,11 +1,9 @@
 package io.pinfold.backup;
 
 import io.pinfold.Acl;
-import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
 import io.pinfold.Stat;
-import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Failures;
@@ -20,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the obstacles to a restore before it changes anything. The servers check every write in a {@link TrialTransaction}, so their own
- * rules decide about permissions, ACLs, sizes and disk space. {@link RestoreBudget} adds up what a single transaction cannot show.
+ * Finds the obstacles to a restore before it changes anything. The servers check every write in {@link TrialWrites}, so their own
+ * rules decide about permissions, ACLs and disk space. {@link RestoreBudget} adds up what a single transaction cannot show.
  * Confined to one thread.
  */
 final class RestoreRehearsal {
@@ -35,17 +35,16 @@ final class RestoreRehearsal {
     private final ExistingPolicy policy;
     private final RestoreSurvey survey;
     private final RestoreBudget budget;
+    private final RequestLimit limit;
+    private final TrialWrites trials;
     private final Set<List<Acl>> countedAcls = new HashSet<>();
-    /** The ACLs of missing parents. No trial is committed, so each one creates the parents that it needs again. */
-    private final Map<String, List<Acl>> missingParents = new HashMap<>();
+    private final Map<String, TrialWrites.Parent> missingParents = new HashMap<>();
     /** Znodes that get another ACL. A trial would check writes to them and below them against the present one. */
     private final Set<String> withNewAcl = new HashSet<>();
 
     private final List<ZnodeState> batch = new ArrayList<>();
     private long batchBytes;
-    private final List<Op> ops = new ArrayList<>();
-    private final Set<String> created = new HashSet<>();
-    private long opsBytes;
+    private @Nullable String firstUntried;
 
     RestoreRehearsal(
             PinfoldClient client,
@@ -58,10 +57,12 @@ final class RestoreRehearsal {
         this.policy = policy;
         this.survey = survey;
         this.budget = budget;
+        this.limit = budget.requestLimit();
+        this.trials = new TrialWrites(client, limit, budget.seesAllQuotas());
     }
 
-    /** Returns normally if nothing stands in the way at this moment. */
-    void run(Path file) throws IOException, InterruptedException {
+    /** Fails if something stands in the way at this moment. {@return what could not be checked, each with the reason} */
+    List<String> run(Path file) throws IOException, InterruptedException {
         try (BackupReader reader = new BackupReader(file)) {
             for (ZnodeState node = reader.next(); node != null; node = reader.next()) {
                 if (selection.needs(node.path())) {
@@ -74,8 +75,14 @@ final class RestoreRehearsal {
             }
         }
         checkBatch();
-        submit();
+        trials.submit();
         budget.requireRoom();
+        List<String> unchecked = new ArrayList<>(budget.unchecked());
+        if (firstUntried != null) {
+            unchecked.add("the permission to create znodes such as " + firstUntried
+                    + ", because the path or the ACL of the parent is too long for a trial");
+        }
+        return unchecked;
     }
 
     private void checkBatch() throws IOException, InterruptedException {
@@ -87,7 +94,7 @@ final class RestoreRehearsal {
             Stat stat = present.stat();
             if (stat == null) {
                 create(node);
-            } else if (selection.contains(node.path()) && present.isOverwrittenBy(policy)) {
+            } else if (present.isUnfinished() || (selection.contains(node.path()) && present.isOverwrittenBy(policy))) {
                 overwrite(node, stat, present.acl(), aclChanges);
             }
             if (selection.contains(node.path()) && survey.childrenToCount(node) > present.childrenCreated()) {
@@ -101,12 +108,18 @@ final class RestoreRehearsal {
 
     private void create(ZnodeState node) throws IOException {
         budget.add(node.path(), 1, length(node), size(node) + (survey.hasChildren(node) ? DataSize.CHILD_LIST : 0));
-        if (prepareFor(node.path(), length(node) + node.acl().toString().length())) {
-            ops.add(SubtreeRestore.creation(node, node.acl()));
-            created.add(node.path());
+        String path = node.path();
+        boolean isWhole = limit.fits(List.of(WriteRequests.creation(node)));
+        if (!isWhole) {
+            limit.requireCreatable(node);
+        }
+        if (!isWhole || !tryChild(path, at -> List.of(WriteRequests.creation(node, at, node.data(), node.acl())))) {
+            trials.tryValue(path, node.data(), 0);
+            trials.tryAcl(path, node.acl());
+            tryChildOrNote(path, at -> List.of(WriteRequests.creation(node, at, null, Acl.OPEN)));
         }
         if (node.childrenCreated() > 0 || survey.hasChildren(node)) {
-            missingParents.put(node.path(), node.acl());
+            missingParents.put(path, new TrialWrites.Parent(parentOf(path).existing(), node.acl()));
         }
     }
 
@@ -119,14 +132,18 @@ final class RestoreRehearsal {
         long before = DataSize.of(node.path(), stat.dataLength(), node.kind());
         countedAcls.add(acl); // the server has it already
         budget.add(node.path(), 0, (long) length(node) - stat.dataLength(), size(node) - before);
+        Op write = Op.set(node.path(), node.data());
+        limit.require(node.path(), "value", RequestLimit.requestBytes(write));
         if (acl.equals(node.acl())) {
-            makeRoom(length(node) + 3L * node.path().length());
-            ops.add(new Op.SetData(node.path(), node.data(), -1));
+            if (!trials.add(node.path(), List.of(write))) {
+                trials.tryValue(node.path(), node.data(), stat.version());
+            }
         } else {
+            limit.require(node.path(), "ACL", RequestLimit.requestBytes(node.path(), node.acl()));
             // A transaction cannot change an ACL. The server checks the new ACL and the permission before the version.
             withNewAcl.add(node.path());
             CompletableFuture<Boolean> change = client.async()
-                    .setAcl(node.path(), node.acl(), TrialTransaction.WRONG_VERSION)
+                    .setAcl(node.path(), node.acl(), TrialTransaction.otherThan(stat.aversion()))
                     .thenApply(changed -> true);
             aclChanges.add(Failures.ifRefused(
                     Failures.ifRefused(change, ErrorCode.BAD_VERSION, false), ErrorCode.NO_NODE, false));
@@ -138,55 +155,25 @@ final class RestoreRehearsal {
         String child = ZnodePath.child(path, SequenceCounter.COUNTED);
         budget.add(child, 1, 0, 0);
         budget.add(child, -1, 0, 0);
-        if (prepareFor(child, SequenceCounter.bytesOfStep(path))) {
-            SequenceCounter.add(path, 1, ops);
+        limit.require(path, "sequence counter", RequestLimit.requestBytes(SequenceCounter.shortestStep(path)));
+        tryChildOrNote(child, SequenceCounter::stepWith);
+    }
+
+    private void tryChildOrNote(String path, Function<String, List<Op>> writes) throws IOException {
+        if (!tryChild(path, writes) && firstUntried == null) {
+            firstUntried = path;
         }
     }
 
-    /** Adds the missing ancestors of a new znode to the trial. {@return whether a trial can check its creation} */
-    private boolean prepareFor(String path, long bytes) throws IOException {
-        List<String> ancestors = new ArrayList<>();
-        String above = ZnodePath.parent(path);
-        for (; missingParents.containsKey(above); above = ZnodePath.parent(above)) {
-            ancestors.add(0, above);
-        }
-        if (withNewAcl.contains(above)) {
-            return false;
-        }
-        makeRoom(bytes + 3L * path.length());
-        for (String ancestor : ancestors) {
-            if (created.add(ancestor)) {
-                List<Acl> acl = missingParents.getOrDefault(ancestor, Acl.OPEN);
-                ops.add(new Op.Create(ancestor, null, acl, CreateMode.PERSISTENT, -1));
-                opsBytes += 3L * ancestor.length() + acl.toString().length();
-            }
-        }
-        return true;
+    /** {@return false if the writes do not fit into a trial} */
+    private boolean tryChild(String path, Function<String, List<Op>> writes) throws IOException {
+        TrialWrites.Parent parent = parentOf(path);
+        return withNewAcl.contains(parent.existing()) || trials.addBelow(parent, path, writes);
     }
 
-    private void makeRoom(long bytes) throws IOException {
-        if (ops.size() >= BATCH_OPS || opsBytes + bytes > BATCH_BYTES) {
-            submit();
-        }
-        opsBytes += bytes;
-    }
-
-    private void submit() throws IOException {
-        try {
-            TrialTransaction.run(client, ops);
-        } catch (TransactionFailedException e) {
-            if (e.code() == ErrorCode.UNIMPLEMENTED) {
-                throw SubtreeRestore.lacksTimeToLive(e);
-            }
-            // The restore itself handles what other clients change meanwhile, and the budget handles quotas.
-            boolean isBudgeted = e.code() == ErrorCode.QUOTA_EXCEEDED && budget.seesAllQuotas();
-            if (!SubtreeRestore.RACES.contains(e.code()) && !isBudgeted) {
-                throw TrialTransaction.rejection("nothing was changed, because the servers would reject", e);
-            }
-        }
-        ops.clear();
-        created.clear();
-        opsBytes = 0;
+    private TrialWrites.Parent parentOf(String path) {
+        String parent = ZnodePath.parent(path);
+        return missingParents.getOrDefault(parent, new TrialWrites.Parent(parent, null));
     }
 
     /** The server stores equal ACLs once, so only the first znode with an ACL pays for it. */

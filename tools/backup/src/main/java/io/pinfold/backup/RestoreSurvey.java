@@ -27,6 +27,8 @@ final class RestoreSurvey {
     private final Selection selection;
     /** Missing znodes whose parents exist. */
     private final Set<String> missingTops = new HashSet<>();
+    /** Missing znodes that have children. */
+    private final Set<String> missingParents = new HashSet<>();
 
     private final Map<String, Children> children = new HashMap<>();
     private final List<ZnodeState> batch = new ArrayList<>();
@@ -66,6 +68,9 @@ final class RestoreSurvey {
 
     private void add(ZnodeState node, int bytes) throws InterruptedException {
         compared++;
+        if (isMissing(ZnodePath.parent(node.path()))) {
+            missingParents.add(ZnodePath.parent(node.path()));
+        }
         if (selection.contains(node.path())) {
             znodes++;
             Children siblings = children.computeIfAbsent(ZnodePath.parent(node.path()), parent -> new Children());
@@ -137,15 +142,7 @@ final class RestoreSurvey {
 
     /** {@return whether the znode or one above it was missing} */
     boolean isMissing(String path) {
-        if (missingTops.isEmpty()) {
-            return false;
-        }
-        for (String each = path; !each.equals(ZnodePath.ROOT); each = ZnodePath.parent(each)) {
-            if (missingTops.contains(each)) {
-                return true;
-            }
-        }
-        return false;
+        return missingTops.contains(path) || missingParents.contains(ZnodePath.parent(path));
     }
 
     /**

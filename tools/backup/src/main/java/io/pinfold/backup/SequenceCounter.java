@@ -1,9 +1,12 @@
 package io.pinfold.backup;
 
+import io.pinfold.Acl;
+import io.pinfold.CreateMode;
 import io.pinfold.Op;
 import io.pinfold.PinfoldException;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
+import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.server.tree.CounterJump;
 import java.util.ArrayList;
@@ -21,29 +24,39 @@ final class SequenceCounter {
     static final String COUNTED = CounterJump.CHILD;
 
     private static final int MOST_AT_ONCE = 400;
-    private static final int MOST_BYTES = 200 << 10;
 
     private static final long FIRST_NOTICE_NANOS = 1_000_000_000L;
     private static final long NANOS_BETWEEN_NOTICES = 10_000_000_000L;
 
     private SequenceCounter() {}
 
-    /** {@return how many steps fit into the transaction that creates the znode} */
-    static int mostAtOnce(String path) {
-        return Math.max(1, Math.min(MOST_AT_ONCE, MOST_BYTES / bytesOfStep(path)));
+    /** {@return how many steps one transaction takes} That is none if the path is very long. */
+    static int mostAtOnce(String path, RequestLimit limit) {
+        return (int) Math.min(MOST_AT_ONCE, limit.batchBytes() / bytesOfStep(path));
     }
 
-    /** {@return about how long the operations are that make one step} */
-    static int bytesOfStep(String path) {
-        return 2 * (3 * path.length() + 100);
+    static long bytesOfStep(String path) {
+        return RequestLimit.bytesOf(steps(path, 1));
     }
 
-    static void add(String path, long steps, List<Op> ops) {
-        String child = ZnodePath.child(path, COUNTED);
+    static List<Op> steps(String path, long steps) {
+        List<Op> ops = new ArrayList<>();
         for (long i = 0; i < steps; i++) {
-            ops.add(Op.create(child, new byte[0]));
-            ops.add(Op.delete(child));
+            ops.addAll(stepWith(ZnodePath.child(path, COUNTED)));
         }
+        return ops;
+    }
+
+    static List<Op> stepWith(String child) {
+        return List.of(Op.create(child, new byte[0]), Op.delete(child));
+    }
+
+    /**
+     * {@return the creation for a step that does not fit into a transaction} No request creates a child with fewer bytes. If its reply is
+     * lost, the child ends with the session.
+     */
+    static Op.Create shortestStep(String path) {
+        return new Op.Create(ZnodePath.child(path, ""), null, Acl.CREATOR_ALL, CreateMode.EPHEMERAL_SEQUENTIAL, -1);
     }
 
     /** {@return how many children were ever created below a znode, modulo 2^31} The version of the children overflows at half of that. */
@@ -51,10 +64,10 @@ final class SequenceCounter {
         return Integer.toUnsignedLong(stat.cversion() + stat.numChildren()) / 2;
     }
 
-    /** Adds the operations that set a counter in one step. Where that is not possible, the last one fails with {@code NO_NODE}. */
-    static void jump(String path, long count, List<Op> ops) {
-        ops.add(Op.create(CounterJump.request(path, count), new byte[0]));
-        ops.add(Op.delete(ZnodePath.child(path, COUNTED)));
+    /** {@return the operations that set a counter in one step} Where that is not possible, the last one fails with {@code NO_NODE}. */
+    static List<Op> jump(String path, long count) {
+        return List.of(
+                Op.create(CounterJump.request(path, count), new byte[0]), Op.delete(ZnodePath.child(path, COUNTED)));
     }
 
     /**
@@ -63,7 +76,12 @@ final class SequenceCounter {
      * @param notices is told how long that is going to take, and then of the progress
      */
     static void advance(
-            PinfoldClient client, String path, long wanted, LongSupplier nanoClock, Consumer<String> notices)
+            PinfoldClient client,
+            RequestLimit limit,
+            String path,
+            long wanted,
+            LongSupplier nanoClock,
+            Consumer<String> notices)
             throws InterruptedException {
         long count = Math.min(wanted, Integer.MAX_VALUE); // a Stat shows no more
         long begin = nanoClock.getAsLong();
@@ -87,10 +105,16 @@ final class SequenceCounter {
                             count,
                             (now - begin) / 1e9 * rest / advanced));
                 }
-                List<Op> ops = new ArrayList<>();
-                add(path, Math.min(rest, mostAtOnce(path)), ops);
-                client.multi(ops);
-                advanced += ops.size() / 2;
+                long steps = Math.min(rest, mostAtOnce(path, limit));
+                if (steps > 0) {
+                    client.multi(steps(path, steps));
+                } else {
+                    Op.Create step = shortestStep(path);
+                    CreateOptions options = CreateOptions.of(step.mode()).withAcl(step.acl());
+                    String child = client.create(step.path(), null, options).path();
+                    SubtreeRestore.await(List.of(client.async().deleteGuaranteed(child)));
+                }
+                advanced += Math.max(steps, 1);
             } catch (PinfoldException e) {
                 SubtreeRestore.awaitRetry(client, e, ++failures);
             }

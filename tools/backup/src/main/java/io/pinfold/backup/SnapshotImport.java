@@ -46,7 +46,8 @@ final class SnapshotImport {
     /** {@return the zxid of the snapshot} */
     long run(Path snapshot) throws IOException, InterruptedException {
         long zxid = verify(snapshot);
-        SystemZnodes system = new SystemZnodes(client, policy, Snapshots.toBackup(snapshot, zxid, backup));
+        RequestLimit limit = RequestLimit.of(member.host().maxRequestBytes());
+        SystemZnodes system = new SystemZnodes(client, limit, policy, Snapshots.toBackup(snapshot, zxid, backup));
         long holder = lock();
         RestoreSurvey survey = RestoreSurvey.of(backup, client, ALL);
         if (policy == ExistingPolicy.REFUSE) {
@@ -56,10 +57,14 @@ final class SnapshotImport {
             requireSameKinds();
         }
         RestoreBudget budget = new RestoreBudget(
-                client, member.ask(view -> view.dataLimit() - view.dataSize()), member.ask(EngineView::enforcesQuotas));
+                client,
+                limit,
+                member.ask(view -> view.dataLimit() - view.dataSize()),
+                member.ask(EngineView::enforcesQuotas));
         new RestoreRehearsal(client, ALL, policy, survey, budget).run(backup);
+        system.requireFit();
         system.protect();
-        SubtreeRestore restore = new SubtreeRestore(client, ALL, policy, survey, done -> {});
+        SubtreeRestore restore = new SubtreeRestore(client, ALL, policy, survey, limit, done -> {});
         long placed;
         try {
             placed = restore.run(backup);

@@ -162,6 +162,8 @@ final class SnapshotRequest {
         try {
             client = PinfoldClient.builder("this-member:1")
                     .name(command)
+                    .maxRequestBytes(host.maxRequestBytes())
+                    .maxReplyBytes(Integer.MAX_VALUE) // the member has no longer values than it can hold
                     .build(new LocalEnvironment(operator.connector(host.people())));
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(HttpResponseStatus.FORBIDDEN, Objects.toString(e.getMessage()));

@@ -3,10 +3,8 @@ package io.pinfold.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pinfold.Acl;
-import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
-import io.pinfold.OpResult;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.Stat;
@@ -33,17 +31,17 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Creates the znodes of a backup in a running ensemble. Each transaction compares what exists first, so a restore that broke off continues
- * when it is run again. Confined to one thread.
+ * when it is run again. A znode that takes several requests has an {@link InterimAcl} until the last one. Confined to one thread.
  */
 final class SubtreeRestore {
     private static final int BATCH_OPS = 1_000;
-    private static final int BATCH_BYTES = 400 << 10;
 
-    private static final int ATTEMPTS = 20;
-    private static final Duration LONGEST_OUTAGE = Duration.ofSeconds(60);
+    static final int ATTEMPTS = 20;
+    static final Duration LONGEST_OUTAGE = Duration.ofSeconds(60);
     /** Others may create and delete the same znodes meanwhile. */
     static final Set<ErrorCode> RACES = EnumSet.of(ErrorCode.NODE_EXISTS, ErrorCode.NO_NODE, ErrorCode.BAD_VERSION);
 
@@ -51,6 +49,7 @@ final class SubtreeRestore {
     private final Selection selection;
     private final ExistingPolicy policy;
     private final RestoreSurvey survey;
+    private final RequestLimit limit;
     private final LongConsumer progress;
     private final List<ZnodeState> batch = new ArrayList<>();
     /** Znodes with an {@link InterimAcl}, which get their own list after the other changes. */
@@ -78,9 +77,11 @@ final class SubtreeRestore {
             Selection selection,
             ExistingPolicy policy,
             RestoreSurvey survey,
+            RequestLimit limit,
             LongConsumer progress) {
         this.client = client;
-        this.narrowed = new NarrowedZnodes(client);
+        this.narrowed = new NarrowedZnodes(client, limit);
+        this.limit = limit;
         this.selection = selection;
         this.policy = policy;
         this.survey = survey;
@@ -96,7 +97,7 @@ final class SubtreeRestore {
     long run(Path file) throws IOException, InterruptedException {
         backup = file;
         try (BackupReader reader = new BackupReader(file)) {
-            probe(reader.header());
+            new EnsembleProbe(client, survey, limit).run(reader.header());
             for (ZnodeState node = reader.next(); node != null; node = reader.next()) {
                 if (selection.needs(node.path())) {
                     add(node, reader.lastBytes());
@@ -104,7 +105,7 @@ final class SubtreeRestore {
             }
             finishBatch();
         } catch (TransactionFailedException e) {
-            throw TrialTransaction.rejection("the servers rejected", e);
+            throw TrialTransaction.rejection("the servers rejected", e, UnaryOperator.identity());
         }
         return done;
     }
@@ -129,63 +130,11 @@ final class SubtreeRestore {
                 batch.size());
     }
 
-    /** Fails early if the ensemble cannot take the backup. A fencing token is the zxid of a creation, so an
-     * ensemble that began anew with a wrong clock would grant old ones again. */
-    private void probe(BackupHeader header) throws IOException {
-        String path = survey.firstMissing();
-        if (path == null) {
-            return;
-        }
-        // Not the znode itself: pinfold undo would take this for its last deletion.
-        String parent = ZnodePath.parent(path);
-        List<OpResult> results = null;
-        for (int attempt = 1; results == null; attempt++) {
-            try {
-                String probe = ZnodePath.child(parent, SequenceCounter.COUNTED);
-                List<Op> ops = new ArrayList<>(List.of(Op.create(probe, new byte[0]), Op.delete(probe)));
-                if (survey.lacksTimeToLive()) {
-                    ops.add(new Op.Create(probe, null, Acl.OPEN, CreateMode.PERSISTENT_WITH_TTL, 1));
-                    ops.add(Op.delete(probe));
-                }
-                results = client.multi(ops);
-            } catch (PinfoldException e) {
-                if (e.code() == ErrorCode.UNIMPLEMENTED) {
-                    throw lacksTimeToLive(e);
-                }
-                boolean isRace = RACES.contains(e.code()) && !parent.equals(ZnodePath.ROOT);
-                if (attempt == ATTEMPTS || !(isRace || isPassing(e))) {
-                    throw e;
-                }
-                parent = isRace ? ZnodePath.parent(parent) : parent; // somebody deleted it
-                client.awaitConnected(LONGEST_OUTAGE);
-            }
-        }
-        if (results.get(0) instanceof OpResult.Created created
-                && created.stat() != null
-                && created.stat().czxid() <= header.zxid()) {
-            throw givesOldTokens(created.stat().czxid(), header);
-        }
-    }
-
-    static IOException lacksTimeToLive(PinfoldException cause) {
-        return new IOException(
-                "nothing was restored: znodes with a time to live need extendedTypesEnabled=true on the servers",
-                cause);
-    }
-
-    static IOException givesOldTokens(long zxid, BackupHeader header) {
-        return new IOException(String.format(
-                "nothing was restored: this ensemble is at zxid 0x%x, before 0x%x of the backup, so locks would issue"
-                        + " old fencing tokens again; restart its leader, whose zxids depend on the time of its election. If that"
-                        + " does not help, correct the clocks of the servers, and start them with empty directories",
-                zxid, header.zxid()));
-    }
-
     private void add(ZnodeState node, int bytes) throws IOException, InterruptedException {
         long steps = isCountedAlone(node) ? 0 : stepsOf(node);
         int ops = 1 + 2 * (int) steps;
-        long needed = bytes + steps * SequenceCounter.bytesOfStep(node.path());
-        if (batchOps + ops > BATCH_OPS || batchBytes + needed > BATCH_BYTES) {
+        long needed = bytes + RequestLimit.bytesOf(SequenceCounter.steps(node.path(), steps));
+        if (batchOps + ops > BATCH_OPS || batchBytes + needed > limit.batchBytes()) {
             finishBatch();
         }
         batch.add(node);
@@ -202,7 +151,12 @@ final class SubtreeRestore {
 
     /** {@return whether the counter needs a jump, or else transactions of its own, during which others must not create sequential znodes} */
     private boolean isCountedAlone(ZnodeState node) {
-        return stepsOf(node) > SequenceCounter.mostAtOnce(node.path());
+        return stepsOf(node) > 0 && stepsOf(node) > SequenceCounter.mostAtOnce(node.path(), limit);
+    }
+
+    /** {@return whether the counter needs transactions of its own} */
+    private boolean isCountedLater(ZnodeState node) {
+        return isCountedAlone(node) && (isJumpRefused || !limit.fits(SequenceCounter.jump(node.path(), stepsOf(node))));
     }
 
     private void finishBatch() throws IOException, InterruptedException {
@@ -221,10 +175,11 @@ final class SubtreeRestore {
 
     private void applyBatch() throws IOException, InterruptedException {
         boolean isApplied = false;
+        Set<String> lost = new HashSet<>();
         try {
             for (int attempt = 1; !apply(attempt); attempt++) {
                 client.awaitConnected(LONGEST_OUTAGE);
-                createLostContainers();
+                createLostContainers(lost);
             }
             isApplied = true;
         } finally {
@@ -238,8 +193,11 @@ final class SubtreeRestore {
     /** Does what cannot be in the transaction that created the last znode. */
     private void complete(ZnodeState last) throws InterruptedException {
         try {
-            if (isCountedAlone(last) && isJumpRefused) {
-                SequenceCounter.advance(client, last.path(), stepsOf(last), System::nanoTime, notices);
+            if (isCountedLater(last)) {
+                if (SequenceCounter.mostAtOnce(last.path(), limit) == 0) {
+                    identify();
+                }
+                SequenceCounter.advance(client, limit, last.path(), stepsOf(last), System::nanoTime, notices);
             }
             setOwnAcls();
         } finally {
@@ -276,8 +234,12 @@ final class SubtreeRestore {
         }
     }
 
-    /** The server deletes an empty container or znode with a time to live, perhaps before its children are restored. */
-    private void createLostContainers() throws IOException, InterruptedException {
+    /**
+     * The server deletes an empty container or znode with a time to live, perhaps before its children are restored.
+     *
+     * @param lost the ancestors that earlier attempts found missing, and may have left unfinished
+     */
+    private void createLostContainers(Set<String> lost) throws IOException, InterruptedException {
         Set<String> above = new HashSet<>();
         for (ZnodeState node : batch) {
             String path = ZnodePath.parent(node.path());
@@ -288,16 +250,18 @@ final class SubtreeRestore {
         batch.forEach(node -> above.remove(node.path()));
         try {
             above.removeIf(path -> client.exists(path).isPresent());
-            if (above.isEmpty()) {
+            lost.addAll(above);
+            if (lost.isEmpty()) {
                 return;
             }
             try (BackupReader reader = new BackupReader(backup)) {
                 for (ZnodeState node = reader.next(); node != null; node = reader.next()) {
-                    if (node.kind().isRemovable() && above.contains(node.path())) {
-                        List<Op> ops = new ArrayList<>();
-                        add(node, ExistingZnode.MISSING, ops);
-                        commit(ops);
-                        complete(node);
+                    if (node.kind().isRemovable() && lost.contains(node.path())) {
+                        List<ExistingZnode> found = ExistingZnode.compare(client, List.of(node));
+                        if (found.get(0).stat() == null || found.get(0).isUnfinished()) {
+                            write(List.of(node), found);
+                            complete(node);
+                        }
                     }
                 }
             }
@@ -312,29 +276,8 @@ final class SubtreeRestore {
     private boolean apply(int attempt) throws IOException, InterruptedException {
         try {
             List<ExistingZnode> existing = attempt == 1 ? survey.existing(batch) : ExistingZnode.compare(client, batch);
-            List<Op> ops = new ArrayList<>();
-            List<ZnodeState> relisted = new ArrayList<>();
-            List<CompletableFuture<Stat>> changes = new ArrayList<>();
-            interim.clear();
-            for (int i = 0; i < batch.size(); i++) {
-                ZnodeState node = batch.get(i);
-                Stat stat = existing.get(i).stat();
-                List<Acl> present = existing.get(i).acl();
-                if (add(node, existing.get(i), ops) && stat != null && !present.equals(node.acl())) {
-                    identify();
-                    changes.add(narrowed.narrow(node, stat, present));
-                    relisted.add(node);
-                }
-            }
-            // Before the data, which the present list may show to everybody, and before new children, whose names it
-            // may show.
-            await(changes);
-            if (!ops.isEmpty()) {
-                commit(ops);
-            }
+            overwritten += write(batch, existing);
             created += existing.stream().filter(one -> one.stat() == null).count();
-            overwritten += ops.stream().filter(Op.SetData.class::isInstance).count();
-            interim.addAll(relisted);
             return true;
         } catch (PinfoldException e) {
             if (attempt == ATTEMPTS || !(RACES.contains(e.code()) || isPassing(e))) {
@@ -344,13 +287,45 @@ final class SubtreeRestore {
         }
     }
 
+    /** Does all that precedes {@link #complete}. {@return how many znodes were overwritten} */
+    private int write(List<ZnodeState> nodes, List<ExistingZnode> existing) throws IOException, InterruptedException {
+        WriteRequests requests = new WriteRequests(limit);
+        List<CompletableFuture<Stat>> changes = new ArrayList<>();
+        int replaced = 0;
+        interim.clear();
+        for (int i = 0; i < nodes.size(); i++) {
+            ZnodeState node = nodes.get(i);
+            ExistingZnode present = existing.get(i);
+            Stat stat = present.stat();
+            if (stat == null) {
+                create(node, requests);
+                continue;
+            }
+            if (isOverwritten(node, present, stat)) {
+                replaced++;
+                requests.add(List.of(new Op.SetData(node.path(), node.data(), stat.version())));
+                if (!present.acl().equals(node.acl())) {
+                    identify();
+                    changes.add(narrowed.narrow(node, stat, present.acl()));
+                    interim.add(node);
+                }
+            }
+            requests.add(counting(node, present.childrenCreated()));
+        }
+        // Before the data, which the present list may show to everybody, and before new children, whose names it may
+        // show.
+        await(changes);
+        requests.all().forEach(ops -> commit(requests, ops));
+        return replaced;
+    }
+
     /**
      * A refused jump looks like a race, so the caller tries again, and then advances the counter step by step. An interrupt does not end
      * the wait, because the outcome decides which ACLs the znodes must get.
      */
-    private void commit(List<Op> ops) {
+    private void commit(WriteRequests requests, List<Op> ops) {
         try {
-            client.async().multi(ops).join();
+            requests.send(client.async(), ops).join();
         } catch (CompletionException e) {
             isJumpRefused |= Failures.causeOf(e) instanceof TransactionFailedException failed
                     && failed.code() == ErrorCode.NO_NODE
@@ -395,7 +370,7 @@ final class SubtreeRestore {
         }
     }
 
-    private static boolean isPassing(PinfoldException e) {
+    static boolean isPassing(PinfoldException e) {
         return e instanceof OutcomeUnknownException || Failures.mayPass(e);
     }
 
@@ -407,26 +382,48 @@ final class SubtreeRestore {
         client.awaitConnected(LONGEST_OUTAGE);
     }
 
-    /** Adds what one znode needs; {@return whether it is replaced} */
-    private boolean add(ZnodeState node, ExistingZnode existing, List<Op> ops) throws IOException {
-        boolean isReplaced = false;
-        Stat stat = existing.stat();
-        if (stat == null) {
-            ops.add(creation(node));
-        } else if (selection.isAbove(node.path())) {
+    /** Creates a znode in one request if that fits, so that nobody sees it without its value or its counter. */
+    private void create(ZnodeState node, WriteRequests requests) {
+        String path = node.path();
+        List<Op> counting = counting(node, 0);
+        List<Op> whole = new ArrayList<>(counting);
+        whole.add(0, WriteRequests.creation(node));
+        if (!isCountedLater(node) && limit.fits(whole)) {
+            requests.add(whole);
+            return;
+        }
+        identify();
+        interim.add(node);
+        List<Acl> acl = InterimAcl.whileCreated(node.acl());
+        if (!limit.fits(List.of(WriteRequests.creation(node, path, null, acl)))) {
+            acl = InterimAcl.SHORTEST;
+        }
+        List<Op> withValue = List.of(WriteRequests.creation(node, path, node.data(), acl));
+        if (limit.fits(withValue)) {
+            requests.add(withValue);
+        } else {
+            requests.add(List.of(WriteRequests.creation(node, path, null, acl)));
+            requests.add(List.of(new Op.SetData(path, node.data(), 0)));
+        }
+        requests.add(counting);
+    }
+
+    /** {@return the operations that advance a counter from its present value, unless {@link #complete} does that} */
+    private List<Op> counting(ZnodeState node, long present) {
+        if (present >= stepsOf(node) || isCountedLater(node)) {
+            return List.of();
+        }
+        return isCountedAlone(node)
+                ? SequenceCounter.jump(node.path(), stepsOf(node))
+                : SequenceCounter.steps(node.path(), stepsOf(node) - present);
+    }
+
+    private boolean isOverwritten(ZnodeState node, ExistingZnode existing, Stat stat) throws IOException {
+        if (existing.likeness() == ExistingZnode.Likeness.EQUAL
+                || (selection.isAbove(node.path()) && !existing.isUnfinished())) {
             return false;
-        } else if (existing.likeness() != ExistingZnode.Likeness.EQUAL) {
-            isReplaced = existing.likeness() == ExistingZnode.Likeness.REPLACEABLE || isToBeReplaced(node.path(), stat);
-            if (isReplaced) {
-                ops.add(new Op.SetData(node.path(), node.data(), stat.version()));
-            }
         }
-        if (!isCountedAlone(node)) {
-            SequenceCounter.add(node.path(), stepsOf(node) - existing.childrenCreated(), ops);
-        } else if (!isJumpRefused && existing.childrenCreated() < stepsOf(node)) {
-            SequenceCounter.jump(node.path(), stepsOf(node), ops);
-        }
-        return isReplaced;
+        return existing.likeness() == ExistingZnode.Likeness.REPLACEABLE || isToBeReplaced(node.path(), stat);
     }
 
     private boolean isToBeReplaced(String path, Stat stat) throws IOException {
@@ -441,23 +438,5 @@ final class SubtreeRestore {
                     + " during the restore, which is not complete; run it again with --keep or --replace");
         }
         return true;
-    }
-
-    private Op creation(ZnodeState node) {
-        if (!isCountedAlone(node) || !isJumpRefused) {
-            return creation(node, node.acl());
-        }
-        identify();
-        interim.add(node);
-        return creation(node, InterimAcl.whileCounted(node.acl()));
-    }
-
-    static Op creation(ZnodeState node, List<Acl> acl) {
-        CreateMode mode = switch (node.kind()) {
-            case CONTAINER -> CreateMode.CONTAINER;
-            case TTL -> CreateMode.PERSISTENT_WITH_TTL;
-            default -> CreateMode.PERSISTENT;
-        };
-        return new Op.Create(node.path(), node.data(), acl, mode, mode.hasTtl() ? node.ttlMillis() : -1);
     }
 }

@@ -6,6 +6,7 @@ import io.pinfold.ZnodePath;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.server.tree.ZnodeState;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -25,11 +26,13 @@ final class SystemZnodes {
     private static final Set<String> BUILT_IN = Set.of(Selection.SYSTEM, QUOTAS, Selection.SYSTEM + "/config");
 
     private final PinfoldClient client;
+    private final RequestLimit limit;
     private final ExistingPolicy policy;
     private final List<ZnodeState> nodes;
 
-    SystemZnodes(PinfoldClient client, ExistingPolicy policy, List<ZnodeState> nodes) {
+    SystemZnodes(PinfoldClient client, RequestLimit limit, ExistingPolicy policy, List<ZnodeState> nodes) {
         this.client = client;
+        this.limit = limit;
         this.policy = policy;
         // Parents come first, and the limits of a quota come before its use, which the server then counts.
         this.nodes =
@@ -40,9 +43,19 @@ final class SystemZnodes {
     long conflicts() {
         return nodes.stream()
                 .filter(node -> client.exists(node.path())
+                        .filter(stat -> !isUnfinished(node))
                         .filter(stat -> hasOtherData(node) || (hasOtherAcl(node) && !hasDefaultAcl(node, stat)))
                         .isPresent())
                 .count();
+    }
+
+    /** Fails if one of the znodes is too large for the servers. */
+    void requireFit() throws IOException {
+        for (ZnodeState node : nodes) {
+            if (!BUILT_IN.contains(node.path())) {
+                limit.requireCreatable(node);
+            }
+        }
     }
 
     /** Restores the ACLs of the znodes that exist. This comes before the data, so that a restore that stops leaves nothing open. */
@@ -50,6 +63,7 @@ final class SystemZnodes {
         for (ZnodeState node : nodes) {
             Optional<Stat> stat = client.exists(node.path());
             if (stat.isPresent()
+                    && !isUnfinished(node)
                     && hasOtherAcl(node)
                     && (policy == ExistingPolicy.REPLACE || hasDefaultAcl(node, stat.get()))) {
                 client.setAcl(node.path(), aclOf(node));
@@ -61,11 +75,23 @@ final class SystemZnodes {
     void complete() {
         for (ZnodeState node : nodes) {
             if (client.exists(node.path()).isEmpty()) {
-                client.create(node.path(), node.data(), CreateOptions.PERSISTENT.withAcl(aclOf(node)));
+                if (limit.fits(List.of(WriteRequests.creation(node, node.path(), node.data(), aclOf(node))))) {
+                    client.create(node.path(), node.data(), CreateOptions.PERSISTENT.withAcl(aclOf(node)));
+                } else {
+                    client.create(node.path(), null, CreateOptions.PERSISTENT.withAcl(InterimAcl.SHORTEST));
+                }
+            }
+            if (isUnfinished(node)) {
+                client.set(node.path(), node.data());
+                client.setAcl(node.path(), aclOf(node));
             } else if (policy == ExistingPolicy.REPLACE && hasOtherData(node)) {
                 client.set(node.path(), node.data());
             }
         }
+    }
+
+    private boolean isUnfinished(ZnodeState node) {
+        return InterimAcl.isIn(client.getAcl(node.path()));
     }
 
     private boolean hasOtherData(ZnodeState node) {

@@ -7,18 +7,27 @@ import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
-/** Lets the servers check operations without committing them, by adding a last operation that always fails. Stateless. */
+/** Lets the servers check operations without committing them, by adding last operations that always fail. Stateless. */
 final class TrialTransaction {
-    /** No znode has this version. */
-    static final int WRONG_VERSION = Integer.MAX_VALUE;
+    /** The root cannot have both versions. */
+    private static final List<Op> FAILING = List.of(Op.check(ZnodePath.ROOT, 0), Op.check(ZnodePath.ROOT, 1));
+
+    /** What a trial takes besides its operations. */
+    static final long EXTRA_BYTES = RequestLimit.bytesOf(FAILING);
 
     private TrialTransaction() {}
+
+    /** {@return a version that a znode does not reach soon after this one, and that is not -1} */
+    static int otherThan(int version) {
+        return (version ^ Integer.MIN_VALUE) & ~1;
+    }
 
     /** @throws TransactionFailedException if the servers would reject one of the operations */
     static void run(PinfoldClient client, List<Op> ops) {
         List<Op> doomed = new ArrayList<>(ops);
-        doomed.add(Op.check(ZnodePath.ROOT, WRONG_VERSION));
+        doomed.addAll(FAILING);
         for (int attempt = 1; !ops.isEmpty(); attempt++) {
             try {
                 client.multi(doomed);
@@ -34,10 +43,16 @@ final class TrialTransaction {
         }
     }
 
-    /** {@return the same failure, described by its znode and reason; which transaction failed means nothing to an operator} */
-    static TransactionFailedException rejection(String beginning, TransactionFailedException e) {
-        String path = e.path().orElse(null);
-        String reason = String.valueOf(e.getMessage())
+    /**
+     * {@return the same failure, described by its znode and reason; which transaction failed means nothing to an operator}
+     *
+     * @param realPaths replaces the paths of a trial in a text
+     */
+    static TransactionFailedException rejection(
+            String beginning, TransactionFailedException e, UnaryOperator<String> realPaths) {
+        String path = e.path().map(realPaths).orElse(null);
+        String reason = realPaths
+                .apply(String.valueOf(e.getMessage()))
                 .replaceFirst("^The transaction .*? failed: ", "")
                 .replace("; nothing was changed", "");
         return new TransactionFailedException(e.failedOp(), e.codes(), path, beginning + " " + path + ": " + reason);

@@ -45,7 +45,7 @@ final class WitnessSession implements AutoCloseable {
     PinfoldClient client() {
         PinfoldClient known = client;
         if (known == null) {
-            known = connector.connect("backup", null, false);
+            known = connector.connectForLongRequests("backup");
             client = known;
             id = Finding.known(known.session().id(), Instant.now());
         }

@@ -84,7 +84,9 @@ abstract class BackupScene {
 
         @Override
         public PinfoldClient connect(String name, @Nullable String others, boolean isReadOnly) {
-            PinfoldClient connected = PinfoldClient.connect(others == null ? servers : others);
+            PinfoldClient connected = PinfoldClient.builder(others == null ? servers : others)
+                    .maxRequestBytes(Integer.MAX_VALUE)
+                    .build();
             connected.awaitConnected(Duration.ofSeconds(60));
             for (String identity : identities) {
                 int colon = identity.indexOf(':');

@@ -55,7 +55,8 @@ class InterruptedRestoreTest extends BackupScene {
             }
         };
         RestoreSurvey survey = RestoreSurvey.of(file(), client, selection);
-        new SubtreeRestore(client, selection, ExistingPolicy.REFUSE, survey, progress).run(file());
+        new SubtreeRestore(client, selection, ExistingPolicy.REFUSE, survey, RequestLimit.UNKNOWN, progress)
+                .run(file());
         assertTrue(called[0]);
     }
 
@@ -122,7 +123,8 @@ class InterruptedRestoreTest extends BackupScene {
                     throw new IllegalStateException(e);
                 }
             });
-            SubtreeRestore restore = new SubtreeRestore(hasty, selection, ExistingPolicy.REFUSE, survey, done -> {});
+            SubtreeRestore restore = new SubtreeRestore(
+                    hasty, selection, ExistingPolicy.REFUSE, survey, RequestLimit.UNKNOWN, done -> {});
 
             IOException refused = assertThrows(IOException.class, () -> restore.run(file()));
 

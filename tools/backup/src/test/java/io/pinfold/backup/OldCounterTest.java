@@ -41,12 +41,12 @@ class OldCounterTest extends BackupScene {
     @Test
     void slowCounterAnnouncesTheRemainingTimeAndThenItsProgress() throws InterruptedException {
         client.create("/queue", null);
-        SequenceCounter.advance(client, "/queue", 1_000, () -> 0, notice -> fail(notice));
+        SequenceCounter.advance(client, RequestLimit.UNKNOWN, "/queue", 1_000, () -> 0, notice -> fail(notice));
         LongSupplier fiveMillisPerStep =
                 () -> 5_000_000 * SequenceCounter.of(client.exists("/queue").orElseThrow());
         List<String> notices = new ArrayList<>();
 
-        SequenceCounter.advance(client, "/queue", 5_000, fiveMillisPerStep, notices::add);
+        SequenceCounter.advance(client, RequestLimit.UNKNOWN, "/queue", 5_000, fiveMillisPerStep, notices::add);
 
         String beginning = "the sequence counter of /queue has to be advanced step by step: it is at ";
         assertEquals(

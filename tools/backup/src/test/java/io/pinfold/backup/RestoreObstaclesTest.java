@@ -109,11 +109,23 @@ class RestoreObstaclesTest extends BackupScene {
     }
 
     @Test
+    void unreadableQuotaThatIsJustLargeEnoughIsNoObstacle() {
+        assertEquals(0, backup("--path", "/app").exitCode());
+        deleteAll(LATE);
+        setQuota("count=-1,bytes=-1=;countHardLimit=1503");
+        client.setAcl("/zookeeper/quota/app", List.of(new Acl(Acl.ALL, "digest", "ada:hash")));
+
+        Run restore = run("restore", file().toString());
+
+        assertEquals(0, restore.exitCode(), restore.err());
+    }
+
+    @Test
     void trialShowsThatAQuotaIsEnforcedIfTheServerDoesNotSaySo() {
         setQuota("count=-1,bytes=-1=;countHardLimit=1600;byteHardLimit=2000000");
-        RestoreBudget small = new RestoreBudget(client, null, null);
+        RestoreBudget small = new RestoreBudget(client, RequestLimit.UNKNOWN, null, null);
         small.add("/app/new", 100, 0, 0);
-        RestoreBudget large = new RestoreBudget(client, null, null);
+        RestoreBudget large = new RestoreBudget(client, RequestLimit.UNKNOWN, null, null);
         large.add("/app/new", 1, 3_000_000, 0);
 
         assertThrows(IOException.class, small::requireRoom);
@@ -174,7 +186,8 @@ class RestoreObstaclesTest extends BackupScene {
         Selection selection = new Selection("/app");
         RestoreSurvey survey = RestoreSurvey.of(file(), client, selection);
         setQuota("count=-1,bytes=-1=;countHardLimit=1200");
-        SubtreeRestore restore = new SubtreeRestore(client, selection, ExistingPolicy.REFUSE, survey, done -> {});
+        SubtreeRestore restore =
+                new SubtreeRestore(client, selection, ExistingPolicy.REFUSE, survey, RequestLimit.UNKNOWN, done -> {});
 
         PinfoldException stopped = assertThrows(PinfoldException.class, () -> restore.run(file()));
 

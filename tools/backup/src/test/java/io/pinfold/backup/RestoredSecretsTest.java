@@ -160,8 +160,8 @@ class RestoredSecretsTest extends BackupScene {
         client.create("/app/b", "mine".getBytes(UTF_8));
 
         try (PinfoldClient restoring = PinfoldClient.connect(server.connectString())) {
-            SubtreeRestore restore =
-                    new SubtreeRestore(restoring, selection, ExistingPolicy.REPLACE, survey, done -> {});
+            SubtreeRestore restore = new SubtreeRestore(
+                    restoring, selection, ExistingPolicy.REPLACE, survey, RequestLimit.UNKNOWN, done -> {});
             assertThrows(IOException.class, () -> restore.run(file()));
         }
 

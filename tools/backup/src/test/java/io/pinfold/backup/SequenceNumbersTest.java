@@ -95,7 +95,7 @@ class SequenceNumbersTest extends BackupScene {
         createAndDeleteQueue(ITEMS);
         client.create(QUEUE, new byte[0]);
         client.addAuth("digest", "app:pw".getBytes(UTF_8));
-        client.setAcl(QUEUE, InterimAcl.whileCounted(Acl.OPEN));
+        client.setAcl(QUEUE, InterimAcl.whileCreated(Acl.OPEN));
 
         Run undo = run("undo", QUEUE, "--data", data().toString(), "--identity", "digest:app:pw");
 

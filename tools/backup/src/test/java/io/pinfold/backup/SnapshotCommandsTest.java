@@ -106,6 +106,22 @@ class SnapshotCommandsTest extends BackupScene {
     }
 
     @Test
+    void longestValueBelowTheServersZnodesIsRestored() throws Exception {
+        String path = "/zookeeper/large";
+        byte[] longest = new byte[ServerConfig.DEFAULT_MAX_FRAME_BYTES - 20 - path.length()];
+        client.create(path, null);
+        client.set(path, longest);
+
+        try (PinfoldServer empty = emptyServer();
+                PinfoldClient reader = PinfoldClient.connect(empty.connectString())) {
+            assertAnswer(200, "last_zxid", restore(empty, "", snapshot(server)));
+
+            assertArrayEquals(longest, reader.get(path).data());
+            assertEquals(Acl.OPEN, reader.getAcl(path));
+        }
+    }
+
+    @Test
     void restoreBringsBackZnodesListsCountersAndQuotasButNoEphemerals() throws Exception {
         byte[] large = new byte[900_000];
         new Random(1).nextBytes(large);

@@ -88,14 +88,22 @@ final class ServerOptions implements Connector {
         return security.identities();
     }
 
-    /** Is large enough for a million names of children, and leaves no ephemeral znode behind. */
     @Override
     public PinfoldClient connect(String name, @Nullable String others, boolean isReadOnly) {
-        return connect(PinfoldClient.builder(others == null ? servers.get() : others)
+        return connect(ofCommand(name, others == null ? servers.get() : others).readOnly(isReadOnly));
+    }
+
+    @Override
+    public PinfoldClient connectForLongRequests(String name) {
+        return connect(ofCommand(name, servers.get()).maxRequestBytes(Integer.MAX_VALUE));
+    }
+
+    /** Is large enough for a million names of children, and leaves no ephemeral znode behind. */
+    private static ClientBuilder ofCommand(String name, String servers) {
+        return PinfoldClient.builder(servers)
                 .name(name)
-                .readOnly(isReadOnly)
                 .maxReplyBytes(LONGEST_REPLY)
-                .closeAtShutdown());
+                .closeAtShutdown();
     }
 
     /** {@return the settings of a client that need no session} */

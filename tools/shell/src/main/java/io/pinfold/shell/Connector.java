@@ -25,6 +25,16 @@ public interface Connector {
      */
     PinfoldClient connect(String name, @Nullable String servers, boolean isReadOnly);
 
+    /**
+     * {@return a client of the servers of the command line, for a command that itself keeps to their request limit} A connector whose
+     * clients limit the length of requests overrides this.
+     *
+     * @param name the name of the client in the log
+     */
+    default PinfoldClient connectForLongRequests(String name) {
+        return connect(name, null, false);
+    }
+
     /** {@return what TLS to use with the servers; null for none} */
     default @Nullable TlsConfig tls() {
         return null;
