@@ -57,7 +57,7 @@ final class Application {
         }
         ensemble.advance(program.lifetime());
         if (program.isAtEndOfWork()) {
-            long jitter = Math.floorMod(ensemble.seed(), 21) - 10;
+            long jitter = Math.floorMod(ensemble.seed(), 21L) - 10;
             ensemble.advance(Duration.ofMillis(Math.max(0, latestEndOfWork + jitter - now())));
         }
         history.signal = now();
