@@ -3,7 +3,6 @@ package io.pinfold.embedded;
 import java.io.IOException;
 
 /** A way to find out who the members are. All instances must get the same answer. */
-@FunctionalInterface
 interface Discovery {
     /**
      * {@return the members, and which of them this instance is} Blocks.
@@ -11,6 +10,9 @@ interface Discovery {
      * @param size how many members there are
      */
     Places find(int size) throws IOException, InterruptedException;
+
+    /** {@return whether {@link #find} would take a member with this address for this instance} Can block for a DNS lookup. */
+    boolean isSelf(InstanceAddress member);
 
     /** {@return whether the list still names this instance, or need not, if it was a member and is none now} */
     default boolean knowsFormerMember() throws IOException {

@@ -57,7 +57,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         this.places = places;
         this.server = server;
         this.clientOptions = clientOptions;
-        this.members = new MembersCheck(places.members(), address -> connect(address, "readiness"));
+        this.members = new MembersCheck(places.members(), discovery::isSelf, address -> connect(address, "readiness"));
     }
 
     private PinfoldClient connect(String servers, String name) {
@@ -249,7 +249,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
          * {@code ln -s app-4:2181:2888 member-4}.
          *
          * <p>To change from 5 to 3, first remove the members 5 and 4 with {@code reconfig}, which {@code config(...)}
-         * has to enable. Then deploy the new number.
+         * has to enable. Then deploy the new number. An instance that the ensemble still counts as a voter is not
+         * ready without its member. Removed members can join again only with {@code reconfig}.
          *
          * @param count 3, which tolerate the loss of one, or 5, which tolerate the loss of two; 1 for development. 3 unless set
          * @return this

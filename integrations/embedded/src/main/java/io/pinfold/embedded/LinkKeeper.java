@@ -74,6 +74,11 @@ final class LinkKeeper implements Discovery {
     }
 
     @Override
+    public boolean isSelf(InstanceAddress member) {
+        return shared.isSelf(member);
+    }
+
+    @Override
     public boolean knowsFormerMember() throws IOException {
         return shared.knowsFormerMember();
     }

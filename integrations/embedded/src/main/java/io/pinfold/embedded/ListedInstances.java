@@ -26,6 +26,11 @@ record ListedInstances(
         return new Places(members, own(members));
     }
 
+    @Override
+    public boolean isSelf(InstanceAddress member) {
+        return self == null ? ThisMachine.is(member.host()) : self.equals(member);
+    }
+
     private int own(List<InstanceAddress> members) throws InterruptedException {
         if (self != null) {
             return members.indexOf(self) + 1;

@@ -17,16 +17,31 @@ record NumberedHosts(String domain, InstanceAddress self) implements Discovery {
 
     @Override
     public Places find(int size) {
+        List<InstanceAddress> members =
+                IntStream.range(0, size).mapToObj(this::instance).toList();
+        int number = ownNumber();
+        return new Places(members, number < size ? number + 1 : 0);
+    }
+
+    @Override
+    public boolean isSelf(InstanceAddress member) {
+        return instance(ownNumber()).equals(member);
+    }
+
+    private InstanceAddress instance(int number) {
+        return new InstanceAddress(ownName().group(1) + number + "." + domain, self.clientPort(), self.peerPort());
+    }
+
+    private int ownNumber() {
+        return Integer.parseInt(ownName().group(2));
+    }
+
+    private Matcher ownName() {
         Matcher name = NUMBERED.matcher(self.host());
         if (!name.matches()) {
             throw new ConfigException("The host name " + self.host()
                     + " does not end with a number such as app-0; use a" + " StatefulSet, or call instances(...)");
         }
-        List<InstanceAddress> members = IntStream.range(0, size)
-                .mapToObj(number ->
-                        new InstanceAddress(name.group(1) + number + "." + domain, self.clientPort(), self.peerPort()))
-                .toList();
-        int number = Integer.parseInt(name.group(2));
-        return new Places(members, number < size ? number + 1 : 0);
+        return name;
     }
 }

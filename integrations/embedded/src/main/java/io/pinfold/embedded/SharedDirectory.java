@@ -59,6 +59,11 @@ final class SharedDirectory implements Discovery {
         }
     }
 
+    @Override
+    public boolean isSelf(InstanceAddress member) {
+        return self.equals(member);
+    }
+
     Places places(SortedMap<Integer, InstanceAddress> members) {
         List<InstanceAddress> all = List.copyOf(members.values());
         return new Places(all, all.indexOf(self) + 1);

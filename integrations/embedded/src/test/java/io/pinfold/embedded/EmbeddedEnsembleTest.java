@@ -150,6 +150,7 @@ class EmbeddedEnsembleTest {
             }
 
             assertEquals(7, instances.get(1).client().get("/kept").data()[0]);
+            Instances.awaitReady(instances.start(2, builder -> builder.instances(list))); // now only a client
         }
     }
 
