@@ -102,8 +102,8 @@ spec:
       labels:
         app: pinfold
       annotations:
-        prometheus.io/scrape: "true"
         prometheus.io/port: "7000"
+        prometheus.io/scrape: "true"
     spec:
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -165,7 +165,7 @@ spec:
               memory: 1Gi
           env:
             - name: PINFOLD_JAVA_OPTS
-              value: -XX:MaxRAMPercentage=60
+              value: "-XX:MaxRAMPercentage=60"
             - name: CONFIG_CHECKSUM # restarts the members when their configuration changes
               value: "f3345e83503f4611d58938aa4851867d2b5b3c944509928130eaa3659ce27037"
           volumeMounts:

@@ -1,5 +1,8 @@
 # The image that you have built from tools/packaging/src/container/Containerfile and pushed to your registry.
+# If it has no tag, a released chart adds its own version.
 image: pinfold
+imagePullPolicy: "" # Kubernetes' default for the image's tag
+imagePullSecrets: [] # such as [{name: registry}]
 
 # 3 or 5. An upgrade cannot change this number; see "Change the number of members" in docs/operations/containers.md.
 members: 3
@@ -27,3 +30,35 @@ peerSecret: ""
 prometheus:
   enabled: true
   namespace: monitoring # the only namespace that may reach the metrics port
+
+# Further lines for zoo.cfg. Changing them restarts the members one at a time.
+extraConfig: ""
+
+# Further secrets, such as [{name: logins, secretName: pinfold-logins, mountPath: /etc/pinfold-logins}].
+extraSecretMounts: []
+
+# Further environment variables, as in a pod. The value of PINFOLD_JAVA_OPTS is appended to the chart's own.
+extraEnv: []
+
+# With OnDelete, an upgrade restarts no pod, and you delete the pods yourself; see "Upgrades" in docs/operations/containers.md.
+updateStrategy: RollingUpdate
+
+nodeSelector: {}
+tolerations: []
+affinity: {} # the pods still prefer different nodes, unless you set podAntiAffinity
+priorityClassName: ""
+
+podLabels: {}
+podAnnotations: {}
+
+service: # for clients
+  labels: {}
+  annotations: {}
+  headless: # for the members and for Prometheus
+    labels: {}
+    annotations: {}
+
+serviceAccount:
+  create: false
+  name: "" # the name of the StatefulSet if the chart creates the account, and otherwise the namespace's default account
+  annotations: {}

@@ -5,6 +5,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}
+  {{- include "pinfold.metadata" .Values.service }}
 spec:
   selector:
     app: {{ $name }}
@@ -17,6 +18,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-members
+  {{- include "pinfold.metadata" (.Values.service).headless }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

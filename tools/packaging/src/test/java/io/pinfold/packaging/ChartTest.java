@@ -1,16 +1,20 @@
 package io.pinfold.packaging;
 
+import static io.pinfold.packaging.ApiServer.CHART;
+import static io.pinfold.packaging.ApiServer.INSTALL;
 import static io.pinfold.packaging.Sandbox.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,13 +22,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gives the chart and the manifest to a real API server that enforces the "restricted" standard. There are no nodes. */
 @Tag("extended")
 @Tag("containers")
 class ChartTest {
-    private static final String INSTALL = "helm upgrade --install pinfold tools/packaging/src/helm/pinfold ";
+    private static final String ALL_VALUES = "--values " + ApiServer.VALUES;
     private static final String MANIFEST = "tools/packaging/src/kubernetes/pinfold.yaml";
 
     private static Sandbox sandbox;
@@ -34,48 +39,12 @@ class ChartTest {
 
     @BeforeAll
     static void startApiServer(@TempDir Path home) throws Exception {
-        sandbox = new Sandbox(
-                home,
-                Map.of(
-                        "HOME",
-                        home.toString(),
-                        "KUBECONFIG",
-                        home + "/kubeconfig",
-                        "TOKEN",
-                        UUID.randomUUID().toString()),
-                "etcd",
-                "kube-apiserver",
-                "kubectl",
-                "helm",
-                "openssl");
-        sandbox.run("""
-                cd; openssl genrsa -out accounts.key; echo "$TOKEN,admin,1,system:masters" >tokens.csv
-                """);
-        sandbox.start("etcd --data-dir ~/etcd");
-        sandbox.start("""
-                cd; kube-apiserver --etcd-servers=http://127.0.0.1:2379 --cert-dir=certificates --token-auth-file=tokens.csv \
-                    --service-account-key-file=accounts.key --service-account-signing-key-file=accounts.key \
-                    --service-account-issuer=https://localhost --service-cluster-ip-range=10.96.0.0/24 \
-                    --bind-address=127.0.0.1 --advertise-address=127.0.0.1 --endpoint-reconciler-type=none
-                """);
-        sandbox.retry("""
-                kubectl config set-cluster test --server=https://127.0.0.1:6443 \
-                    --certificate-authority="$HOME/certificates/apiserver.crt"
-                kubectl config set-credentials test --token="$TOKEN"
-                kubectl config set-context test --cluster=test --user=test
-                kubectl config use-context test
-                kubectl get --raw /readyz
-                """);
+        sandbox = ApiServer.start(home);
     }
 
     @BeforeEach
     void useANewRestrictedNamespace() throws Exception {
-        sandbox.run("""
-                kubectl create namespace NAME
-                kubectl label namespace NAME pod-security.kubernetes.io/{enforce,warn}=restricted
-                kubectl config set-context --current --namespace=NAME
-                kubectl create serviceaccount default
-                """.replace("NAME", "test-" + UUID.randomUUID()));
+        ApiServer.useNewNamespace(sandbox);
     }
 
     @AfterAll
@@ -122,6 +91,154 @@ class ChartTest {
     }
 
     @Test
+    void valuesOfAPlatformTeamReachTheirObjectsAndAreAccepted() throws Exception {
+        String output = sandbox.run("kubectl create priorityclass critical --value=1000; " + INSTALL + ALL_VALUES);
+        Manifest values = Manifest.all(Files.readString(Sandbox.PROJECT.resolve(ApiServer.VALUES)))
+                .get(0);
+        Manifest set = get("statefulset pinfold").get("spec");
+        Manifest pod = set.get("template", "spec");
+
+        assertFalse(output.toLowerCase(Locale.ROOT).contains("warning"), output);
+        assertPodIsAdmitted();
+        for (String key : List.of("imagePullSecrets", "nodeSelector", "tolerations", "priorityClassName")) {
+            assertEquals(values.get(key), pod.get(key));
+        }
+        assertEquals(values.get("affinity", "nodeAffinity"), pod.get("affinity", "nodeAffinity"));
+        assertTrue(pod.get("affinity").has("podAntiAffinity"));
+        assertEquals("Never", ofTheSet(".template.spec.containers[0].imagePullPolicy"));
+        assertEquals("pinfold", pod.get("serviceAccountName").text());
+        assertEquals(
+                "coordination",
+                get("serviceaccount pinfold")
+                        .get("metadata", "annotations", "role")
+                        .text());
+        assertEquals("pods", set.get("template", "metadata", "labels", "team").text());
+        assertEquals(
+                Map.of("note", "pods", "prometheus.io/scrape", "false", "prometheus.io/port", "7000"),
+                set.get("template", "metadata", "annotations").value());
+        for (String service : List.of("pinfold", "pinfold-members")) {
+            Manifest object = get("service " + service);
+            assertEquals(service, object.get("metadata", "labels", "team").text());
+            assertEquals(service, object.get("metadata", "annotations", "note").text());
+            assertEquals(
+                    Map.of("app", "pinfold"), object.get("spec", "selector").value());
+        }
+        assertEquals(
+                Map.of("app", "pinfold"), set.get("selector", "matchLabels").value());
+        assertEquals("", ofTheSet(".volumeClaimTemplates[*].metadata.labels"));
+        assertEquals("PINFOLD_JAVA_OPTS CONFIG_CHECKSUM TZ NODE EMPTY", ofTheSet("..env[*].name"));
+        assertEquals("-XX:MaxRAMPercentage=60 -Xss512k", ofTheSet("..env[0].value"));
+        assertEquals("pinfold-logins", ofTheSet("..volumes[?(@.name==\"logins\")].secret.secretName"));
+        assertEquals("/etc/pinfold-logins", ofTheSet("..volumeMounts[?(@.name==\"logins\")].mountPath"));
+        assertTrue(get("configmap pinfold")
+                .get("data", "zoo.cfg")
+                .text()
+                .endsWith(values.get("extraConfig").text()));
+    }
+
+    @Test
+    void upgradesAddAndRemoveEveryValue() throws Exception {
+        sandbox.run(INSTALL + "--set image=pinfold:1");
+        String before = ofTheSet("");
+
+        sandbox.run(INSTALL + "--set image=pinfold:1 " + ALL_VALUES);
+        sandbox.run(INSTALL + "--set image=pinfold:1");
+
+        assertEquals(before, ofTheSet(""));
+    }
+
+    @Test
+    void existingAccountAndOwnAntiAffinityReplaceTheCharts() throws Exception {
+        sandbox.run(INSTALL + "--set serviceAccount.name=own --set-json 'affinity={\"podAntiAffinity\":{}}'");
+
+        assertEquals("own", ofTheSet(".template.spec.serviceAccountName"));
+        assertEquals("serviceaccount/default", sandbox.run("kubectl get serviceaccounts -o name"));
+        assertEquals("{}", ofTheSet(".template.spec.affinity.podAntiAffinity"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "--set members=5,tlsSecret=certificate,prometheus.enabled=false",
+                "--set image=registry.example:5000/pinfold,storage.className=fast,resources.limits.memory=4Gi"
+            })
+    void valuesOfTheReleasedChartRenderTheSameObjects(String options) throws Exception {
+        String template = "helm template shop --set peerSecret=own " + options + " ";
+
+        assertEquals(
+                Manifest.all(sandbox.run(template + ApiServer.releasedChart(sandbox))),
+                Manifest.all(sandbox.run(template + CHART)));
+    }
+
+    /** This option replaces the chart's defaults with those of the installed chart, which lack the newer values. */
+    @Test
+    void upgradeOfTheReleasedChartMayReuseItsValues() throws Exception {
+        sandbox.run("helm install pinfold " + ApiServer.releasedChart(sandbox));
+        String before = ofTheSet("");
+
+        sandbox.run(INSTALL + "--reuse-values");
+
+        assertEquals(before, ofTheSet(""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "pinfold, pinfold:7.8.9",
+        "registry.example:5000/pinfold, registry.example:5000/pinfold:7.8.9",
+        "registry.example/pinfold:1, registry.example/pinfold:1",
+        "pinfold@sha256:0123, pinfold@sha256:0123"
+    })
+    void packagedChartGivesItsVersionToAnImageWithoutOne(String image, String expected) throws Exception {
+        sandbox.run("helm package --version 7.8.9 --app-version 7.8.9 --destination " + dir + " " + CHART);
+
+        sandbox.run("helm install pinfold " + dir + "/pinfold-7.8.9.tgz --set image=" + image);
+
+        assertEquals(expected, ofTheSet(".template.spec.containers[0].image"));
+    }
+
+    @Test
+    void lineThatContradictsTheChartIsRefusedByName() throws Exception {
+        String everything = sandbox.run("helm template " + CHART + " --set tlsSecret=certificate");
+        Stream<String> written = Manifest.find("ConfigMap", everything)
+                .get("data", "zoo.cfg")
+                .text()
+                .lines()
+                .filter(line -> !line.startsWith("#") && !line.startsWith("maxClientCnxns"));
+        Stream<String> others = Stream.of(
+                "admin.forceHttps=true",
+                "  admin.enableServer = false",
+                "admin.serverAddress: 10.0.0.1",
+                "admin.needClientAuth true",
+                "clientPort=2182",
+                "clientPortAddress=127.0.0.1",
+                "dataLogDir=/tmp",
+                "dynamicConfigFile=/tmp/members",
+                "pinfold.allowPlaintext=all",
+                "server.9=other:2888:3888");
+
+        for (String line : Stream.concat(written, others).toList()) {
+            Path lines = Files.writeString(dir.resolve("lines"), "tickTime=2000\r\n" + line + "\n");
+            assertContains(
+                    "extraConfig cannot set " + line.strip().split("[=: ]", -1)[0] + ",",
+                    sandbox.fail(
+                            "helm template " + CHART + " --set tlsSecret=certificate --set-file extraConfig=" + lines));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            podLabels.app=other | podLabels cannot set app
+            extraEnv[0].name=HOSTNAME | extraEnv cannot replace HOSTNAME
+            extraSecretMounts[0].name=data,extraSecretMounts[0].secretName=a,extraSecretMounts[0].mountPath=/a | the name data
+            updateStrategy=Recreate | updateStrategy
+            service.label.team=a | label
+            """)
+    void valueThatWouldBreakThePodsIsRefused(String value, String message) throws Exception {
+        assertContains(message, sandbox.fail(INSTALL + "--set '" + value + "'"));
+    }
+
+    @Test
     void evenNumberOfMembersAndMisspelledValueAreRefused() throws Exception {
         assertContains("members", sandbox.fail(INSTALL + "--set members=4"));
         assertContains("tlsSecrets", sandbox.fail(INSTALL + "--set tlsSecrets=certificate"));
@@ -148,11 +265,7 @@ class ChartTest {
         assertContains("# Change the number of members\n", sandbox.run("cat docs/operations/containers.md"));
         assertEquals("3", ofTheSet(".replicas"));
 
-        sandbox.run("""
-                helm template pinfold tools/packaging/src/helm/pinfold --set members=5 --show-only templates/config.yaml \
-                    | kubectl apply -f -
-                kubectl scale statefulset pinfold --replicas=5
-                """);
+        sandbox.run(Manual.resize(5));
         sandbox.run(INSTALL + "--set members=5");
         assertContains("has 5 members", sandbox.fail(INSTALL + "--set members=3"));
     }
@@ -196,6 +309,10 @@ class ChartTest {
                 "{\"apiVersion\":\"v1\",\"kind\":\"Pod\",\"metadata\":{\"name\":\"pinfold-0\"},\"spec\":" + spec + "}");
 
         assertEquals("pod/pinfold-0 created", sandbox.run("kubectl create -f " + pod));
+    }
+
+    private static Manifest get(String object) throws Exception {
+        return Manifest.all(sandbox.run("kubectl get -o yaml " + object)).get(0);
     }
 
     private static String ofTheSet(String path) throws Exception {

@@ -229,10 +229,7 @@ class ContainersTest {
         sandbox.run("podman exec pinfold-0 pinfold create /kept yes");
 
         Pods pods = pods(sandbox.run(CHART));
-        for (int ordinal = 2; ordinal >= 0; ordinal--) {
-            pods.start(ordinal);
-            pods.awaitReady(ordinal);
-        }
+        pods.restartInTurn();
 
         assertEquals("yes", sandbox.run("podman exec pinfold-2 pinfold get /kept 2>/dev/null"));
         assertContains(
@@ -286,6 +283,77 @@ class ContainersTest {
         sandbox.retry("podman exec pinfold-0 pinfold get /zookeeper/config | grep -c :participant | grep -x 5");
         sandbox.run("podman stop pinfold-0 pinfold-1");
         sandbox.retry("podman exec pinfold-4 pinfold set /kept still");
+    }
+
+    /** The container's own loopback interface is where port forwarding arrives. */
+    @Test
+    void podsServeTheConsoleAndSaslLoginsWithTheValuesOfTheManual() throws Exception {
+        pods(sandbox.run(withLogins())).startAll();
+        sandbox.run("podman exec pinfold-0 pinfold create /kept gold");
+        String curl = "podman exec pinfold-1 curl -sS --fail-with-body -b /tmp/cookies -c /tmp/cookies"
+                + " -H 'X-Pinfold-Console: 1' http://localhost:8080/console/";
+
+        assertContains("<html", sandbox.run(curl));
+        assertFalse(sandbox.retry(curl + "api/znode?path=/kept").contains("gold"));
+        sandbox.fail(curl + "api/login -d 'user=ada&password=wrong'");
+        sandbox.run(curl + "api/login -d 'user=ada&password=secret'");
+        assertContains("gold", sandbox.run(curl + "api/znode?path=/kept"));
+
+        sandbox.run("""
+                echo 'Client { org.apache.zookeeper.server.auth.DigestLoginModule required username=ada password=secret; };' \
+                    | podman exec --interactive pinfold-2 tee /tmp/jaas.conf
+                """);
+        assertContains(
+                "sasl: ada",
+                sandbox.run(
+                        "podman exec"
+                                + " --env PINFOLD_JAVA_OPTS=-Djava.security.auth.login.config=/tmp/jaas.conf pinfold-2 pinfold shell whoami"));
+    }
+
+    @Test
+    void fivePodsShrinkToThreeAndGrowAgainWhileAClientKeepsItsLock() throws Exception {
+        String chart = withLogins();
+        Pods five = pods(sandbox.run(chart + " --set members=5"));
+        five.startAll();
+        Command holder = sandbox.start(Sandbox.java(LockAndQueueMain.class) + " " + five.clientAddresses());
+        queue(holder, "five");
+        String remove = Manual.block("reconfig -remove").replace("kubectl exec pinfold-0 --", "podman exec pinfold-0");
+
+        sandbox.run(remove);
+        queue(holder, "removed");
+        sandbox.run("podman rm --force pinfold-3 pinfold-4");
+        Pods three = pods(sandbox.run(chart));
+        three.restartInTurn();
+        sandbox.run("rm -r " + dir + "/data-pinfold-[34]");
+        assertEquals("3", voters());
+        sandbox.run("podman stop pinfold-1"); // two of five would not be a majority
+        queue(holder, "three");
+
+        three.start(1);
+        three.awaitReady(1);
+        five.start(3);
+        five.start(4);
+        sandbox.retry(remove.replace("reconfig -remove 4,5", Manual.command("reconfig -add")));
+        five.awaitAll();
+        five.restartInTurn();
+        assertEquals("5", voters());
+        queue(holder, "grown");
+
+        holder.process().getOutputStream().close();
+        assertContains("taken five removed three grown.", holder.result());
+    }
+
+    private static String voters() throws Exception {
+        return sandbox.run("podman exec pinfold-0 pinfold get /zookeeper/config | grep -c :participant");
+    }
+
+    /** {@return the command that renders the chart with the manual's values} Long sessions make the test independent of this machine's speed. */
+    private String withLogins() throws IOException {
+        Path secret = Files.createDirectories(dir.resolve("pinfold-logins"));
+        Files.writeString(secret.resolve("users"), "ada:secret\n");
+        Files.writeString(secret.resolve("super"), "fedcba9876543210\n");
+        String values = Manual.block("extraConfig") + "  tickTime=15000\n";
+        return CHART + " --values " + Files.writeString(dir.resolve("values.yaml"), values);
     }
 
     private Pods pods(String manifest) throws IOException {

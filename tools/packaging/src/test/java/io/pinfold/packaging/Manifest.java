@@ -10,11 +10,16 @@ import org.yaml.snakeyaml.Yaml;
 record Manifest(Object value) {
     /** {@return the first object of a kind in a YAML stream} */
     static Manifest find(String kind, String yaml) {
-        return StreamSupport.stream(new Yaml().loadAll(yaml).spliterator(), false)
-                .map(Manifest::new)
+        return all(yaml).stream()
                 .filter(object -> object.get("kind").text().equals(kind))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    static List<Manifest> all(String yaml) {
+        return StreamSupport.stream(new Yaml().loadAll(yaml).spliterator(), false)
+                .map(Manifest::new)
+                .toList();
     }
 
     boolean has(String key) {

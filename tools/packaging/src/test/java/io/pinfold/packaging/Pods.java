@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Runs the pods of a StatefulSet as containers, with the command, user, volumes, memory limit and probes of their specification. */
 final class Pods {
@@ -40,6 +41,23 @@ final class Pods {
         }
     }
 
+    /** Replaces the pods in the order of a rolling update. */
+    void restartInTurn() throws IOException, InterruptedException {
+        for (int ordinal = replicas() - 1; ordinal >= 0; ordinal--) {
+            start(ordinal);
+            awaitReady(ordinal);
+        }
+    }
+
+    /** {@return where a client in the sandbox reaches the pods} */
+    String clientAddresses() {
+        return IntStream.range(0, replicas()).mapToObj(Pods::published).collect(joining(","));
+    }
+
+    private static String published(int ordinal) {
+        return "127.0.0.1:" + (2181 + ordinal);
+    }
+
     /** Starts a pod, after stopping its predecessor. */
     void start(int ordinal) throws IOException, InterruptedException {
         String name = name(ordinal);
@@ -47,6 +65,7 @@ final class Pods {
         Manifest security = container.get("securityContext");
         StringBuilder command = new StringBuilder("podman run --detach --network pods --pull never --restart always")
                 .append(" --name " + name + " --hostname " + name)
+                .append(" --publish " + published(ordinal) + ":2181")
                 .append(" --network-alias " + name + "."
                         + set.get("spec", "serviceName").text())
                 .append(" --user " + user.get("runAsUser").text() + ":"

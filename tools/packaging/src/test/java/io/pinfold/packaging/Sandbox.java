@@ -99,8 +99,12 @@ final class Sandbox implements AutoCloseable {
 
     /** {@return a file as it was released} */
     String released(String path) throws IOException, InterruptedException {
-        assumeTrue(Files.exists(PROJECT.resolve(".git")), "There is no git repository with the release");
+        assumeHistory();
         return run("git show " + RELEASE + ":" + path) + "\n";
+    }
+
+    static void assumeHistory() {
+        assumeTrue(Files.exists(PROJECT.resolve(".git")), "There is no git repository with the release");
     }
 
     /** {@return the output of commands that must succeed} */

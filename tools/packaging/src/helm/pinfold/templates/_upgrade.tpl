@@ -1,0 +1,121 @@
+{{/* Refuses the changes that a rolling restart cannot make. */}}
+{{- define "pinfold.checkUpgrade" -}}
+{{- $name := include "pinfold.name" . }}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- with dig "data" "zoo.cfg" "" (lookup "v1" "ConfigMap" .Release.Namespace $name) }}
+  {{- $members := len (regexFindAll "(?m)^server\\." . -1) }}
+  {{- if ne $members (int $.Values.members) }}
+    {{- fail (printf "The ensemble has %d members, and an upgrade cannot change that to %d. Set members=%d, or first follow \"Change the number of members\" in docs/operations/containers.md." $members (int $.Values.members) $members) }}
+  {{- end }}
+  {{- if and (dig "spec" "replicas" 0 $set) (eq (regexMatch "(?m)^sslQuorum=true" .) (empty $.Values.tlsSecret)) }}
+    {{- fail (printf "Members with and without TLS cannot talk to each other. To turn TLS on or off, first stop all members with: kubectl scale statefulset %s --replicas=0" $name) }}
+  {{- end }}
+{{- end }}
+{{- if and $set (ne (toString .Values.updateStrategy) "OnDelete") }}
+  {{- include "pinfold.checkMajority" (list . $set) }}
+{{- end }}
+{{- end }}
+
+{{/*
+The update strategies with which the StatefulSet is applied, one after the other. There is normally only one.
+
+OnDelete does not allow the field rollingUpdate, which Kubernetes adds by default, and server-side apply clears only fields that it has
+set before. An upgrade therefore sets the default explicitly, unless a client-side update owns it. If no upgrade has done that yet, the
+switch to OnDelete first sets the field, to a partition that restarts no pod.
+*/}}
+{{- define "pinfold.updateStrategies" -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "pinfold.name" .) }}
+{{- $setBy := list }}
+{{- range dig "metadata" "managedFields" list $set }}
+  {{- if contains "f:partition" (toJson .) }}{{ $setBy = append $setBy .operation }}{{ end }}
+{{- end }}
+{{- if eq (toString .Values.updateStrategy) "OnDelete" }}
+  {{- if and (dig "spec" "updateStrategy" "rollingUpdate" "" $set) (not $setBy) }}
+- {type: RollingUpdate, rollingUpdate: {partition: {{ .Values.members }}}}
+  {{- end }}
+- {type: OnDelete, rollingUpdate: null}
+{{- else if and $set (not (has "Update" $setBy)) }}
+- {type: RollingUpdate, rollingUpdate: {partition: 0}}
+{{- else }}
+- {}
+{{- end }}
+{{- end }}
+
+{{/*
+Refuses to restart a member that the majority needs. The StatefulSet controller goes from the highest pod to the lowest, restarts
+each outdated one, and waits at each unready one. Once that pod is ready, the ensemble can spare a member again. So only the ready pods
+above the highest unready one are at risk, and only if the ready pods are a bare majority.
+*/}}
+{{- define "pinfold.checkMajority" -}}
+{{- $root := first . }}
+{{- $set := last . }}
+{{- $members := int $root.Values.members }}
+{{- /* A partition spares the pods below it, unless this upgrade resets it. */}}
+{{- $strategy := include "pinfold.updateStrategies" $root | fromYamlArray | last }}
+{{- $partition := dig "rollingUpdate" "partition" 0 ($strategy | default $set.spec.updateStrategy) | int }}
+{{- $unready := list }}
+{{- $atRisk := list }}
+{{- range until $members }}
+  {{- $name := printf "%s-%d" $set.metadata.name . }}
+  {{- $pod := lookup "v1" "Pod" $root.Release.Namespace $name }}
+  {{- $isReady := false }}
+  {{- range dig "status" "conditions" list $pod }}
+    {{- $isReady = or $isReady (and (eq .type "Ready") (eq .status "True")) }}
+  {{- end }}
+  {{- if and $isReady (eq $pod.status.phase "Running") (not $pod.metadata.deletionTimestamp) }}
+    {{- if ge . $partition }}{{ $atRisk = prepend $atRisk $pod }}{{ end }}
+  {{- else }}
+    {{- $unready = append $unready $name }}
+    {{- $atRisk = list }}
+  {{- end }}
+{{- end }}
+{{- if eq (len $unready) (div $members 2) }}
+  {{- range $atRisk }}
+    {{- if include "pinfold.isOutdated" (list $root $set .) }}
+      {{- fail (printf "This upgrade would restart %s, and the ensemble would lose its majority, because these pods are not ready: %s. Wait until they are ready, or repair them. If the upgrade is the repair, run it with updateStrategy=OnDelete, and delete the unready pods first; see \"Upgrades\" in docs/operations/containers.md." .metadata.name (join ", " $unready)) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Not empty if the template of a pod's revision differs from the new one by more than what Kubernetes adds. */}}
+{{- define "pinfold.isOutdated" -}}
+{{- $root := index . 0 }}
+{{- $set := index . 1 }}
+{{- $running := $set.spec.template }}
+{{- with dig "metadata" "labels" "controller-revision-hash" "" (index . 2) }}
+  {{- $running = dig "data" "spec" "template" $running (lookup "apps/v1" "ControllerRevision" $root.Release.Namespace .) }}
+{{- end }}
+{{- $added := list `\$patch=.*` `creationTimestamp=null` `kubectl.kubernetes.io/restartedAt=.*` `dnsPolicy="ClusterFirst"`
+    `restartPolicy="Always"` `schedulerName="default-scheduler"` `terminationMessage(Path|Policy)=.*` `protocol="TCP"`
+    `(timeoutSeconds|successThreshold)=1` `periodSeconds=10` `failureThreshold=3` `defaultMode=420` `apiVersion="v1"` `divisor="0"`
+    `(key|value|effect)=""` }}
+{{- if not $root.Values.imagePullPolicy }}
+  {{- /* A policy that somebody has set returns to the image's default. One that Kubernetes has chosen stays. */}}
+  {{- $default := ternary "Always" "IfNotPresent" (regexMatch "^[^:]*(:latest(@.*)?)?$" (base (include "pinfold.image" $root))) }}
+  {{- $isSet := contains "f:imagePullPolicy" (toJson $set.metadata.managedFields) }}
+  {{- $added = append $added (printf `imagePullPolicy="%s"` (ternary $default ".*" $isSet)) }}
+{{- end }}
+{{- $fields := list }}
+{{- range list $running (include "pinfold.pod" $root | fromYaml) }}
+  {{- $fields = append $fields (regexReplaceAll (printf `(?m)^.* (%s)\n` (join "|" $added)) (include "pinfold.fields" (list "" .)) "") }}
+{{- end }}
+{{- if ne (first $fields) (last $fields) }}outdated{{ end }}
+{{- end }}
+
+{{/* Prints a line "PATH=VALUE" for each scalar in a value. Kubernetes rewrites quantities, such as 0.5 to 500m, so they become numbers. */}}
+{{- define "pinfold.fields" -}}
+{{- $path := first . }}
+{{- $value := last . }}
+{{- if or (kindIs "map" $value) (kindIs "slice" $value) }}
+  {{- range $key, $part := $value }}
+    {{- include "pinfold.fields" (list (printf "%s %v" $path $key) $part) }}
+  {{- end }}
+{{- else if regexMatch " resources (limits|requests) " $path }}
+  {{- $units := dict "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 }}
+  {{- $unit := regexFind "[a-zA-Z]*$" (toString $value) }}
+  {{- printf "%s=%.3f\n" $path (mulf (trimSuffix $unit (toString $value)) (get $units $unit | default 1)) }}
+{{- else }}
+  {{- printf "%s=%s\n" $path (toJson $value) }}
+{{- end }}
+{{- end }}
