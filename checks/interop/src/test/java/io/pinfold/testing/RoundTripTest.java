@@ -210,7 +210,12 @@ class RoundTripTest {
         await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
             ofZooKeeper.set("/proof", new byte[0]);
             String status = FourLetterWord.ask(follower.clientPort(), "move", PATIENCE);
-            assertTrue(status.contains("\"ready\":true"), () -> status + old.servers().stream().map(ApacheZooKeeper::output).toList());
+            assertTrue(
+                    status.contains("\"ready\":true"),
+                    () -> status
+                            + old.servers().stream()
+                                    .map(ApacheZooKeeper::output)
+                                    .toList());
         });
     }
 

@@ -39,6 +39,8 @@ class TidyTest {
     /** Loops that must survive any exception of the code they run, and report it. */
     private static final Set<String> LOOP_BOUNDARIES = Set.of(
             "UserCode.java", // runs users' code for the client and all recipes
+            "ServerConnector.java", // passes an error of a library to the callers that wait for a connection
+            "NettyEnvironment.java", // the same
             "ClientHandler.java", // an exception closes the connection of the client, not the member
             "ClientRequestProcessor.java", // the same
             "CommitProcessor.java", // the same for requests that had to wait
@@ -100,6 +102,7 @@ class TidyTest {
                             "KeyedQueueTrial.java",
                             // applications of users, whose work takes time
                             "ShopInstance.java",
+                            "SigtermTest.java",
                             "InvoiceService.java",
                             "JobScheduler.java",
                             "EmailWorker.java",

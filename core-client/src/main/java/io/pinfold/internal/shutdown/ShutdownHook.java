@@ -31,7 +31,7 @@ public final class ShutdownHook {
             Runtime.getRuntime().removeShutdownHook(Thread.currentThread()); // no running thread is a waiting hook
             return false;
         } catch (IllegalStateException shuttingDown) {
-            return true;
+            return true; // the JDK has no other way to ask
         }
     }
 
