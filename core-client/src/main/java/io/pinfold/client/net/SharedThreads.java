@@ -115,8 +115,10 @@ final class SharedThreads {
 
     /** Waits briefly until the idle threads have ended, unless a client is open. */
     void awaitIdleThreads() throws InterruptedException {
-        long deadline = System.nanoTime() + MAX_WAIT_NANOS;
-        for (Thread ending = findEnding(); ending != null && System.nanoTime() - deadline < 0; ending = findEnding()) {
+        long begun = System.nanoTime();
+        for (Thread ending = findEnding(begun);
+                ending != null && System.nanoTime() - begun < MAX_WAIT_NANOS;
+                ending = findEnding(begun)) {
             if (!callbacks.hasWaitingTasks()) { // the timer's thread would stay for a check that has nothing to find
                 timer.getQueue().stream().filter(timer::remove).forEach(Runnable::run);
             }
@@ -124,13 +126,14 @@ final class SharedThreads {
         }
     }
 
-    private @Nullable Thread findEnding() {
+    private @Nullable Thread findEnding(long waitingSinceNanos) {
         lock.lock();
         try {
             EventLoopGroup running = loop;
             return clients > 0
                     ? null
                     : tracker.findEnding(
+                            waitingSinceNanos,
                             thread -> running != null && running.next().inEventLoop(thread));
         } finally {
             lock.unlock();

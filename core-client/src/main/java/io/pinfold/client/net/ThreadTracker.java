@@ -55,10 +55,18 @@ final class ThreadTracker {
         };
     }
 
-    /** {@return another live thread that is neither occupied by the application nor still needed, or null if there is none} */
+    /**
+     * {@return another live thread that is neither occupied by the application nor still needed, or null if there is none}
+     * Also null if tasks still run when the caller has waited as long as one task may take: they are the application's
+     * backlog, however short each of them is.
+     */
     @Nullable
-    Thread findEnding(Predicate<Thread> isNeeded) {
+    Thread findEnding(long waitingSinceNanos, Predicate<Thread> isNeeded) {
         long now = clock.getAsLong();
+        if (now - waitingSinceNanos >= MAX_OWN_TASK_NANOS
+                && busySinceNanos.keySet().stream().anyMatch(busy -> !busy.equals(Thread.currentThread()))) {
+            return null;
+        }
         lock.lock(); // a thread cannot start another one and end while this looks
         try {
             return threads.stream()

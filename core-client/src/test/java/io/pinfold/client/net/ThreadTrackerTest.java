@@ -25,11 +25,11 @@ class ThreadTrackerTest {
     @Test
     void taskIsAwaitedOnlyWhileItMayBeTheClientsOwn() {
         Thread thread = start(tracker.timed(this::block));
-        assertSame(thread, tracker.findEnding(needed -> false));
+        assertSame(thread, tracker.findEnding(0, needed -> false));
 
         now.addAndGet(ThreadTracker.MAX_OWN_TASK_NANOS);
 
-        assertNull(tracker.findEnding(needed -> false));
+        assertNull(tracker.findEnding(0, needed -> false));
     }
 
     @Test
@@ -39,19 +39,30 @@ class ThreadTrackerTest {
             block();
         });
         now.addAndGet(ThreadTracker.MAX_OWN_TASK_NANOS);
-        assertSame(thread, tracker.findEnding(needed -> false));
-        assertNull(tracker.findEnding(thread::equals));
+        assertSame(thread, tracker.findEnding(0, needed -> false));
+        assertNull(tracker.findEnding(0, thread::equals));
 
         letGo.complete(null);
         thread.join();
 
-        assertNull(tracker.findEnding(needed -> false));
+        assertNull(tracker.findEnding(0, needed -> false));
+    }
+
+    @Test
+    void seriesOfShortTasksIsAwaitedNoLongerThanOneTask() {
+        now.addAndGet(ThreadTracker.MAX_OWN_TASK_NANOS - 1);
+        Thread thread = start(tracker.timed(this::block));
+        assertSame(thread, tracker.findEnding(0, needed -> false));
+
+        now.incrementAndGet();
+
+        assertNull(tracker.findEnding(0, needed -> false));
     }
 
     @Test
     void threadDoesNotWaitForItself() {
         assertNull(CompletableFuture.supplyAsync(
-                        () -> tracker.findEnding(needed -> false),
+                        () -> tracker.findEnding(0, needed -> false),
                         task -> tracker.factory("test").newThread(task).start())
                 .join());
     }
