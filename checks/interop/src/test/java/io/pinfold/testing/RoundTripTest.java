@@ -58,7 +58,7 @@ class RoundTripTest {
     private static final int ALL_EDGES = Integer.MAX_VALUE;
     private static final String LOGIN = "super:secret";
     private static final String SUPER_DIGEST = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -207,9 +207,9 @@ class RoundTripTest {
     }
 
     private static void awaitProof(ApacheEnsemble old, PinfoldClient ofZooKeeper, PinfoldServer follower) {
-        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
             ofZooKeeper.set("/proof", new byte[0]);
-            String status = FourLetterWord.ask(follower.clientPort(), "move", PATIENCE);
+            String status = FourLetterWord.ask(follower.clientPort(), "move", TIMEOUT);
             assertTrue(
                     status.contains("\"ready\":true"),
                     () -> status
@@ -264,9 +264,9 @@ class RoundTripTest {
         PinfoldClient client = PinfoldClient.builder(servers)
                 .maxRequestBytes(maxRequestBytes)
                 .maxReplyBytes(Integer.MAX_VALUE)
-                .operationTimeout(PATIENCE)
+                .operationTimeout(TIMEOUT)
                 .build();
-        client.awaitConnected(PATIENCE);
+        client.awaitConnected(TIMEOUT);
         client.addAuth("digest", LOGIN.getBytes(UTF_8));
         return client;
     }

@@ -114,12 +114,12 @@ public final class ActiveWork {
     /** Ordered, so that simulations are repeatable. */
     private final NavigableMap<Long, Entry> entries = new ConcurrentSkipListMap<>();
 
-    private final HeldLeases leases = new HeldLeases();
+    private final HeldLeases<Entry> leases = new HeldLeases<>();
     private volatile WorkHooks hooks = WorkHooks.NONE;
 
     ActiveWork() {}
 
-    HeldLeases leases() {
+    HeldLeases<Entry> leases() {
         return leases;
     }
 

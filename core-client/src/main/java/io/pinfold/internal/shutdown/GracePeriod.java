@@ -56,10 +56,14 @@ final class GracePeriod {
      * admit such work until the deadline, as a leadership does.
      */
     long secondDeadline() {
-        boolean isNeeded = active.leases().has(lease -> !lease.has(this::isEarlierAndFinishing));
+        boolean isNeeded = active.leases().has(lease -> !belongsToEarlierWork(lease));
         secondDeadline.compareAndSet(
                 null, deadline + (isNeeded ? Math.min(nanos, Shutdown.FINISH_TIMEOUT.toNanos()) : 0));
         return requireNonNull(secondDeadline.get());
+    }
+
+    private boolean belongsToEarlierWork(Held lease) {
+        return active.leases().workUnder(lease.path()).stream().anyMatch(entry -> isEarlierAndFinishing(entry.work()));
     }
 
     private boolean isEarlierAndFinishing(Work work) {

@@ -1,7 +1,5 @@
 package io.pinfold.internal.shutdown;
 
-import io.pinfold.internal.shutdown.ActiveWork.Entry;
-import io.pinfold.internal.shutdown.ActiveWork.Work;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -10,28 +8,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** The leases that one client holds, each with the work that runs under it. Thread-safe. */
-final class HeldLeases {
-    /** The leases of one path. There can be several, because the same path can occur in several namespaces. */
+/**
+ * The leases that one client holds, each with the work that runs under it. Thread-safe.
+ *
+ * @param <W> the type of the work
+ */
+final class HeldLeases<W> {
+    /** A lease, from its grant until its end. */
     static final class Held {
-        private final Set<Entry> work = ConcurrentHashMap.newKeySet(1);
+        private final String path;
         /** Completes first, so that recipes release their znodes before a closing client ends the session. */
         private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
         private final CompletableFuture<Void> removed = new CompletableFuture<>();
-        /** Changes only while the map computes the entry. */
-        private int count;
-
         private volatile boolean countsAsWork;
+
+        private Held(String path) {
+            this.path = path;
+        }
+
+        String path() {
+            return path;
+        }
 
         /** {@return whether it stands for a task that Pinfold has handed out, such as a queue item} */
         boolean countsAsWork() {
             return countsAsWork;
-        }
-
-        /** {@return whether any of the selected work runs under it} */
-        boolean has(Predicate<Work> which) {
-            return work.stream().map(Entry::work).anyMatch(which);
         }
 
         CompletableFuture<Void> finished() {
@@ -39,44 +41,48 @@ final class HeldLeases {
         }
     }
 
-    private final Map<String, Held> byPath = new ConcurrentHashMap<>();
+    /** The leases of one path count as one. There can be several, because the same path can occur in several namespaces. */
+    private record Counted<W>(int count, Held lease, Set<W> work) {
+        Counted<W> plus(int more) {
+            return new Counted<>(count + more, lease, work);
+        }
+    }
+
+    private final Map<String, Counted<W>> byPath = new ConcurrentHashMap<>();
 
     void add(String path) {
-        byPath.compute(path, (same, before) -> {
-            Held held = before == null ? new Held() : before;
-            held.count++;
-            return held;
-        });
+        byPath.merge(
+                path, new Counted<>(1, new Held(path), ConcurrentHashMap.newKeySet(1)), (held, one) -> held.plus(1));
     }
 
     void remove(String path) {
-        Held held = byPath.get(path);
-        if (held != null && byPath.computeIfPresent(path, (same, now) -> --now.count > 0 ? now : null) == null) {
-            held.finished.complete(null);
-            held.removed.complete(null);
+        Counted<W> held = byPath.computeIfPresent(path, (same, before) -> before.plus(-1));
+        if (held != null && held.count() <= 0 && byPath.remove(path, held)) {
+            held.lease().finished.complete(null);
+            held.lease().removed.complete(null);
         }
     }
 
     /** Has no effect if the lease is not held. */
     void countAsWork(String path) {
-        Held held = byPath.get(path);
+        Counted<W> held = byPath.get(path);
         if (held != null) {
-            held.countsAsWork = true;
+            held.lease().countsAsWork = true;
         }
     }
 
     /** {@return the modifiable set of the work under a lease; changes have no effect if the lease is not held} */
-    Set<Entry> workUnder(String path) {
-        Held held = byPath.get(path);
-        return held == null ? new HashSet<>() : held.work;
+    Set<W> workUnder(String path) {
+        Counted<W> held = byPath.get(path);
+        return held == null ? new HashSet<>() : held.work();
     }
 
     List<Held> select(Predicate<Held> which) {
-        return byPath.values().stream().filter(which).toList();
+        return byPath.values().stream().map(Counted::lease).filter(which).toList();
     }
 
     boolean has(Predicate<Held> which) {
-        return byPath.values().stream().anyMatch(which);
+        return byPath.values().stream().map(Counted::lease).anyMatch(which);
     }
 
     /** {@return a future that completes when the selected leases that are held now have ended} */
