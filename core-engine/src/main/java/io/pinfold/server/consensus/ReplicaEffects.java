@@ -51,9 +51,7 @@ public interface ReplicaEffects {
     long roundTripNanos(int peer);
 
     /** {@return the round-trip time of the link to a peer when both directions were last idle; 0 if it is unknown} */
-    default long idleRoundTripNanos(int peer) {
-        return 0;
-    }
+    long idleRoundTripNanos(int peer);
 
     /** {@return the measured time that an fsync takes on this member or on a linked one; 0 if it is unknown} */
     long fsyncNanos(int member);

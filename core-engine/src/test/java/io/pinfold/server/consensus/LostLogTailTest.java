@@ -131,6 +131,11 @@ class LostLogTailTest {
         }
 
         @Override
+        public long idleRoundTripNanos(int peer) {
+            return 0;
+        }
+
+        @Override
         public long fsyncNanos(int member) {
             return 0;
         }

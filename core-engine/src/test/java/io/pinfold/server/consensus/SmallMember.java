@@ -467,6 +467,11 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     }
 
     @Override
+    public long idleRoundTripNanos(int peer) {
+        return 0;
+    }
+
+    @Override
     public long fsyncNanos(int member) {
         return measuredFsyncNanos;
     }
