@@ -116,10 +116,13 @@ final class RestoreRehearsal {
         if (!isWhole || !tryChild(path, at -> List.of(WriteRequests.creation(node, at, node.data(), node.acl())))) {
             trials.tryValue(path, node.data(), 0);
             trials.tryAcl(path, node.acl());
-            tryChildOrNote(path, at -> List.of(WriteRequests.creation(node, at, null, Acl.OPEN)));
+            // The trials of its children depend on the ACL, unless that is so long that they use a stand-in.
+            if (!tryChild(path, at -> List.of(WriteRequests.creation(node, at, null, node.acl())))) {
+                tryChildOrNote(path, at -> List.of(WriteRequests.creation(node, at, null, Acl.OPEN)));
+            }
         }
         if (node.childrenCreated() > 0 || survey.hasChildren(node)) {
-            missingParents.put(path, new TrialWrites.Parent(parentOf(path).existing(), node.acl()));
+            missingParents.put(path, trials.missing(parentOf(path), path, node.acl()));
         }
     }
 
@@ -173,7 +176,7 @@ final class RestoreRehearsal {
 
     private TrialWrites.Parent parentOf(String path) {
         String parent = ZnodePath.parent(path);
-        return missingParents.getOrDefault(parent, new TrialWrites.Parent(parent, null));
+        return missingParents.getOrDefault(parent, TrialWrites.Parent.existing(parent));
     }
 
     /** The server stores equal ACLs once, so only the first znode with an ACL pays for it. */

@@ -12,16 +12,19 @@ import io.pinfold.client.PinfoldClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the servers check writes without committing them, many in each {@link TrialTransaction}. A missing parent is represented by a
- * stand-in with its ACL, directly below the nearest existing ancestor, so a trial does not grow with the depth of the tree. Confined to
- * one thread.
+ * Has the servers check writes without committing them, many in each {@link TrialTransaction}. A trial uses the real paths, on which
+ * quotas and sizes depend, so it creates the missing ancestors first. If those would fill much of it, a stand-in with the parent's ACL
+ * replaces them, directly below the nearest existing ancestor. Confined to one thread.
  */
 final class TrialWrites {
     private static final int BATCH_OPS = 500;
@@ -35,8 +38,16 @@ final class TrialWrites {
      *
      * @param existing the parent, or its nearest ancestor that exists
      * @param acl the ACL that the parent is going to get; null if it exists
+     * @param creations what creates the parent and its missing ancestors; null if that is too much to repeat in each trial
      */
-    record Parent(String existing, @Nullable List<Acl> acl) {}
+    record Parent(
+            String existing,
+            @Nullable List<Acl> acl,
+            @Nullable List<Op> creations) {
+        static Parent existing(String path) {
+            return new Parent(path, null, List.of());
+        }
+    }
 
     private final PinfoldClient client;
     private final RequestLimit limit;
@@ -47,6 +58,9 @@ final class TrialWrites {
     private final List<String> subjects = new ArrayList<>();
 
     private final Map<Parent, String> standIns = new HashMap<>();
+    /** The real paths that the operations create. */
+    private final Set<String> created = new HashSet<>();
+
     private long bytes;
     private long names;
 
@@ -55,6 +69,18 @@ final class TrialWrites {
         this.client = client;
         this.limit = limit;
         this.areQuotasBudgeted = areQuotasBudgeted;
+    }
+
+    /** {@return a missing znode as the parent of others} */
+    Parent missing(Parent above, String path, List<Acl> acl) {
+        List<Op> creations = above.creations();
+        if (creations == null) {
+            return new Parent(above.existing(), acl, null);
+        }
+        List<Op> all = new ArrayList<>(creations);
+        all.add(new Op.Create(path, null, acl, CreateMode.PERSISTENT, -1));
+        boolean isShort = all.size() <= BATCH_OPS / 4 && RequestLimit.bytesOf(all) <= limit.batchBytes() / 4;
+        return new Parent(above.existing(), acl, isShort ? all : null);
     }
 
     /** Tries operations for a znode. {@return false if they do not fit into a trial} */
@@ -73,6 +99,10 @@ final class TrialWrites {
      * @return false if they do not fit into a trial
      */
     boolean addBelow(Parent parent, String subject, Function<String, List<Op>> writes) throws IOException {
+        List<Op> creations = parent.creations();
+        if (creations != null && addAtRealPath(creations, subject, writes.apply(subject))) {
+            return true;
+        }
         List<Acl> acl = parent.acl();
         if (acl == null) {
             return add(subject, writes.apply(newChild(parent.existing())));
@@ -94,6 +124,23 @@ final class TrialWrites {
         }
         standIns.put(parent, standIn);
         return true;
+    }
+
+    private boolean addAtRealPath(List<Op> ancestors, String path, List<Op> writes) throws IOException {
+        if (!hasRoom(withAncestors(ancestors, writes))) {
+            submit();
+        }
+        if (!add(path, withAncestors(ancestors, writes))) {
+            return false;
+        }
+        ancestors.forEach(op -> created.add(op.path()));
+        created.add(path);
+        return true;
+    }
+
+    private List<Op> withAncestors(List<Op> ancestors, List<Op> writes) {
+        return Stream.concat(ancestors.stream().filter(op -> !created.contains(op.path())), writes.stream())
+                .toList();
     }
 
     private String newChild(String parent) {
@@ -137,6 +184,7 @@ final class TrialWrites {
         ops.clear();
         subjects.clear();
         standIns.clear();
+        created.clear();
         bytes = 0;
     }
 

@@ -17,12 +17,15 @@ import io.pinfold.client.CreateOptions;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
 import io.pinfold.server.ServicePolicy;
+import io.pinfold.wire.FrameLimits;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each obstacle lies behind the first transaction of the restore, which must not begin. */
 @Tag("slow")
@@ -53,9 +56,17 @@ class RestoreObstaclesTest extends BackupScene {
     }
 
     private void setQuota(String limits) {
+        setQuota("/app", limits);
+    }
+
+    private void setQuota(String subtree, String limits) {
         client.create("/zookeeper/quota/app", null);
-        client.create("/zookeeper/quota/app/zookeeper_limits", limits.getBytes(UTF_8));
-        client.create("/zookeeper/quota/app/zookeeper_stats", "count=0,bytes=0".getBytes(UTF_8));
+        String directory = "/zookeeper/quota" + subtree;
+        if (!subtree.equals("/app")) {
+            client.create(directory, null);
+        }
+        client.create(directory + "/zookeeper_limits", limits.getBytes(UTF_8));
+        client.create(directory + "/zookeeper_stats", "count=0,bytes=0".getBytes(UTF_8));
     }
 
     private void assertRefused(String reason) {
@@ -120,6 +131,21 @@ class RestoreObstaclesTest extends BackupScene {
         assertEquals(0, restore.exitCode(), restore.err());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/app", LATE})
+    void unreadableQuotaThatOneTrialExceeds(String subtree) {
+        client.create(LATE + "/child/grandchild", null);
+        assertEquals(0, backup("--path", LATE).exitCode());
+        deleteAll(LATE);
+        setQuota(subtree, "count=-1,bytes=-1=;countHardLimit=" + (subtree.equals(LATE) ? 2 : ZNODES + 3));
+        client.setAcl("/zookeeper/quota/app", List.of(new Acl(Acl.ALL, "digest", "ada:hash")));
+
+        Run dry = run("restore", file().toString(), "--dry-run");
+
+        assertNotEquals(0, dry.exitCode(), dry.out());
+        assertTrue(dry.err().contains("would reject " + LATE + "/child/grandchild"), dry.err());
+    }
+
     @Test
     void trialShowsThatAQuotaIsEnforcedIfTheServerDoesNotSaySo() {
         setQuota("count=-1,bytes=-1=;countHardLimit=1600;byteHardLimit=2000000");
@@ -157,6 +183,17 @@ class RestoreObstaclesTest extends BackupScene {
     @Test
     void restoredParentThatAllowsNoChildren() {
         client.create(LATE + "/child/grandchild", null);
+        client.setAcl(LATE + "/child", READ_AND_ADMIN);
+        backUpAndLoseData();
+        client.setAcl(LATE + "/child", Acl.OPEN);
+        deleteAll(LATE + "/child");
+        assertRefused("would reject " + LATE + "/child/grandchild");
+    }
+
+    @Test
+    void restoredParentThatAllowsNoChildrenAndWhoseValueIsTooLongForATrial() {
+        client.create(LATE + "/child/grandchild", null);
+        client.set(LATE + "/child", new byte[FrameLimits.DEFAULT_MAX_FRAME - 50]);
         client.setAcl(LATE + "/child", READ_AND_ADMIN);
         backUpAndLoseData();
         client.setAcl(LATE + "/child", Acl.OPEN);
