@@ -286,7 +286,7 @@ class DocsTest {
     }
 
     private boolean exists(String testClass, String method) {
-        Pattern declaration = Pattern.compile("\\bvoid " + method + "\\(");
+        Pattern declaration = Pattern.compile("(\\bvoid|<DynamicTest>) " + method + "\\(");
         return sources.stream()
                 .filter(source -> source.getFileName().toString().equals(testClass + ".java"))
                 .anyMatch(source ->
