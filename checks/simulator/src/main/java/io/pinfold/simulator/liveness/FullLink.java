@@ -22,6 +22,9 @@ final class FullLink {
     /** More would make the leader stop reading requests, including pings. */
     private static final int MAX_BYTES_IN_FLIGHT = 3_000_000;
 
+    /** For so long, a sender's window includes what the link has delivered at its former speed. */
+    private static final long WINDOW_MEMORY = 2 * SECOND;
+
     private final Stage stage;
     private final SimCluster cluster;
     private final int member;
@@ -46,6 +49,7 @@ final class FullLink {
                 .async();
         CompletableFuture<?> ready = client.sync("/");
         stage.await("ClientConnects", "open a session", SETUP, ready::isDone);
+        stage.pass(WINDOW_MEMORY); // the limit for the data in flight applies to a link of constant speed
         leader = stage.lastElected;
         disconnections = stage.readers.disconnections(List.of(member));
         cluster.members().forEach(other -> stage.hardware.setBandwidth(member, other, megabits));
@@ -56,9 +60,11 @@ final class FullLink {
         awaitInFlight(0);
         long last = cluster.view().applied().get(stage.leader() - 1);
         long end = cluster.nowNanos() + stage.limits.staleness(member, 0) + 30 * SECOND;
-        while (cluster.nowNanos() < end && cluster.view().applied().get(member - 1) < last) {
+        while (cluster.nowNanos() < end
+                && (cluster.view().applied().get(member - 1) < last || stage.readers.lagNanos(member) > 5 * SECOND)) {
             pass(STEP);
         }
+        pass(SECOND); // the reader sees that it has caught up, before the limit of the faster link applies
 
         stage.conditions.applyThrottles(stage.hardware);
         stage.await(
