@@ -204,7 +204,11 @@ class SoakTest {
             awaitProgress();
             members.forEach(SmallServer::assertRunning);
         }
-        report(members.get(leader));
+        // The data keeps making room for what the watches have borrowed, and connections may use that room too.
+        await().atMost(TIMEOUT).pollInSameThread().ignoreExceptions().untilAsserted(() -> {
+            fillMember(leader, watchers.get(leader));
+            report(members.get(leader));
+        });
     }
 
     /** Fails unless the lock changes hands, an item is consumed, and the operator gets an answer. */
