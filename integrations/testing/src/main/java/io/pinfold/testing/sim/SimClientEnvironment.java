@@ -24,7 +24,9 @@ public final class SimClientEnvironment implements ClientEnvironment {
     private final List<SimConnection> wires = new ArrayList<>();
     private long heldUntilNanos;
     private long latestCallbackNanos;
-    private long lastReceivedNanos;
+    /** When the request was sent that was answered last. */
+    private long answeredNanos;
+
     private long longestSilenceNanos;
     private long wallAheadMillis;
     private boolean draining;
@@ -40,12 +42,12 @@ public final class SimClientEnvironment implements ClientEnvironment {
         this.context = context;
         this.name = name;
         this.latestCallbackNanos = context.latestCallbackNanos();
-        this.lastReceivedNanos = context.nowNanos();
+        this.answeredNanos = context.nowNanos();
     }
 
-    /** {@return the longest time, so far, during which this process has received no bytes from any server} */
+    /** {@return the longest time, so far, in which no server has answered this process} A late answer counts from its request. */
     public long longestSilenceNanos() {
-        return Math.max(longestSilenceNanos, context.nowNanos() - lastReceivedNanos);
+        return Math.max(longestSilenceNanos, context.nowNanos() - answeredNanos);
     }
 
     /** {@return the connect string for all members} */
@@ -209,6 +211,9 @@ public final class SimClientEnvironment implements ClientEnvironment {
         private final ServerConnectionListener listener;
         private SimConnection connection = SimConnection.NONE;
         private boolean closed;
+        private boolean awaitsAnswer;
+        /** When the first bytes were sent since the last answer. */
+        private long askedNanos;
 
         SimLink(ServerConnectionListener listener) {
             this.listener = listener;
@@ -217,6 +222,8 @@ public final class SimClientEnvironment implements ClientEnvironment {
         @Override
         public void send(byte[] bytes, int length) {
             if (!closed && !dead) {
+                askedNanos = awaitsAnswer ? askedNanos : context.nowNanos();
+                awaitsAnswer = true;
                 connection.send(bytes, length);
             }
         }
@@ -250,7 +257,8 @@ public final class SimClientEnvironment implements ClientEnvironment {
         public void received(byte[] bytes) {
             hear(() -> {
                 longestSilenceNanos = longestSilenceNanos();
-                lastReceivedNanos = context.nowNanos();
+                answeredNanos = askedNanos;
+                awaitsAnswer = false;
                 listener.received(bytes, 0, bytes.length);
                 listener.turnEnded();
             });
