@@ -34,6 +34,9 @@ final class RepeatableWait {
     }
 
     private static <R> R run(RecipeClient client, Wait<R> wait, R timedOut) throws InterruptedException {
+        if (client.session().state() == SessionState.READ_ONLY) {
+            return wait.run(); // such a session is suspended now and then, while it looks for a member with a quorum
+        }
         long begunNanos = client.runtime().nanoTime();
         long firstSession = client.session().id();
         try {
