@@ -717,7 +717,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- The tests of the default build with all their seeds, and the slow tests; see docs/contributing.md. -->
+      <!-- The tests of the default build with all their seeds, and the slow tests; see checks/README.md. -->
       <id>full</id>
       <properties>
         <test.excludedGroups>long | extended</test.excludedGroups>
@@ -725,7 +725,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- The tests that take too long for every build, and no others; see docs/contributing.md. -->
+      <!-- The tests that take too long for every build, and no others; see checks/README.md. -->
       <id>long</id>
       <properties>
         <test.groups>long | servers</test.groups>

@@ -1,4 +1,4 @@
-# Runs the parts of .ci/run, which has all the logic; see docs/contributing.md.
+# Runs the parts of .ci/run, which has all the logic; see checks/README.md.
 name: Checks
 
 on:

@@ -1,4 +1,4 @@
-# Builds a release, and uploads each part for which the repository has credentials; see docs/contributing.md.
+# Builds a release, and uploads each part for which the repository has credentials; see tools/release/README.md.
 name: Release
 
 on:

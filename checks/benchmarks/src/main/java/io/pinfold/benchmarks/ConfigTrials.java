@@ -23,7 +23,7 @@ import org.apache.curator.retry.RetryForever;
 
 /**
  * The speed at which configurations follow the server, compared with Curator's cache, on both servers; see
- * docs/contributing.md.
+ * docs/performance.md.
  */
 final class ConfigTrials {
     private static final int MOST_CLIENTS = 100;

@@ -62,7 +62,7 @@ class ReleaseTest {
                 home,
                 "mkdir -m 700 \"$GNUPGHOME\"; gpg --batch --passphrase '' --quick-generate-key " + EMAIL + " ed25519");
 
-        Page page = new Page("docs/contributing.md");
+        Page page = new Page("tools/release/README.md");
         command = page.find("(tools/release/run .*)")
                 .replace("HOME_PAGE", HOME_PAGE)
                 .replace("GIT_URL", GIT_URL)

@@ -35,7 +35,8 @@ class ZooKeeperKeysTest {
 
     @Test
     void manualHasEverySystemPropertyOfTheServer() throws Exception {
-        String page = Files.readString(Path.of("../../docs/operations/zookeeper-keys.md"));
+        String page = Files.readString(Path.of("../../docs/operations/zookeeper-keys.md"))
+                + Files.readString(Path.of("../../core-server/README.md"));
         Set<String> missing = new TreeSet<>(properties());
         assertTrue(missing.size() > 100, missing.toString());
 

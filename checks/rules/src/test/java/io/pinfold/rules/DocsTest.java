@@ -74,6 +74,24 @@ class DocsTest {
     /** {@code TutorialTest} carries out the code of these pages. */
     private static final Set<String> TUTORIAL = Set.of("getting-started.md", "testing.md", "spring-boot.md");
 
+    /** The pages that are checked like those in {@code docs}. */
+    private static final List<String> OUTSIDE_THE_MANUAL = List.of(
+            "README.md",
+            "CHANGELOG.md",
+            "checks/README.md",
+            "checks/defects.md",
+            "checks/simulator/README.md",
+            "core-client/README.md",
+            "core-engine/README.md",
+            "core-server/README.md",
+            "integrations/health/README.md",
+            "samples/README.md",
+            "tools/release/README.md");
+
+    /** The pages that describe the code by the names of its classes. */
+    private static final List<String> ARCHITECTURE = List.of(
+            "docs/architecture.md", "checks/README.md", "core-client/README.md", "integrations/health/README.md");
+
     private List<Path> documents = List.of();
     private final List<Path> sources = Repository.javaSources();
 
@@ -81,8 +99,7 @@ class DocsTest {
     void findFiles() throws IOException {
         try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
             documents = Stream.concat(
-                            Stream.of("README.md", "CHANGELOG.md", "samples/README.md")
-                                    .map(ROOT::resolve),
+                            OUTSIDE_THE_MANUAL.stream().map(ROOT::resolve),
                             files.filter(file -> file.toString().endsWith(".md")))
                     .toList();
         }
@@ -126,7 +143,7 @@ class DocsTest {
 
     @Test
     void everyHistoricDefectIsRuledOutOrTested() throws IOException {
-        List<String> rows = Files.readAllLines(ROOT.resolve("docs/internals/defects.md")).stream()
+        List<String> rows = Files.readAllLines(ROOT.resolve("checks/defects.md")).stream()
                 .filter(line -> line.startsWith("| ") && Character.isDigit(line.charAt(2)))
                 .toList();
 
@@ -161,7 +178,7 @@ class DocsTest {
                         .results()
                         .map(name -> () -> assertTrue(
                                 exists(name.group(1), name.group(2)),
-                                document.getFileName() + " names " + name.group() + ", which does not exist"))));
+                                ROOT.relativize(document) + " names " + name.group() + ", which does not exist"))));
     }
 
     @Test
@@ -179,10 +196,10 @@ class DocsTest {
         Set<String> names = sources.stream()
                 .map(source -> source.getFileName().toString().replace(".java", ""))
                 .collect(Collectors.toSet());
+        Pattern className = Pattern.compile("`([A-Z][a-z]\\w*)(\\.\\w+)?`");
 
-        assertAll(Pattern.compile("`([A-Z][a-z]\\w*)(\\.\\w+)?`")
-                .matcher(read(ROOT.resolve("docs/architecture.md")))
-                .results()
+        assertAll(ARCHITECTURE.stream()
+                .flatMap(page -> className.matcher(read(ROOT.resolve(page))).results())
                 .map(name -> () -> assertTrue(names.contains(name.group(1)), "There is no class " + name.group(1))));
     }
 
@@ -201,7 +218,8 @@ class DocsTest {
     /** {@code TutorialTest} and {@code ReleaseTest}, which take minutes, cannot read these pages otherwise. */
     @Test
     void codeBlocksOfExecutedPagesNameTheirLanguage() {
-        assertAll(Stream.concat(TUTORIAL.stream(), Stream.of("contributing.md", "../README.md"))
+        assertAll(Stream.concat(
+                        TUTORIAL.stream(), Stream.of("contributing.md", "../README.md", "../tools/release/README.md"))
                 .map(name -> () -> {
                     String page = read(ROOT.resolve("docs").resolve(name));
                     assertEquals(
@@ -228,7 +246,7 @@ class DocsTest {
                         .map(artifact -> () -> assertTrue(
                                 modules.contains("<artifactId>" + artifact.group(1) + "</artifactId>")
                                         && build.contains("<revision>" + artifact.group(2) + "</revision>"),
-                                document.getFileName() + " names " + artifact.group() + ", which does not exist"))));
+                                ROOT.relativize(document) + " names " + artifact.group() + ", which does not exist"))));
     }
 
     @Test
@@ -260,7 +278,7 @@ class DocsTest {
                     assertTrue(
                             Files.exists(target)
                                     && (place == null || headings(target).contains(place)),
-                            document.getFileName() + " links to " + link.group() + ", which does not exist");
+                            ROOT.relativize(document) + " links to " + link.group() + ", which does not exist");
                 })));
     }
 

@@ -113,7 +113,7 @@ class SimCommandTest {
     @Test
     void commandsInTheManualAreValid() throws IOException {
         List<String> commands = Pattern.compile("(?m)^\\./pinfold (sim\\b[^#\\n]*)")
-                .matcher(Files.readString(Path.of("../../docs/internals/simulation.md")))
+                .matcher(Files.readString(Path.of("README.md")))
                 .results()
                 .map(command -> command.group(1).trim())
                 .toList();

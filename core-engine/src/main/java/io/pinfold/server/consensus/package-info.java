@@ -119,7 +119,7 @@
  *
  * <p>A vote takes two fsyncs, which may be longer than any timeout. So a candidate's timeout only begins another pre-vote, and the
  * votes of its epoch still count. Members refuse pre-votes while they store a vote, and for two round trips after that. Timeouts
- * also grow by the measured round trips and fsyncs; {@code docs/internals/timeouts.md} lists them.
+ * also grow by the measured round trips and fsyncs; {@code core-engine/README.md} lists them.
  *
  * <p>If the majority was down and comes back, the members do not wait for the election timeout. They start elections
  * two heartbeats after the connection that completes the majority, unless a leader is heard of by then.
