@@ -175,7 +175,20 @@ final class ClientConnections {
      * connection stays.
      */
     void closeWaiting(String reason) {
-        closeIf(connection -> connection.greeted && !connection.readOnly, reason);
+        closeIf(ClientConnections::needsLeader, reason);
+    }
+
+    /** {@return the shortest session timeout of the clients that wait for a leader; 0 if there are none} */
+    int shortestTimeoutMillis() {
+        return all.values().stream()
+                .filter(ClientConnections::needsLeader)
+                .mapToInt(Connection::timeoutMillis)
+                .min()
+                .orElse(0);
+    }
+
+    private static boolean needsLeader(Connection connection) {
+        return connection.greeted && !connection.readOnly;
     }
 
     /** There is a leader again, so clients that are served reads only should reconnect. */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderChannel {
     private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final long MAX_ELECTION_NANOS = 4_000 * NANOS_PER_MILLI;
     static final String BEHIND = "this server is too far behind the others";
 
     private enum State {
@@ -109,7 +110,14 @@ final class LeaderChannel {
 
     /** Clients go to other members in time to keep their sessions. During a slow election, those cannot serve them either. */
     private long leaderlessNanos() {
-        return replica.isElecting() ? minSessionNanos() : minSessionNanos() / 2;
+        if (!replica.isElecting()) {
+            return minSessionNanos() / 2;
+        }
+        if (!isLeaderlessFor(minSessionNanos())) {
+            return minSessionNanos(); // most elections end before it is necessary to look at every connection
+        }
+        long third = connections.shortestTimeoutMillis() * NANOS_PER_MILLI / 3;
+        return Math.max(minSessionNanos(), Math.min(third, MAX_ELECTION_NANOS));
     }
 
     private long minSessionNanos() {

@@ -9,6 +9,8 @@ import io.pinfold.wire.Request;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What clients experience when the disk of one member of three hangs. */
 class SickMemberTest {
@@ -108,12 +110,41 @@ class SickMemberTest {
         assertEquals(1, team.member(3).engine.status().leader());
     }
 
-    @Test
-    void clientsStayForTwiceAsLongWhileAnElectionWaitsForDisks() {
+    /** The members accept session timeouts from 2 s. */
+    @ParameterizedTest
+    @CsvSource({"2000, 2000", "6000, 2000", "9000, 3000", "12000, 4000", "20000, 4000"})
+    void clientsStayForAThirdOfTheShortestSessionWhileAnElectionWaitsForDisks(int sessionMillis, int stayMillis) {
+        EngineClient other = team.member(2).session(sessionMillis);
         team.slow.add(3);
         team.kill(1);
 
-        team.run(1_900);
+        team.run(stayMillis - 100);
+        assertEquals("", writer.closedBecause);
+        team.run(300);
+        assertEquals("there is no leader", writer.closedBecause);
+        assertNotEquals("", other.closedBecause);
+    }
+
+    @Test
+    void writeSurvivesAnElectionThatTakesLongerThanTheMinimumSessionTimeout() {
+        team.slow.add(3);
+        team.kill(1);
+        write(10);
+
+        team.run(3_500);
+        team.slow.clear();
+        team.run(1_000);
+
+        assertEquals("", writer.closedBecause);
+        assertEquals(1, team.member(2).tree.get("/").version());
+    }
+
+    @Test
+    void clientsLeaveEarlyIfNoElectionBegins() {
+        team.kill(3);
+        team.kill(1);
+
+        team.run(900);
         assertEquals("", writer.closedBecause);
         team.run(300);
         assertEquals("there is no leader", writer.closedBecause);

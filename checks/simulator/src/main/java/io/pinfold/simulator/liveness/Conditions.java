@@ -14,13 +14,15 @@ import java.util.stream.IntStream;
  *
  * @param fsyncMicros the fsync time of each member, in the order of their server IDs
  * @param isSlowFromStart whether the ensemble is founded on the slow disks; otherwise they become slow later
+ * @param minSessionMillis the {@code minSessionTimeout} of the members
  */
 record Conditions(
         Incident incident,
         Complication complication,
         List<Integer> fsyncMicros,
         List<Link> links,
-        boolean isSlowFromStart) {
+        boolean isSlowFromStart,
+        int minSessionMillis) {
     private static final int[] FSYNC_MICROS = {100, 2_000, 20_000, 150_000, 300_000, 500_000, 1_200_000, 2_000_000};
     private static final int[] ROUND_TRIP_MILLIS = {0, 0, 1, 30, 100, 200, 300, 600};
     private static final int[] MEGABITS = {10, 10, 100, 1_000};
@@ -57,7 +59,8 @@ record Conditions(
                 complication,
                 IntStream.generate(fsyncs).limit(voters).boxed().toList(),
                 links,
-                !incident.needsCatchUp() && random.nextInt(4) == 0);
+                !incident.needsCatchUp() && random.nextInt(4) == 0,
+                Hardware.DEFAULT_MIN_SESSION_MILLIS);
     }
 
     /** {@return a source that gives the same value each time, or a new one each time} */

@@ -62,6 +62,7 @@ final class Stage {
 
     Stage(long seed, Conditions conditions, @Nullable Consumer<String> story) {
         this.conditions = conditions;
+        hardware.setMinSessionMillis(conditions.minSessionMillis());
         conditions.applyDistances(hardware);
         if (conditions.isSlowFromStart()) {
             conditions.applyThrottles(hardware);

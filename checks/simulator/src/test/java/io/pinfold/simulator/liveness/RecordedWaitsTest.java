@@ -3,6 +3,7 @@ package io.pinfold.simulator.liveness;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pinfold.simulator.liveness.Conditions.Link;
+import io.pinfold.testing.sim.Hardware;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ class RecordedWaitsTest {
     /** Less than half of the shortest fsync or round trip that a scenario simulates. */
     private static final long TOLERANCE_MILLIS = 90;
 
-    private record Scenario(Incident incident, int fsyncMillis, int roundTripMillis, int seeds) {
+    private record Scenario(Incident incident, int fsyncMillis, int roundTripMillis, int minSessionMillis, int seeds) {
         Conditions conditions() {
             int fsyncMicros = Math.max(100, 1_000 * fsyncMillis);
             return new Conditions(
@@ -37,7 +38,8 @@ class RecordedWaitsTest {
                     Complication.NONE,
                     List.of(fsyncMicros, fsyncMicros, fsyncMicros),
                     List.of(link(1, 2), link(1, 3), link(2, 3)),
-                    false);
+                    false,
+                    minSessionMillis);
         }
 
         private Link link(int one, int other) {
@@ -50,13 +52,13 @@ class RecordedWaitsTest {
         }
     }
 
-    /** Failover also runs on the hardware of the benchmarks, where fsyncs and round trips can be told apart. */
+    /** Failover also runs with the hardware and the settings of the benchmarks, where fsyncs and round trips can be told apart. */
     private static Stream<Scenario> scenarios() {
         return Stream.concat(
-                Stream.of(Incident.values()).map(incident -> new Scenario(incident, 200, 200, 10)),
+                Stream.of(Incident.values()).map(incident -> new Scenario(incident, 200, 200, Hardware.DEFAULT_MIN_SESSION_MILLIS, 10)),
                 Stream.of(
-                        new Scenario(Incident.LEADER_KILLED, 500, 0, 20),
-                        new Scenario(Incident.LEADER_KILLED, 0, 300, 20)));
+                        new Scenario(Incident.LEADER_KILLED, 500, 0, 1_000, 20),
+                        new Scenario(Incident.LEADER_KILLED, 0, 300, 1_000, 20)));
     }
 
     @Test

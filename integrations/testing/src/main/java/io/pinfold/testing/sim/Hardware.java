@@ -10,6 +10,9 @@ import java.util.Set;
  * byte on a link. Confined to the simulation thread.
  */
 public final class Hardware {
+    /** The default {@code minSessionTimeout} of a server. */
+    public static final int DEFAULT_MIN_SESSION_MILLIS = 4_000;
+
     private static final long FAST_NANOS = 100_000;
     private static final int FAST_MEGABITS = 10_000;
 
@@ -27,6 +30,7 @@ public final class Hardware {
 
     private final Set<Integer> hungDisks = new HashSet<>();
     private long stalledUntil;
+    private int minSessionMillis = DEFAULT_MIN_SESSION_MILLIS;
 
     /** Creates hardware on which everything is fast. */
     public Hardware() {}
@@ -44,6 +48,15 @@ public final class Hardware {
     /** Sets the bandwidth between two members in Mbit/s, for each direction. */
     public void setBandwidth(int one, int other, int megabits) {
         bandwidths.put(Way.between(one, other), megabits);
+    }
+
+    /** Sets the {@code minSessionTimeout} of the members that start from now on. */
+    public void setMinSessionMillis(int millis) {
+        minSessionMillis = millis;
+    }
+
+    int minSessionMillis() {
+        return minSessionMillis;
     }
 
     /** Lets no fsync of any member return before this time. */

@@ -81,9 +81,10 @@ public final class SimMember implements Effects {
         reporter = new MemberReporter(machine, this, disk, start.replica().log().baseZxid(), tail);
     }
 
-    /** On {@link Hardware}, members have the default settings of a server. Otherwise short sessions make expiries likely. */
+    /** On {@link Hardware}, members begin with the defaults of a server. Otherwise short sessions make expiries likely. */
     static int minSessionMillis(SimCluster cluster) {
-        return cluster.hardware() == null ? 500 : 4_000;
+        Hardware hardware = cluster.hardware();
+        return hardware == null ? 500 : hardware.minSessionMillis();
     }
 
     /** {@return what decides} */
