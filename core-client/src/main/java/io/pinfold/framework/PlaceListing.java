@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlaceListing extends AbstractCollection<String> {
     private final IndexedList names;
-    private final Map<PlaceNames, List<String>> queues = new ConcurrentHashMap<>();
+    /** By marker, because the first hash code of a record makes a new JVM generate dozens of classes. */
+    private final Map<String, List<String>> queues = new ConcurrentHashMap<>();
 
     /** The names in alphabetical order; null until a contender looks for its GUID. */
     private volatile String @Nullable [] sorted;
@@ -32,7 +33,7 @@ final class PlaceListing extends AbstractCollection<String> {
 
     /** {@return the queue of places with these names; sorted once} */
     List<String> queue(PlaceNames of, Function<Collection<String>, List<String>> sort) {
-        return queues.computeIfAbsent(of, key -> new IndexedList(sort.apply(names.all)));
+        return queues.computeIfAbsent(of.marker(), key -> new IndexedList(sort.apply(names.all)));
     }
 
     /** {@return the first name that begins with a prefix} */

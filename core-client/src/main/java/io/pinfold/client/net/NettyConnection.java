@@ -1,20 +1,32 @@
 package io.pinfold.client.net;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandler;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.PreferHeapByteBufAllocator;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import org.jspecify.annotations.Nullable;
 
-/** One TCP connection. Confined to the loop. */
-@ChannelHandler.Sharable // reused when a name has several addresses and the first one does not answer
-final class NettyConnection extends ChannelInboundHandlerAdapter implements ServerConnection {
+/**
+ * One TCP connection. It is reused when a name has several addresses and the first one does not answer. It does not extend Netty's
+ * adapter, whose annotations a new JVM would read through generated proxies. Confined to the loop.
+ */
+final class NettyConnection implements ChannelInboundHandler, ServerConnection {
+    /** The first buffer of Netty's default allocator initializes the Flight Recorder, which short programs cannot afford. */
+    static final ByteBufAllocator HEAP = new PreferHeapByteBufAllocator(new UnpooledByteBufAllocator(false));
+
+    /** The JDK copies all that is left of a heap buffer for each partial write, so larger writes use the default allocator. */
+    private static final int MAX_HEAP_WRITE_BYTES = 1 << 14;
+
     private static final int MAX_CAUSES = 8;
 
     private final ServerConnectionListener listener;
-    private byte[] scratch = new byte[1 << 13];
+    private byte[] scratch = new byte[0];
     private @Nullable Channel channel;
     private boolean closed;
     private String reason = "the server closed the connection";
@@ -31,7 +43,8 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Serv
     public void send(byte[] bytes, int length) {
         Channel open = channel;
         if (open != null && !closed) {
-            open.writeAndFlush(open.alloc().buffer(length).writeBytes(bytes, 0, length), open.voidPromise());
+            ByteBufAllocator allocator = length > MAX_HEAP_WRITE_BYTES ? ByteBufAllocator.DEFAULT : open.alloc();
+            open.writeAndFlush(allocator.buffer(length).writeBytes(bytes, 0, length), open.voidPromise());
         }
     }
 
@@ -97,17 +110,25 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Serv
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf arrived = (ByteBuf) message;
         try {
-            int length = arrived.readableBytes();
-            if (scratch.length < length) {
-                scratch = new byte[Math.max(length, 2 * scratch.length)];
-            }
-            arrived.readBytes(scratch, 0, length);
             if (!closed) {
-                listener.received(scratch, 0, length);
+                deliver(arrived);
             }
         } finally {
             arrived.release();
         }
+    }
+
+    private void deliver(ByteBuf arrived) {
+        int length = arrived.readableBytes();
+        if (arrived.hasArray()) {
+            listener.received(arrived.array(), arrived.arrayOffset() + arrived.readerIndex(), length);
+            return;
+        }
+        if (scratch.length < length) {
+            scratch = new byte[Math.max(length, 2 * scratch.length)];
+        }
+        arrived.readBytes(scratch, 0, length);
+        listener.received(scratch, 0, length);
     }
 
     @Override
@@ -123,11 +144,32 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Serv
     }
 
     @Override
+    @SuppressWarnings("deprecation") // only the method of the same name in ChannelHandler is deprecated
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         failIfError(cause);
         reason = SystemEnvironment.describe(cause);
         context.close();
     }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        context.fireUserEventTriggered(event); // the end of the pipeline releases it
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {}
+
+    @Override
+    public void channelRegistered(ChannelHandlerContext context) {}
+
+    @Override
+    public void channelUnregistered(ChannelHandlerContext context) {}
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {}
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {}
 
     /** {@return the handler behind that of TLS} With TLS 1.3, a server refuses a certificate when the handshake is over on this side. */
     ChannelHandler alerts() {

@@ -1,6 +1,7 @@
 package io.pinfold.client.net;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
@@ -237,6 +238,7 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
         new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
+                .option(ChannelOption.ALLOCATOR, tlsConfig == null ? NettyConnection.HEAP : ByteBufAllocator.DEFAULT)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, isLast ? GIVE_UP_MILLIS : NEXT_ADDRESS_MILLIS)
