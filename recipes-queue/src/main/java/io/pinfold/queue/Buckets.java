@@ -6,17 +6,28 @@ import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import io.pinfold.internal.Futures;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * The directories of a queue's items. New items go into the latest bucket. When it is full, one transaction closes it
  * and creates the next. So items never stand before earlier ones, and an empty closed bucket stays empty and can be
  * deleted. Confined to the queue's executor.
  */
-record Buckets(QueueContext context) {
+final class Buckets {
     private static final int MOST_WEIGHED = 250;
+
+    private final QueueContext context;
+    /** The numbers in the last listing. */
+    private List<Integer> known = List.of();
+
+    Buckets(QueueContext context) {
+        this.context = context;
+    }
 
     /**
      * {@return the number of the bucket for new items; fails with NoNode if the queue has never been used}
@@ -95,16 +106,27 @@ record Buckets(QueueContext context) {
         if (context.layout().isFlat()) {
             return CompletableFuture.completedFuture(List.of(0));
         }
-        return context.async()
-                .children(context.layout().items(), null)
-                .thenApply(children -> OwnLayout.bucketNumbers(children.names()));
+        return context.async().children(context.layout().items(), null).thenApply(children -> {
+            known = OwnLayout.bucketNumbers(children.names());
+            return known;
+        });
+    }
+
+    /**
+     * {@return the results of a read of each bucket, in order} The reads of the known buckets are sent right behind the
+     * listing, so only a new bucket costs a second round trip.
+     */
+    private <R> CompletableFuture<List<R>> readAll(Function<Integer, CompletableFuture<R>> read) {
+        List<Integer> expected = known;
+        CompletableFuture<List<Integer>> listing = numbers();
+        Map<Integer, CompletableFuture<R>> reads = new HashMap<>();
+        expected.forEach(number -> reads.put(number, read.apply(number)));
+        return listing.thenCompose(all -> Futures.map(all, number -> reads.computeIfAbsent(number, read)));
     }
 
     /** {@return the number of items; the buckets are read one after the other} */
     CompletableFuture<Integer> count() {
-        return numbers()
-                .thenCompose(all -> Futures.map(
-                        all, number -> context.async().exists(context.layout().bucket(number), null)))
+        return readAll(number -> context.async().exists(context.layout().bucket(number), null))
                 .thenApply(stats -> stats.stream()
                         .flatMap(Optional::stream)
                         .mapToInt(Stat::numChildren)
@@ -116,8 +138,7 @@ record Buckets(QueueContext context) {
      * all buckets is extrapolated.
      */
     CompletableFuture<Long> bytes() {
-        return numbers()
-                .thenCompose(all -> Futures.map(all, this::itemPaths))
+        return readAll(this::itemPaths)
                 .thenCompose(paths -> bytes(paths.stream().flatMap(List::stream).toList()));
     }
 
