@@ -46,6 +46,8 @@ final class ItemProducer {
     private static final int MAX_BYTES = 256 * 1024;
     private static final Duration FIRST_LOOK = Duration.ofMillis(10);
     private static final Duration LAST_LOOK = Duration.ofMillis(320);
+    /** Refreshing the leader's time and the write that follows it share the allowance after a timeout. */
+    private static final Duration REFRESH_ALLOWANCE = PutSubmitter.ANSWER_ALLOWANCE.dividedBy(2);
 
     private final QueueContext context;
     private final AsyncClient async;
@@ -194,15 +196,35 @@ final class ItemProducer {
                 measured(volume, bytes, failure);
             });
         } else if (lacksTime(waiting.element())) {
-            context.askTime().whenComplete((nothing, failure) -> known(failure, () -> {}));
+            askTimeAndSend(waiting.element(), bucket);
         } else {
-            List<PendingPut> next = nextTickets();
-            if (next.isEmpty()) {
-                proceed(); // all have just been withdrawn
-            } else {
-                send(next, bucket);
-            }
+            sendNext(bucket);
         }
+    }
+
+    private void sendNext(int into) {
+        List<PendingPut> next = nextTickets();
+        if (next.isEmpty()) {
+            proceed(); // all have just been withdrawn
+        } else {
+            send(next, into);
+        }
+    }
+
+    /** For a put that lacks nothing else. If the question only refreshes a known time, it counts as part of the write. */
+    private void askTimeAndSend(PendingPut first, int into) {
+        long asked = context.now();
+        if (context.clock().isFresh(asked)) {
+            first.beginRefresh();
+        }
+        context.askTime().whenComplete((nothing, failure) -> {
+            if (failure == null && first.isRefreshing() && context.now() - asked < REFRESH_ALLOWANCE.toNanos()) {
+                sendNext(into);
+            } else {
+                first.endRefresh();
+                known(failure, () -> {});
+            }
+        });
     }
 
     private void known(@Nullable Throwable failure, Runnable learn) {
