@@ -84,13 +84,21 @@ class DocsTest {
             "core-client/README.md",
             "core-engine/README.md",
             "core-server/README.md",
+            "integrations/embedded/README.md",
             "integrations/health/README.md",
+            "integrations/watchdog/README.md",
             "samples/README.md",
+            "tools/console/README.md",
+            "tools/packaging/README.md",
             "tools/release/README.md");
 
     /** The pages that describe the code by the names of its classes. */
     private static final List<String> ARCHITECTURE = List.of(
-            "docs/architecture.md", "checks/README.md", "core-client/README.md", "integrations/health/README.md");
+            "docs/architecture.md",
+            "checks/README.md",
+            "core-client/README.md",
+            "core-engine/README.md",
+            "integrations/health/README.md");
 
     private List<Path> documents = List.of();
     private final List<Path> sources = Repository.javaSources();

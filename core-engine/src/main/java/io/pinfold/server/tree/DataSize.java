@@ -6,6 +6,16 @@ import java.util.List;
 /**
  * The logical size of znodes: an estimate of their heap that depends only on their state. It is therefore the same on all members
  * and after a restart, and it falls as soon as a znode is deleted, whatever the garbage collector does.
+ *
+ * <ul>
+ *   <li>A znode counts as its name and data, plus 120 bytes.
+ *   <li>Data of 500,000 bytes or more counts a second time, because G1 gives large arrays whole regions of the heap.
+ *   <li>A znode with children adds 48 bytes, an ephemeral znode 96 bytes, and a container or TTL znode its path and 96 bytes.
+ *   <li>Each entry of a distinct ACL counts as its scheme and ID plus 128 bytes, however many znodes have that ACL. The open ACL is free.
+ * </ul>
+ *
+ * <p>Snapshots repeat an ACL for each znode. These repetitions count towards the data limit, but not towards the metric, once they exceed
+ * eight times that limit.
  */
 public final class DataSize {
     /** The additional bytes of a znode that has children. */

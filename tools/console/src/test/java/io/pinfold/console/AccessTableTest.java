@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each row of the table in the documentation that says who sees and changes what, as a real server answers. */
+/** Each row of the table in this module's README that says who sees and changes what, as a real server answers. */
 @Timeout(120)
 @Tag("slow")
 class AccessTableTest {
@@ -58,7 +58,7 @@ class AccessTableTest {
     }
 
     static List<String> rows() throws IOException {
-        List<String> lines = Files.readAllLines(Path.of("../../docs/operations/console.md"));
+        List<String> lines = Files.readAllLines(Path.of("README.md"));
         int head = lines.indexOf(
                 "| User | Sees names of open znodes | Sees their values | Changes them | Sees and changes ada's znodes |");
         assertTrue(head > 0, "the documentation has no such table");
