@@ -235,6 +235,11 @@ final class ItemSource {
         }
 
         @Override
+        public void claimSeen(String marker) {
+            races.claimSeen(marker);
+        }
+
+        @Override
         public void resync() {
             sync();
         }

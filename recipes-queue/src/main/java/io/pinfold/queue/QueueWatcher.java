@@ -22,6 +22,9 @@ final class QueueWatcher {
         /** Another consumer has claimed a free item. */
         void foreignClaim();
 
+        /** An item was claimed that was not free, for example because this consumer is trying to claim it. */
+        void claimSeen(String marker);
+
         /** Events may have been missed. */
         void resync();
 
@@ -94,6 +97,8 @@ final class QueueWatcher {
             listener.changed();
         } else if (claimable.markerAdded(name)) {
             listener.foreignClaim();
+        } else {
+            listener.claimSeen(name);
         }
     }
 

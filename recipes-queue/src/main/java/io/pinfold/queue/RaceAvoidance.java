@@ -1,9 +1,11 @@
 package io.pinfold.queue;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Chooses items for a watching consumer. All such consumers see the same items, and would race for the first one.
@@ -25,6 +27,8 @@ final class RaceAvoidance implements ItemChooser {
     private final ClaimableItems claimable;
     private final Standby standby;
     private final Map<Item, Attempt> attempts = new HashMap<>();
+    /** The markers of the attempts in flight whose items nobody has claimed yet. */
+    private final Set<String> unclaimed = new HashSet<>();
 
     /** The maximum number of free items that a choice skips. */
     private int window;
@@ -54,6 +58,7 @@ final class RaceAvoidance implements ItemChooser {
         choicesSinceHead = skipped == 0 ? 0 : choicesSinceHead + 1;
         List<Item> head = claimable.head(skipped + 1);
         attempts.put(head.get(skipped), new Attempt(now, foreignClaims, claimable.load()));
+        unclaimed.add(head.get(skipped).marker());
         return Optional.of(head.get(skipped));
     }
 
@@ -64,6 +69,11 @@ final class RaceAvoidance implements ItemChooser {
         standby.foreignClaim();
     }
 
+    /** This consumer or another one has claimed an item that was not free here. */
+    void claimSeen(String marker) {
+        unclaimed.remove(marker);
+    }
+
     @Override
     public void won(Item item) {
         end(item);
@@ -72,6 +82,11 @@ final class RaceAvoidance implements ItemChooser {
 
     @Override
     public void lost(Item item, long rival) {
+        // The item was cancelled, which is no race. In Curator's layouts, however, rivals take items without a claim.
+        if (rival == 0 && unclaimed.contains(item.marker()) && !environment.layout().isFlat()) {
+            abandoned(item);
+            return;
+        }
         foreignClaim();
         Optional<Attempt> attempt = end(item);
         if (attempt.isPresent() && claimable.freeCount() == 0 && attempts.isEmpty()) {
@@ -82,14 +97,17 @@ final class RaceAvoidance implements ItemChooser {
     @Override
     public void abandoned(Item item) {
         attempts.remove(item);
+        unclaimed.remove(item.marker());
     }
 
     /** Forgets the attempts in flight, because the consumer has missed events. */
     void reset() {
         attempts.clear();
+        unclaimed.clear();
     }
 
     private Optional<Attempt> end(Item item) {
+        unclaimed.remove(item.marker());
         Attempt attempt = attempts.remove(item);
         if (attempt != null) {
             long wanted = WINDOW_PER_FOREIGN_CLAIM * (foreignClaims - attempt.foreignClaims());

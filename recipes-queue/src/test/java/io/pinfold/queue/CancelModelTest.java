@@ -57,6 +57,29 @@ class CancelModelTest {
         assertEquals(EnumSet.allOf(CancelResult.class), seen);
     }
 
+    /** The consumer's claim of a cancelled item fails like one that lost a race, after which consumers choose at random. */
+    @SimulatedTest(seeds = 5)
+    void singleConsumerKeepsTheOrderWhileItemsAreCancelled(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> producer = WorkQueue.at(client, "/ordered", Codec.TEXT);
+        WorkQueue<String> consumer = WorkQueue.at(ensemble.client("consumer"), "/ordered", Codec.TEXT);
+        List<String> waiting = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            waiting.add(producer.put("item").id());
+        }
+        Random random = new Random(ensemble.seed());
+        while (waiting.size() > 1) {
+            CompletableFuture<CancelResult> cancelled = producer.cancelAsync(waiting.get(0));
+            ensemble.advance(Duration.ofNanos(random.nextInt(5_000_000)));
+            Delivery<String> delivery = consumer.take();
+            if (ensemble.await(cancelled) == CancelResult.CANCELLED) {
+                waiting.remove(0);
+            }
+            assertEquals(waiting.remove(0), delivery.id());
+            delivery.ack();
+        }
+    }
+
     private void put(WorkQueue<String> queue, Random random) throws InterruptedException {
         PutOptions options = PutOptions.DEFAULT
                 .withDelay(random.nextBoolean() ? DAY : Duration.ZERO)
