@@ -399,9 +399,6 @@ final class EphemeralNodeMaintainer {
         work.close();
         attempts.cancel();
         outcome.ended(cause);
-        if (watched) {
-            async.removeWatcher(path, watcher);
-        }
         if (!creating) {
             remove();
         }
@@ -471,6 +468,9 @@ final class EphemeralNodeMaintainer {
         maybeThere = false;
         attempts.cancel();
         sessions.close();
+        if (watched) {
+            async.removeWatcher(path, watcher); // needs no request if our deletion has fired the watch
+        }
         outcome.gone();
     }
 }
