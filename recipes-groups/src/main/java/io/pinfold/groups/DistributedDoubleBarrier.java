@@ -2,9 +2,11 @@ package io.pinfold.groups;
 
 import static java.util.Objects.requireNonNull;
 
+import io.pinfold.WatchEvent;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Blocking;
+import io.pinfold.client.ClientRuntime.Cancellable;
 import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Subscription;
@@ -59,6 +61,8 @@ public final class DistributedDoubleBarrier {
     private static final String READY = "ready";
     /** Names are UUIDs, also Curator's. Other znodes below the barrier are ignored. */
     private static final Pattern MEMBER = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+    /** A server sends no event for a sign that the client may not read, so a longer wait must not rely on one. */
+    private static final Duration MAX_WAIT_FOR_EVENT = Duration.ofSeconds(10);
 
     private final RecipeClient client;
     private final String path;
@@ -158,21 +162,57 @@ public final class DistributedDoubleBarrier {
         }
 
         CompletableFuture<Void> entered() {
-            return own.created().thenCompose(created -> {
-                WatchedTree sign = WatchedTree.builder(client, ready.path())
-                        .maxDepth(0)
-                        .withoutData()
-                        .build();
-                CompletableFuture<Void> passed = sign.ready()
-                        .thenCompose(first -> first.get(ready.path())
-                                .filter(old -> old.stat().czxid() < created.czxid())
-                                .map(old -> distrust(sign, old))
-                                .orElse(done()))
-                        .thenCompose(trusted -> passBy(sign));
-                over.whenComplete((done, failure) -> complete(passed, failure));
-                passed.whenComplete((done, failure) -> sign.close());
-                return passed;
+            return own.created()
+                    .thenCompose(created -> watchForNewSign(created.czxid())
+                            .thenComposeAsync(
+                                    isOpen -> isOpen
+                                            ? CompletableFuture.completedFuture(null)
+                                            : followSign(created.czxid()),
+                                    // The caller may wait there for leave(), which needs the executor of the replies.
+                                    SerialExecutor.forEach(client.runtime().callbackExecutor())));
+        }
+
+        /**
+         * Waits with a single request, which is enough in the usual case.
+         *
+         * @param arrival the zxid that created this process's znode
+         * @return true if a sign was created after the arrival; false if the watch cannot tell, as with an older sign, a
+         *     lost session, a failed read, or a server whose events have no zxid
+         */
+        private CompletableFuture<Boolean> watchForNewSign(long arrival) {
+            CompletableFuture<Boolean> seen = new CompletableFuture<>();
+            Watcher watcher =
+                    event -> seen.complete(event.type() == WatchEvent.Type.NODE_CREATED && event.zxid() > arrival);
+            Cancellable timer = client.runtime().schedule(MAX_WAIT_FOR_EVENT, () -> seen.complete(false));
+            seen.whenComplete((isOpen, failure) -> timer.cancel());
+            over.whenComplete((done, failure) -> seen.completeExceptionally(Failures.causeOf(failure)));
+            async.exists(ready.path(), watcher).whenComplete((sign, failure) -> {
+                // By then the deletion of the sign has usually fired the watch, so that this needs no request.
+                over.whenComplete((done, cause) -> async.removeWatcher(ready.path(), watcher));
+                if (failure == null && sign.isEmpty()) {
+                    countUntil(seen);
+                } else {
+                    seen.complete(failure == null && sign.get().czxid() > arrival);
+                }
             });
+            return seen;
+        }
+
+        /** Waits for a valid sign through outages, expired sessions and signs of earlier rounds. */
+        private CompletableFuture<Void> followSign(long arrival) {
+            WatchedTree sign = WatchedTree.builder(client, ready.path())
+                    .maxDepth(0)
+                    .withoutData()
+                    .build();
+            CompletableFuture<Void> passed = sign.ready()
+                    .thenCompose(first -> first.get(ready.path())
+                            .filter(old -> old.stat().czxid() < arrival)
+                            .map(old -> distrust(sign, old))
+                            .orElse(done()))
+                    .thenCompose(trusted -> passBy(sign));
+            over.whenComplete((done, failure) -> complete(passed, failure));
+            passed.whenComplete((done, failure) -> sign.close());
+            return passed;
         }
 
         /**
@@ -203,28 +243,40 @@ public final class DistributedDoubleBarrier {
         private CompletableFuture<Void> passBy(WatchedTree sign) {
             CompletableFuture<Void> seen = new CompletableFuture<>();
             sign.when(now -> now.size() > 0).whenComplete((now, failure) -> complete(seen, failure));
+            countUntil(seen);
+            return seen;
+        }
+
+        /** Counts the processes now, and whenever this process's znode has been created again. */
+        private void countUntil(CompletableFuture<?> seen) {
             if (!seen.isDone()) {
                 Subscription counting = own.onPresence(now -> {
                     if (now == Presence.PRESENT) {
-                        openIfComplete();
+                        openIfComplete(seen);
                     }
                 });
                 seen.whenComplete((done, failure) -> counting.close());
                 over.whenComplete((done, failure) -> counting.close());
             }
-            return seen;
         }
 
-        /** The process that completes the number notices it, because it counts after its arrival. */
-        private void openIfComplete() {
-            others().thenCompose(now ->
-                            now.members().size() < parties ? CompletableFuture.completedFuture(now) : living(now))
+        /**
+         * The process that completes the number notices it, because it counts after its arrival. So do all that arrive at
+         * the same time, and they stop as soon as they learn that another one was faster.
+         */
+        private void openIfComplete(CompletableFuture<?> seen) {
+            others().thenCompose(now -> now.open() || now.members().size() < parties
+                            ? CompletableFuture.completedFuture(now)
+                            : living(now))
                     .thenCompose(now -> {
+                        if (seen.isDone()) {
+                            return done();
+                        }
                         if (!now.open() && now.members().size() >= parties) {
                             return ready.create(now.members().subList(0, parties))
                                     .thenApply(isOpen -> {
                                         if (!isOpen && !over.isDone()) {
-                                            openIfComplete(); // somebody left, and others may have come
+                                            openIfComplete(seen); // somebody left, and others may have come
                                         }
                                         return isOpen;
                                     });
@@ -251,14 +303,20 @@ public final class DistributedDoubleBarrier {
                     .thenApply(members -> new Present(members, now.open()));
         }
 
-        /** {@return a future that completes when a znode is deleted, or may have been: the processes must be listed again} */
-        private CompletableFuture<Void> untilGone(String znode) {
+        /**
+         * {@return a future that completes when a znode is deleted, or may have been: the processes must be listed again}
+         *
+         * @param stays runs when the server has answered that the znode still exists
+         */
+        private CompletableFuture<Void> untilGone(String znode, Runnable stays) {
             CompletableFuture<Void> seen = new CompletableFuture<>();
             Watcher watcher = event -> seen.complete(null);
             RetryingCalls.watch(client.runtime(), async, znode, watcher).whenComplete((there, failure) -> {
                 if (failure != null || !there) {
                     absent.add(ZnodePath.name(znode));
                     complete(seen, failure);
+                } else {
+                    stays.run();
                 }
             });
             over.whenComplete((done, failure) -> {
@@ -323,25 +381,44 @@ public final class DistributedDoubleBarrier {
          * neither does a process that arrives only now: it may wait for the next round, without end.
          */
         private CompletableFuture<Boolean> goOut(Present stayed, Runnable othersStay) {
-            if (stayed.members().isEmpty() || !own.path().equals(ZnodePath.child(path, stayed.first()))) {
+            if (stayed.members().isEmpty()) {
                 return own.closeAsync().thenCompose(gone -> seeAllGone(stayed, othersStay));
             }
+            String first = ZnodePath.child(path, stayed.first());
+            if (!own.path().equals(first)) {
+                return own.closeAsync()
+                        .thenCompose(gone -> untilGone(first, othersStay))
+                        .thenCompose(gone -> seeAllGone(stayed, othersStay));
+            }
             if (stayed.members().size() == 1) {
-                return own.closeAsync().thenCompose(gone -> deleteUnusedSign());
+                return goOutLast();
             }
             othersStay.run();
-            return untilGone(ZnodePath.child(path, stayed.last()))
+            return untilGone(ZnodePath.child(path, stayed.last()), () -> {})
                     .thenCompose(gone -> stillHere(stayed))
                     .thenCompose(now -> goOut(now, othersStay));
+        }
+
+        /**
+         * Deletes the sign before the znode that the others wait for, so that they find nothing to clean up. The second
+         * attempt reports a refusal, and finds a sign that was kept for a process that has given up meanwhile.
+         */
+        private CompletableFuture<Boolean> goOutLast() {
+            absent.add(ZnodePath.name(own.path()));
+            return deleteUnusedSign()
+                    .exceptionally(refused -> false)
+                    .thenCompose(tried -> own.closeAsync())
+                    .thenCompose(gone -> deleteUnusedSign());
         }
 
         private CompletableFuture<Boolean> seeAllGone(Present stayed, Runnable othersStay) {
             return stillHere(stayed).thenCompose(now -> {
                 if (now.members().isEmpty()) {
-                    return deleteUnusedSign();
+                    return now.open() ? deleteUnusedSign() : done();
                 }
                 othersStay.run();
-                return untilGone(ZnodePath.child(path, now.first())).thenCompose(gone -> seeAllGone(now, othersStay));
+                return untilGone(ZnodePath.child(path, now.first()), () -> {})
+                        .thenCompose(gone -> seeAllGone(now, othersStay));
             });
         }
 

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
 import io.pinfold.ClientClosedException;
+import io.pinfold.NoAuthException;
+import io.pinfold.WatcherType;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.scene.OnServers;
@@ -158,6 +160,45 @@ class BarrierTest extends RecipeScene {
         second.leave();
         get(left);
         awaitChildren(path, 0);
+    }
+
+    @Test
+    void callbackOfAnEntryMayWaitUntilItHasLeft() throws Exception {
+        CompletableFuture<Void> first = barrier(0, 2)
+                .enterAsync()
+                .thenAccept(entry -> entry.leaveAsync().join());
+        awaitChildren(path, 1);
+
+        barrier(1, 2).enter().leave();
+
+        get(first);
+    }
+
+    @Test
+    @Tag("slow")
+    void signThatTheClientMayNotReadEndsTheWait() {
+        CompletableFuture<DoubleBarrierEntry> entering = barrier(0, 2).enterAsync();
+        eventually(() -> client.isWatched(path + "/ready", WatcherType.ANY));
+
+        List<Acl> writeOnly = List.of(new Acl(Acl.WRITE, "world", "anyone"));
+        other.create(path + "/ready", null, CreateOptions.PERSISTENT.withAcl(writeOnly));
+
+        ExecutionException failed = assertThrows(ExecutionException.class, () -> get(entering));
+        assertInstanceOf(NoAuthException.class, failed.getCause());
+    }
+
+    @Test
+    void processesLeaveAlthoughTheSignCannotBeDeleted() throws Exception {
+        CompletableFuture<DoubleBarrierEntry> first = barrier(0, 2).enterAsync();
+        DoubleBarrierEntry second = barrier(1, 2).enter();
+        other.setAcl(path + "/ready", Acl.READ_ONLY);
+
+        for (CompletableFuture<Void> left : List.of(get(first).leaveAsync(), second.leaveAsync())) {
+            ExecutionException failed = assertThrows(ExecutionException.class, () -> get(left));
+            assertInstanceOf(NoAuthException.class, failed.getCause());
+        }
+
+        assertEquals(List.of("ready"), other.children(path));
     }
 
     @Test

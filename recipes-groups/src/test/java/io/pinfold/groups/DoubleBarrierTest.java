@@ -1,9 +1,13 @@
 package io.pinfold.groups;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.ClientClosedException;
+import io.pinfold.WatcherType;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
@@ -85,6 +89,46 @@ class DoubleBarrierTest {
             }
             ensemble.await(CompletableFuture.allOf(left.toArray(CompletableFuture[]::new)));
         }
+    }
+
+    @SimulatedTest(seeds = 3)
+    void closedClientEndsTheWait(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        CompletableFuture<DoubleBarrierEntry> entering = barrier(client).enterAsync();
+        ensemble.advance(Duration.ofSeconds(1));
+
+        client.close();
+        ensemble.advance(Duration.ofSeconds(1));
+
+        assertTrue(entering.isDone());
+        assertThrows(ClientClosedException.class, () -> ensemble.await(entering));
+    }
+
+    @SimulatedTest(seeds = 12)
+    void processThatGivesUpLeavesNoWatch(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        client.exists("/");
+        CompletableFuture<Void> moment =
+                ensemble.faults().onRequest(client, OpType.EXISTS, 1 + (int) (ensemble.seed() % 2));
+        CompletableFuture<DoubleBarrierEntry> entering = barrier(client).enterAsync();
+        ensemble.await(moment);
+        ensemble.advance(Duration.ofMillis(ensemble.seed() / 2));
+
+        entering.cancel(false);
+        ensemble.advance(Duration.ofSeconds(1));
+
+        assertFalse(client.isWatched("/barrier/ready", WatcherType.ANY));
+    }
+
+    @SimulatedTest(seeds = 12)
+    void leavingWithZeroTimeoutTellsWhetherOthersStay(SimulatedEnsemble ensemble, PinfoldClient one, PinfoldClient two)
+            throws Exception {
+        CompletableFuture<DoubleBarrierEntry> entering = barrier(one).enterAsync();
+        DoubleBarrierEntry entry = barrier(two).enter();
+        Duration begun = ensemble.elapsed();
+
+        assertFalse(ensemble.await(entering).leave(Duration.ZERO));
+        assertTrue(ensemble.elapsed().minus(begun).toMillis() < 1000);
+        ensemble.advance(Duration.ofSeconds(1));
+        assertTrue(entry.leave(Duration.ZERO));
     }
 
     /** Lets a number of processes arrive at the same time. */

@@ -46,7 +46,7 @@ class RequestCostTest {
                 row("barrier", GroupLoads::barrier, 10, 8),
                 row("cyclic barrier", GroupLoads::cyclicBarrier, 10, 12),
                 row("latch", GroupLoads::latch, 10, 12),
-                row("double barrier", GroupLoads::doubleBarrier, 10, 26),
+                row("double barrier", GroupLoads::doubleBarrier, 10, 11),
                 row("group", GroupLoads::group, 5, 4),
                 row("registry", GroupLoads::registry, 5, 4),
                 row("rebalancing", GroupLoads::rebalancing, 3, 20));
