@@ -83,7 +83,9 @@ final class RaceAvoidance implements ItemChooser {
     @Override
     public void lost(Item item, long rival) {
         // The item was cancelled, which is no race. In Curator's layouts, however, rivals take items without a claim.
-        if (rival == 0 && unclaimed.contains(item.marker()) && !environment.layout().isFlat()) {
+        if (rival == 0
+                && unclaimed.contains(item.marker())
+                && !environment.layout().isFlat()) {
             abandoned(item);
             return;
         }

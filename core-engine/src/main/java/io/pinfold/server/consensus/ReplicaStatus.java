@@ -215,6 +215,11 @@ public final class ReplicaStatus {
         return replica.commitZxid() >>> 32 < replica.epoch;
     }
 
+    /** {@return whether this member has granted a pre-vote, so that an election is likely to begin} */
+    public boolean expectsElection() {
+        return replica.votes.hasPromised();
+    }
+
     /** {@return why there is no leader, as one sentence without its end; only useful while there is none} */
     public String whyNoLeader() {
         ClusterMembership membership = replica.membership();

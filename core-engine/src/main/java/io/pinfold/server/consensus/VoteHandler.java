@@ -16,6 +16,8 @@ final class VoteHandler {
     private Message.@Nullable VoteRequest early;
 
     private int earlyCandidate;
+    /** The epoch of the last pre-vote that was granted since the leader was lost. */
+    private long promisedEpoch;
 
     VoteHandler(Replica replica, Vote vote) {
         this.replica = replica;
@@ -44,6 +46,11 @@ final class VoteHandler {
      */
     private boolean awaitsResult() {
         return isSaving() || replica.leader == 0 && replica.now < resultDueNanos;
+    }
+
+    /** {@return whether this member has granted a pre-vote whose election has not begun yet} */
+    boolean hasPromised() {
+        return promisedEpoch > replica.epoch;
     }
 
     void onRequest(int from, Message.VoteRequest request) {
@@ -91,6 +98,7 @@ final class VoteHandler {
     /** The leader is lost. A candidate that noticed this first gets another answer. */
     void leaderLost() {
         resultDueNanos = Long.MIN_VALUE / 2;
+        promisedEpoch = 0;
         Message.VoteRequest request = early;
         early = null;
         if (request != null && replica.links.containsKey(earlyCandidate) && wouldVote(earlyCandidate, request)) {
@@ -179,6 +187,7 @@ final class VoteHandler {
     }
 
     private void promise(int candidate, Message.VoteRequest request) {
+        promisedEpoch = request.epoch();
         if (replica.state() instanceof CandidateState own) {
             own.onPromised(candidate, request.lastZxid());
         }

@@ -110,10 +110,14 @@ final class LeaderChannel {
 
     /** Clients go to other members in time to keep their sessions. During a slow election, those cannot serve them either. */
     private long leaderlessNanos() {
-        if (!replica.isElecting()) {
-            return minSessionNanos() / 2;
+        if (replica.isElecting()) {
+            return electionNanos();
         }
-        if (!isLeaderlessFor(minSessionNanos())) {
+        return (replica.expectsElection() ? electionNanos() : minSessionNanos()) / 2;
+    }
+
+    private long electionNanos() {
+        if (!isLeaderlessFor(minSessionNanos() / 2)) {
             return minSessionNanos(); // most elections end before it is necessary to look at every connection
         }
         long third = connections.shortestTimeoutMillis() * NANOS_PER_MILLI / 3;

@@ -139,6 +139,20 @@ class SickMemberTest {
         assertEquals(1, team.member(2).tree.get("/").version());
     }
 
+    /** On a slow link, the pre-vote alone can take longer than half of a short {@code minSessionTimeout}. */
+    @Test
+    void clientsStayForHalfAsLongAfterTheirMemberHasGrantedAPreVote() {
+        EngineClient reader = team.member(3).session();
+        team.blocked.add("3>2");
+        team.kill(1);
+
+        team.run(1_900);
+        assertEquals("", reader.closedBecause);
+        assertEquals("there is no leader", writer.closedBecause);
+        team.run(300);
+        assertEquals("there is no leader", reader.closedBecause);
+    }
+
     @Test
     void clientsLeaveEarlyIfNoElectionBegins() {
         team.kill(3);

@@ -55,7 +55,8 @@ class RecordedWaitsTest {
     /** Failover also runs with the hardware and the settings of the benchmarks, where fsyncs and round trips can be told apart. */
     private static Stream<Scenario> scenarios() {
         return Stream.concat(
-                Stream.of(Incident.values()).map(incident -> new Scenario(incident, 200, 200, Hardware.DEFAULT_MIN_SESSION_MILLIS, 10)),
+                Stream.of(Incident.values())
+                        .map(incident -> new Scenario(incident, 200, 200, Hardware.DEFAULT_MIN_SESSION_MILLIS, 10)),
                 Stream.of(
                         new Scenario(Incident.LEADER_KILLED, 500, 0, 1_000, 20),
                         new Scenario(Incident.LEADER_KILLED, 0, 300, 1_000, 20)));
