@@ -66,6 +66,11 @@ record BarrierSign(ClientRuntime runtime, AsyncClient async, String barrier) {
                 .thenCompose(gone -> gone ? CompletableFuture.completedFuture(true) : delete(czxid));
     }
 
+    /** Sends one attempt to delete the sign that this process has passed by; it cannot be replaced while that process is there. */
+    void deleteWhilePresent(String member) {
+        var unused = async.multi(List.of(Op.check(member), Op.delete(path())));
+    }
+
     /** {@return whether the sign is gone; if not, another process has changed it meanwhile} */
     private CompletableFuture<Boolean> deleteMarked(long czxid) {
         CompletableFuture<Optional<Stat>> marked = Failures.onRefusal(

@@ -156,6 +156,8 @@ public final class DistributedDoubleBarrier {
         private final BarrierSign ready = new BarrierSign(client.runtime(), async, path);
         /** Names of processes that have left, or whose znodes are persistent and so belong to no process. */
         private final Set<String> absent = ConcurrentHashMap.newKeySet();
+        /** The session in which this process's znode is known to be older than the sign; 0 for none. */
+        private volatile long sessionBeforeSign;
 
         Round(Runnable othersMissing) {
             this.othersMissing = othersMissing;
@@ -165,9 +167,13 @@ public final class DistributedDoubleBarrier {
             return own.created()
                     .thenCompose(created -> watchForNewSign(created.czxid())
                             .thenComposeAsync(
-                                    isOpen -> isOpen
-                                            ? CompletableFuture.completedFuture(null)
-                                            : followSign(created.czxid()),
+                                    isOpen -> {
+                                        if (!isOpen) {
+                                            return followSign(created.czxid());
+                                        }
+                                        sessionBeforeSign = created.ephemeralOwner();
+                                        return CompletableFuture.completedFuture(null);
+                                    },
                                     // The caller may wait there for leave(), which needs the executor of the replies.
                                     SerialExecutor.forEach(client.runtime().callbackExecutor())));
         }
@@ -300,7 +306,7 @@ public final class DistributedDoubleBarrier {
         /** {@return the processes without persistent znodes, such as those of a tree that was copied by hand} */
         private CompletableFuture<Present> living(Present now) {
             return Attempts.repeat(client.runtime(), () -> LivePlaces.of(client).among(async, path, now.members()))
-                    .thenApply(members -> new Present(members, now.open()));
+                    .thenApply(members -> new Present(members, now.open(), false));
         }
 
         /**
@@ -391,7 +397,7 @@ public final class DistributedDoubleBarrier {
                         .thenCompose(gone -> seeAllGone(stayed, othersStay));
             }
             if (stayed.members().size() == 1) {
-                return goOutLast();
+                return goOutLast(stayed);
             }
             othersStay.run();
             return untilGone(ZnodePath.child(path, stayed.last()), () -> {})
@@ -400,15 +406,16 @@ public final class DistributedDoubleBarrier {
         }
 
         /**
-         * Deletes the sign before the znode that the others wait for, so that they find nothing to clean up. The second
-         * attempt reports a refusal, and finds a sign that was kept for a process that has given up meanwhile.
+         * Sends the deletion of the sign right ahead of that of the znode which the others wait for, so that they find
+         * nothing to clean up and wait no longer. The usual cleanup follows, and reports a refusal.
          */
-        private CompletableFuture<Boolean> goOutLast() {
-            absent.add(ZnodePath.name(own.path()));
-            return deleteUnusedSign()
-                    .exceptionally(refused -> false)
-                    .thenCompose(tried -> own.closeAsync())
-                    .thenCompose(gone -> deleteUnusedSign());
+        private CompletableFuture<Boolean> goOutLast(Present stayed) {
+            boolean isOwnSign = sessionBeforeSign != 0
+                    && sessionBeforeSign == client.session().id();
+            if (isOwnSign && stayed.open() && !stayed.hasNewcomers()) {
+                ready.deleteWhilePresent(own.path());
+            }
+            return own.closeAsync().thenCompose(gone -> deleteUnusedSign());
         }
 
         private CompletableFuture<Boolean> seeAllGone(Present stayed, Runnable othersStay) {
@@ -427,19 +434,21 @@ public final class DistributedDoubleBarrier {
         }
     }
 
-    /** The present processes in the order of their names, and whether the sign exists. Immutable. */
-    private record Present(List<String> members, boolean open) {
+    /** The present processes in the order of their names, whether the sign exists, and whether later ones were left out. Immutable. */
+    private record Present(List<String> members, boolean open, boolean hasNewcomers) {
         static Present of(List<String> names, Set<String> absent) {
             List<String> members = names.stream()
                     .filter(name -> MEMBER.matcher(name).matches() && !absent.contains(name))
                     .sorted()
                     .toList();
-            return new Present(members, names.contains(READY));
+            return new Present(members, names.contains(READY), false);
         }
 
         /** {@return those that were present before} */
         Present since(Present before) {
-            return new Present(members.stream().filter(before.members::contains).toList(), open);
+            List<String> known =
+                    members.stream().filter(before.members::contains).toList();
+            return new Present(known, open, known.size() < members.size());
         }
 
         String first() {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.Acl;
 import io.pinfold.ClientClosedException;
 import io.pinfold.NoAuthException;
+import io.pinfold.NotEmptyException;
 import io.pinfold.WatcherType;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
@@ -191,11 +192,11 @@ class BarrierTest extends RecipeScene {
     void processesLeaveAlthoughTheSignCannotBeDeleted() throws Exception {
         CompletableFuture<DoubleBarrierEntry> first = barrier(0, 2).enterAsync();
         DoubleBarrierEntry second = barrier(1, 2).enter();
-        other.setAcl(path + "/ready", Acl.READ_ONLY);
+        other.create(path + "/ready/child", null);
 
         for (CompletableFuture<Void> left : List.of(get(first).leaveAsync(), second.leaveAsync())) {
             ExecutionException failed = assertThrows(ExecutionException.class, () -> get(left));
-            assertInstanceOf(NoAuthException.class, failed.getCause());
+            assertInstanceOf(NotEmptyException.class, failed.getCause());
         }
 
         assertEquals(List.of("ready"), other.children(path));

@@ -1,5 +1,6 @@
 package io.pinfold.groups;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -116,6 +117,34 @@ class DoubleBarrierTest {
         ensemble.advance(Duration.ofSeconds(1));
 
         assertFalse(client.isWatched("/barrier/ready", WatcherType.ANY));
+    }
+
+    /** The others wait for the last process's znode, so its cleanup must not come first. */
+    @SimulatedTest(seeds = 3)
+    void lastProcessSendsItsDeletionWithoutAnotherRoundTrip(
+            SimulatedEnsemble ensemble, PinfoldClient one, PinfoldClient two) throws Exception {
+        CompletableFuture<DoubleBarrierEntry> entering = barrier(one).enterAsync();
+        DoubleBarrierEntry ofTwo = barrier(two).enter();
+        DoubleBarrierEntry ofOne = ensemble.await(entering);
+        String lowest = one.children("/barrier").stream()
+                .filter(name -> !name.equals("ready"))
+                .sorted()
+                .findFirst()
+                .orElseThrow();
+        boolean isOneLast = one.exists("/barrier/" + lowest).orElseThrow().ephemeralOwner()
+                == one.session().id();
+        CompletableFuture<Void> left = (isOneLast ? ofTwo : ofOne).leaveAsync();
+        ensemble.advance(Duration.ofSeconds(1));
+        CompletableFuture<Void> deleting = ensemble.faults().onRequest(isOneLast ? one : two, OpType.DELETE, 1);
+        CompletableFuture<Boolean> isInTime = ensemble.faults()
+                .onRequest(isOneLast ? one : two, OpType.EXISTS, 1)
+                .thenApply(read -> deleting.isDone());
+
+        (isOneLast ? ofOne : ofTwo).leave();
+
+        ensemble.await(left);
+        assertTrue(ensemble.await(isInTime));
+        assertEquals(List.of(), one.children("/barrier"));
     }
 
     @SimulatedTest(seeds = 12)
