@@ -145,6 +145,7 @@ final class ItemProducer {
         waiting.removeIf(pending -> {
             boolean ends = !pending.isDeadLetter
                     && !pending.isSent()
+                    && !pending.isRefreshing()
                     && (closed || closing && context.now() - pending.since >= Shutdown.FINISH_TIMEOUT.toNanos());
             if (ends) {
                 pending.done.completeExceptionally(closed());
@@ -222,6 +223,7 @@ final class ItemProducer {
                 sendNext(into);
             } else {
                 first.endRefresh();
+                endUnsent();
                 known(failure, () -> {});
             }
         });

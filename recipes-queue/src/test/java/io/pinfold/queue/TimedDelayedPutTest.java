@@ -87,6 +87,19 @@ class TimedDelayedPutTest {
         });
     }
 
+    @Test
+    void closingTheQueueDoesNotEndAPutThatOnlyRefreshesTheTime() throws Exception {
+        SlowLink.run(ROUND_TRIP, link -> {
+            WorkQueue<String> queue = idleQueue(link, 0);
+            CompletableFuture<Receipt> put = queue.putAsync("second", DELAYED);
+
+            queue.close();
+            link.advance(IDLE);
+
+            assertTrue(put.isDone() && !put.isCompletedExceptionally(), put::toString);
+        });
+    }
+
     private static void assertNeverPut(SlowLink link, WorkQueue<String> queue) throws InterruptedException {
         Duration latest = link.now().plus(SHORT).plus(SECOND).plusMillis(1);
         assertThrows(OperationTimeoutException.class, () -> queue.offer("second", DELAYED, SHORT));
