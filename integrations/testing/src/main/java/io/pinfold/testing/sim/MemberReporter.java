@@ -16,6 +16,8 @@ import java.util.TreeMap;
 
 /** Reports the log, the role and the messages of a member to the checkers. Confined to the simulation thread. */
 final class MemberReporter {
+    private static final int MAX_ELECTION_MILLIS = 4_000;
+
     private static final int DIGEST_EVERY = 16;
     private static final int DEEP_LOOK_ONE_IN = 200;
     /** How much longer than its timeout a leader may lead without answers from a majority. */
@@ -33,8 +35,6 @@ final class MemberReporter {
     private final SimCluster simCluster;
     private final SimMember member;
     private final MemberDisk disk;
-    /** The longest time that a member without a leader may keep its clients: twice what its timer needs after a pause. */
-    private final long leaderlessLimitMillis;
     /** All entries that were appended and not truncated, durable or not. */
     private final String lookKind;
 
@@ -60,7 +60,6 @@ final class MemberReporter {
         this.disk = disk;
         this.lookKind = "look" + id;
         this.reportedZxid = snapshotZxid;
-        this.leaderlessLimitMillis = 2L * SimMember.minSessionMillis(simCluster);
         tail.forEach(entry -> log.put(entry.zxid(), entry));
         if (snapshotZxid > 0) {
             simCluster.mark(RareState.STARTED_FROM_SNAPSHOT);
@@ -198,21 +197,30 @@ final class MemberReporter {
         lastContactNanos.put(peer, simCluster.nowNanos());
     }
 
+    /** {@return how long a member without a leader may keep a client} Its timer gets one {@code minSessionTimeout} for pauses. */
+    private long leaderlessLimitMillis(int sessionMillis) {
+        MemberStatus status = member.engine().status();
+        boolean isElecting = status.appliedZxid() >>> 32 < status.epoch();
+        long minMillis = SimMember.minSessionMillis(simCluster);
+        return minMillis + Math.max(minMillis, isElecting ? Math.min(sessionMillis / 3, MAX_ELECTION_MILLIS) : 0);
+    }
+
     /**
      * A client of this member sent a request.
      *
      * @param hasSession whether the member has answered the handshake of the connection
+     * @param sessionMillis the session timeout of the connection
      */
-    void requestReceived(byte[] frame, boolean hasSession) {
+    void requestReceived(byte[] frame, boolean hasSession, int sessionMillis) {
         long leaderlessMillis =
                 (simCluster.nowNanos() - Math.max(leaderlessSinceNanos, member.pausedUntil())) / SimCluster.MILLI;
-        if (hasSession && leaderlessMillis > leaderlessLimitMillis) {
+        if (hasSession && leaderlessMillis > 0 && leaderlessMillis > leaderlessLimitMillis(sessionMillis)) {
             simCluster.report(new SimEvent.ResourceUsed(
                     simCluster.nowNanos(),
                     id,
                     "milliseconds of serving a client without a leader",
                     leaderlessMillis,
-                    leaderlessLimitMillis));
+                    leaderlessLimitMillis(sessionMillis)));
         }
         if (reportedRole == Role.LEADER && frame.length > 8 && (frame[7] == 9 || frame[7] == 11)) {
             long since = simCluster.nowNanos() - SimMember.ELECTION_NANOS;

@@ -109,7 +109,7 @@ final class SimClientConnection implements SimConnection {
 
     private void enter(byte[] frame) {
         if (member != null && connection != null) {
-            member.reporter().requestReceived(frame, wasAnswered);
+            member.reporter().requestReceived(frame, wasAnswered, connection.timeoutMillis());
             member.engine().onFrame(connection, frame, 0, frame.length);
         }
     }
