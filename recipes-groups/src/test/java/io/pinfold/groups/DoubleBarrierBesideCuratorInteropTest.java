@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DoubleBarrierBesideCuratorInteropTest extends RecipeScene {
     private static final long SEED = Long.getLong("pinfold.seed", 1);
     private static final int ROUNDS_PER_PAIR = 8;
-    private static final int MOST_REQUESTS = 16;
+    private static final int MAX_REQUESTS = 16;
 
     private enum Library {
         CURRENT,
@@ -139,7 +139,7 @@ class DoubleBarrierBesideCuratorInteropTest extends RecipeScene {
                 .build());
         own.awaitConnected(Duration.ofMinutes(1));
         if (isDisturbed) {
-            int request = 1 + random.nextInt(MOST_REQUESTS);
+            int request = 1 + random.nextInt(MAX_REQUESTS);
             var unused = random.nextBoolean()
                     ? network.loseReply(own.session().id(), OpType.ANY, request)
                     : network.loseRequest(own.session().id(), OpType.ANY, request);
