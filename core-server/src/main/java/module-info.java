@@ -26,6 +26,8 @@ module io.pinfold.server {
     exports io.pinfold.server.admin to
             io.pinfold.console,
             io.pinfold.health;
+    exports io.pinfold.server.ports to
+            io.pinfold.testing;
 
     uses io.pinfold.server.admin.ConsoleProvider;
     uses io.pinfold.server.admin.SnapshotProvider;

@@ -1,19 +1,16 @@
 package io.pinfold.server;
 
+import io.pinfold.server.ports.LoopbackPorts;
 import io.pinfold.server.storage.Disk;
 import io.pinfold.server.storage.FileDisk;
 import io.pinfold.server.storage.InMemoryDisk;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -42,10 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class Ensemble implements AutoCloseable {
     private static final Duration START_PATIENCE = Duration.ofSeconds(30);
     private static final int ATTEMPTS = 5;
-    /** Below the ports that operating systems give to outgoing connections, so that a restarted member finds its own free. */
-    private static final int FIRST_PORT = 15_000;
-
-    private static final int PORTS = 16_000;
 
     private final List<ServerConfig> configs;
     private final BiFunction<Integer, Disk, Disk> medium;
@@ -182,19 +175,8 @@ public final class Ensemble implements AutoCloseable {
     /** {@return ports that are free now, and that no outgoing connection takes} */
     static List<Integer> freePorts(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
-        Random random = new Random();
-        for (int tries = 0; ports.size() < count; tries++) {
-            int port = FIRST_PORT + random.nextInt(PORTS);
-            try (ServerSocket probe = new ServerSocket()) {
-                probe.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), port));
-                if (!ports.contains(port)) {
-                    ports.add(port);
-                }
-            } catch (IOException e) {
-                if (tries > 100 * count) {
-                    throw new IOException("No free ports between " + FIRST_PORT + " and " + (FIRST_PORT + PORTS), e);
-                }
-            }
+        while (ports.size() < count) {
+            ports.add(LoopbackPorts.pick());
         }
         return ports;
     }

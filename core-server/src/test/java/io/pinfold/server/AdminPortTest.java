@@ -12,11 +12,11 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.pinfold.CreateMode;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.server.ports.LoopbackPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -304,21 +304,15 @@ class AdminPortTest {
     @Test
     void memberThatWaitsNamesThoseThatAreMissing() throws Exception {
         List<MemberAddress> members = List.of(
-                new MemberAddress(1, "127.0.0.1", freePort()),
-                new MemberAddress(2, "127.0.0.1", freePort()),
-                new MemberAddress(3, "127.0.0.1", freePort()));
+                new MemberAddress(1, "127.0.0.1", LoopbackPorts.pick()),
+                new MemberAddress(2, "127.0.0.1", LoopbackPorts.pick()),
+                new MemberAddress(3, "127.0.0.1", LoopbackPorts.pick()));
         try (PinfoldServer server =
                 PinfoldServer.start(CONFIG.withMembers(members).withMemberId(3))) {
             HttpResponse<String> answer = get(server, "/readyz");
             assertEquals(503, answer.statusCode());
             assertTrue(answer.body().contains("the members [1, 2] are missing"), answer.body());
             assertEquals(200, get(server, "/startz").statusCode());
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
         }
     }
 

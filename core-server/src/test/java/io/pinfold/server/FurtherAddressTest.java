@@ -3,6 +3,7 @@ package io.pinfold.server;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.server.ports.LoopbackPorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -21,7 +22,7 @@ class FurtherAddressTest {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = other.getLocalPort();
             MemberAddress member =
-                    MemberAddress.parse(1, "127.0.0.1:" + ObserverTest.freePort() + ":0|127.0.0.1:" + port + ":0");
+                    MemberAddress.parse(1, "127.0.0.1:" + LoopbackPorts.pick() + ":0|127.0.0.1:" + port + ":0");
             try (PinfoldServer server = PinfoldServer.start(
                     ServerConfig.standalone().withMemberId(1).withClientPort(0).withMembers(List.of(member)))) {
                 assertTrue(server.awaitServing(Duration.ofMinutes(1)));

@@ -3,15 +3,12 @@ package io.pinfold.server;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.server.ports.LoopbackPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +29,7 @@ class ObserverTest {
     void servesWhetherItStartsBeforeTheOthersOrAfterThem() throws Exception {
         List<MemberAddress> members = new ArrayList<>();
         for (int id = 1; id <= 5; id++) {
-            members.add(new MemberAddress(id, "127.0.0.1", freePort(), 0, id == 1 || id == 5, ""));
+            members.add(new MemberAddress(id, "127.0.0.1", LoopbackPorts.pick(), 0, id == 1 || id == 5, ""));
         }
         for (int id : List.of(1, 2, 3, 4)) {
             start(id, members);
@@ -62,17 +59,5 @@ class ObserverTest {
                 .withFourLetterWords(Set.of("mntr")));
         servers.add(server);
         return server;
-    }
-
-    static int freePort() {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(15_000, 31_000);
-            try (ServerSocket probe = new ServerSocket()) {
-                probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-                return port;
-            } catch (IOException e) {
-                // taken: try another
-            }
-        }
     }
 }

@@ -20,6 +20,7 @@ import io.pinfold.server.migration.TakeoverFile;
 import io.pinfold.server.migration.TreeDigest;
 import io.pinfold.server.migration.ZooKeeperCopy;
 import io.pinfold.server.move.DirectoryMarker;
+import io.pinfold.server.ports.LoopbackPorts;
 import io.pinfold.server.storage.FileDisk;
 import io.pinfold.server.storage.Identity;
 import io.pinfold.server.storage.LogEntry;
@@ -113,9 +114,9 @@ class TakeoverTest {
     /** {@return three servers that copied the old ensemble, each in its own way; the third one has not heard that they took over} */
     private List<ServerConfig> thoseThatTookOver() throws IOException {
         List<MemberAddress> members = List.of(
-                new MemberAddress(1, "127.0.0.1", ObserverTest.freePort()),
-                new MemberAddress(2, "127.0.0.1", ObserverTest.freePort()),
-                new MemberAddress(3, "127.0.0.1", ObserverTest.freePort()));
+                new MemberAddress(1, "127.0.0.1", LoopbackPorts.pick()),
+                new MemberAddress(2, "127.0.0.1", LoopbackPorts.pick()),
+                new MemberAddress(3, "127.0.0.1", LoopbackPorts.pick()));
         List<ServerConfig> configs = new ArrayList<>();
         List<ClusterMember> identified = new ArrayList<>();
         long digest = 0;
@@ -292,7 +293,7 @@ class TakeoverTest {
         try (ServerSocket zooKeeper = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"))) {
             Files.writeString(
                     dir.resolve("old.cfg"),
-                    "server.1=127.0.0.1:" + ObserverTest.freePort() + ":1;" + zooKeeper.getLocalPort());
+                    "server.1=127.0.0.1:" + LoopbackPorts.pick() + ":1;" + zooKeeper.getLocalPort());
             new Thread(() -> answerOnly(word, answer, zooKeeper)).start();
             try (PinfoldServer server = PinfoldServer.start(config)) {
                 awaitMoveStatus(server, expected);

@@ -7,10 +7,9 @@ import io.pinfold.NoAuthException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
+import io.pinfold.server.ports.LoopbackPorts;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -84,7 +83,7 @@ class SolrOnPinfoldTest {
         kdc.setKdcRealm(REALM);
         kdc.setKdcHost("127.0.0.1");
         kdc.setAllowUdp(false);
-        kdc.setKdcTcpPort(freePort());
+        kdc.setKdcTcpPort(LoopbackPorts.pick());
         kdc.init();
         kdc.start();
         use(KRB5, """
@@ -118,7 +117,7 @@ class SolrOnPinfoldTest {
     }
 
     private JettySolrRunner startSolr(String servers) throws Exception {
-        int port = freePort();
+        int port = LoopbackPorts.pick();
         Path home = Files.createDirectory(dir.resolve("solr"));
         Files.writeString(home.resolve("solr.xml"), """
                 <solr><solrcloud>
@@ -168,12 +167,6 @@ class SolrOnPinfoldTest {
             client.add(order);
             client.commit();
             return client.query(new SolrQuery("id:one")).getResults().getNumFound();
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return probe.getLocalPort();
         }
     }
 }

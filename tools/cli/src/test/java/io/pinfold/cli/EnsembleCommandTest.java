@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.client.PinfoldClient;
-import io.pinfold.testing.ServerProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +31,7 @@ class EnsembleCommandTest {
     @DisabledOnOs(OS.WINDOWS) // which has no SIGTERM
     @Tag("long")
     void runsMembersThatOutliveOneOfThemAndEndTogether() throws IOException, InterruptedException {
-        int port = ServerProcess.freePort();
+        int port = ConsecutivePorts.pick(3);
         Process ensemble = launch("ensemble", "3", "--base-port", "" + port, "--data", dir.toString());
         try (BufferedReader out = ensemble.inputReader(UTF_8)) {
             List<ProcessHandle> members = new ArrayList<>();

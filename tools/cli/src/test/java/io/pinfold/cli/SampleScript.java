@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
@@ -49,8 +48,7 @@ final class SampleScript {
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(out.toFile());
         builder.environment().put("PINFOLD", pinfold.toString());
-        builder.environment()
-                .put("PORT", Integer.toString(ThreadLocalRandom.current().nextInt(20_000, 30_000)));
+        builder.environment().put("PORT", Integer.toString(ConsecutivePorts.pick(8)));
         Process script = builder.start();
         try {
             assertTrue(script.waitFor(8, TimeUnit.MINUTES), () -> read(out));

@@ -9,6 +9,7 @@ import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
+import io.pinfold.server.ports.LoopbackPorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -80,7 +81,8 @@ class ServerCommandTest {
         Files.writeString(data.resolve("myid"), "1\n");
         Path config = Files.writeString(
                 dir.resolve("zoo.cfg"),
-                "dataDir=" + data + "\nstandaloneEnabled=false\nserver.1=one.test:" + freePort() + ":0;one.test:0\n");
+                "dataDir=" + data + "\nstandaloneEnabled=false\nserver.1=one.test:" + LoopbackPorts.pick()
+                        + ":0;one.test:0\n");
 
         Process server = launch(
                 List.of("-Djdk.net.hosts.file=" + hosts, "-Dsun.net.inetaddr.ttl=0"), "server", config.toString());
@@ -101,7 +103,7 @@ class ServerCommandTest {
         Path hosts = Files.writeString(dir.resolve("hosts"), "127.0.0.1 localhost\n"); // takes the place of the DNS
         Path data = Files.createDirectories(dir.resolve("data"));
         Files.writeString(data.resolve("myid"), "1\n");
-        int port = freePort();
+        int port = LoopbackPorts.pick();
         Path config = Files.writeString(
                 dir.resolve("zoo.cfg"),
                 "dataDir=" + data + "\nclientPort=0\nclientPortAddress=127.0.0.1\nserver.1=one.test:" + port
@@ -119,12 +121,6 @@ class ServerCommandTest {
             assertTrue(address(server).startsWith("127.0.0.1:"));
         } finally {
             server.destroyForcibly();
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 
