@@ -14,6 +14,8 @@ import io.pinfold.client.SessionState;
 import io.pinfold.framework.Failures;
 import io.pinfold.internal.Attempts;
 import io.pinfold.internal.Backoff;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.internal.shutdown.Shutdown;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -46,8 +48,6 @@ final class ItemProducer {
     private static final int MAX_BYTES = 256 * 1024;
     private static final Duration FIRST_LOOK = Duration.ofMillis(10);
     private static final Duration LAST_LOOK = Duration.ofMillis(320);
-    /** Refreshing the leader's time and the write that follows it share the allowance after a timeout. */
-    private static final Duration REFRESH_ALLOWANCE = PutSubmitter.ANSWER_ALLOWANCE.dividedBy(2);
 
     private final QueueContext context;
     private final AsyncClient async;
@@ -212,21 +212,39 @@ final class ItemProducer {
         }
     }
 
-    /** For a put that lacks nothing else. If the question only refreshes a known time, it counts as part of the write. */
+    /**
+     * For a put that lacks nothing else. If the question only refreshes a known time, it counts as part of the write, so
+     * neither a timeout nor closing the queue or the client ends the put.
+     */
     private void askTimeAndSend(PendingPut first, int into) {
         long asked = context.now();
-        if (context.clock().isFresh(asked)) {
-            first.beginRefresh();
+        if (!context.clock().isFresh(asked)) {
+            context.askTime().whenComplete((nothing, failure) -> known(failure, () -> {}));
+            return;
         }
+        first.beginRefresh();
+        ActiveWork.Entry requests = LeaseRunner.activeWork(context.runtime()).addRequests(layout().root());
         context.askTime().whenComplete((nothing, failure) -> {
-            if (failure == null && first.isRefreshing() && context.now() - asked < REFRESH_ALLOWANCE.toNanos()) {
+            if (failure == null && first.isRefreshing() && sendsAfterRefresh(first, asked)) {
                 sendNext(into);
             } else {
                 first.endRefresh();
                 endUnsent();
                 known(failure, () -> {});
             }
+            requests.remove();
         });
+    }
+
+    /**
+     * The write takes about as long as the refresh did, and its answer must fit into the allowance after a timeout. A put
+     * that has not timed out starts again after such a slow refresh, because its size check is outdated, unless that would end it.
+     */
+    private boolean sendsAfterRefresh(PendingPut first, long asked) {
+        long now = context.now();
+        Long timedOut = first.timedOutNanos;
+        long overdue = timedOut == null ? 0 : now - timedOut;
+        return overdue + now - asked < PutSubmitter.ANSWER_ALLOWANCE.toNanos() || closed && timedOut == null;
     }
 
     private void known(@Nullable Throwable failure, Runnable learn) {

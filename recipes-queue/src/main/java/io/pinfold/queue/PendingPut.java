@@ -26,6 +26,9 @@ final class PendingPut {
     final boolean isDeadLetter;
 
     final long since;
+    /** When the caller's timeout passed; null if it has not. */
+    volatile @Nullable Long timedOutNanos;
+
     /**
      * The version of the entry of the dedup key if it outlived its item and is replaced, otherwise {@link
      * DedupEntry#NONE}.

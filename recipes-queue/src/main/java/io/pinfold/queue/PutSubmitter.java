@@ -229,6 +229,7 @@ final class PutSubmitter<T> {
         try {
             return Blocking.get(pending.done, Blocking.toNanos(timeout));
         } catch (TimeoutException e) {
+            pending.timedOutNanos = context.now();
             boolean isBounded = queue.maxItems() > 0 || queue.maxBytes() > 0;
             if (isBounded && !context.isOffline() && !producer.wasFullSince(pending.since)) {
                 pending.expire();

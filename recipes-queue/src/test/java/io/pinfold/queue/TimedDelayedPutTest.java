@@ -7,10 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.OperationTimeoutException;
 import io.pinfold.framework.Codec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Refreshing the leader's time does not use up the timeout of a delayed put. */
@@ -21,14 +26,16 @@ class TimedDelayedPutTest {
     private static final Duration IDLE = Duration.ofSeconds(5);
     private static final PutOptions DELAYED = PutOptions.DEFAULT.withDelay(SECOND);
 
+    /** The refresh and the write together may take a second longer than the timeout. */
     @ParameterizedTest
-    @ValueSource(ints = {80, 480})
-    void timeoutMayBeShorterThanTheRoundTrip(int millis) throws Exception {
-        SlowLink.run(Duration.ofMillis(millis), link -> {
+    @CsvSource({"80, 50", "480, 50", "600, 500", "880, 800"})
+    void timeoutMayBeShorterThanTheRoundTrip(int roundTripMillis, int timeoutMillis) throws Exception {
+        SlowLink.run(Duration.ofMillis(roundTripMillis), link -> {
             WorkQueue<String> queue = idleQueue(link, 0);
-            Duration latest = link.now().plus(SHORT).plus(SECOND);
+            Duration timeout = Duration.ofMillis(timeoutMillis);
+            Duration latest = link.now().plus(timeout).plus(SECOND);
 
-            assertTrue(queue.offer("second", DELAYED, SHORT).isPresent());
+            assertTrue(queue.offer("second", DELAYED, timeout).isPresent());
 
             assertTrue(link.now().compareTo(latest) <= 0);
             assertEquals(2, queue.size());
@@ -87,17 +94,41 @@ class TimedDelayedPutTest {
         });
     }
 
-    @Test
-    void closingTheQueueDoesNotEndAPutThatOnlyRefreshesTheTime() throws Exception {
-        SlowLink.run(ROUND_TRIP, link -> {
+    /** A put without a delay is sent at once and survives the closing, and so does a delayed one. */
+    @ParameterizedTest
+    @MethodSource("closings")
+    void closingDoesNotEndAPutThatOnlyRefreshesTheTime(
+            PutOptions options, int roundTripMillis, int pauseMillis, boolean closesClient) throws Exception {
+        SlowLink.run(Duration.ofMillis(roundTripMillis), link -> {
             WorkQueue<String> queue = idleQueue(link, 0);
-            CompletableFuture<Receipt> put = queue.putAsync("second", DELAYED);
+            link.pauseServer(Duration.ofMillis(pauseMillis));
+            CompletableFuture<Receipt> put = queue.putAsync("second", options);
 
             queue.close();
+            if (closesClient) {
+                link.distant.close();
+            }
             link.advance(IDLE);
 
-            assertTrue(put.isDone() && !put.isCompletedExceptionally(), put::toString);
+            assertEquals(
+                    2,
+                    WorkQueue.builder(link.near, "/queue", Codec.TEXT).build().size(),
+                    put::toString);
+            assertTrue(closesClient || (put.isDone() && !put.isCompletedExceptionally()), put::toString);
         });
+    }
+
+    static List<Arguments> closings() {
+        List<Arguments> closings = new ArrayList<>();
+        for (PutOptions options : List.of(PutOptions.DEFAULT, DELAYED)) {
+            for (int roundTripMillis : List.of(1, 200, 600)) {
+                for (int pauseMillis : List.of(0, 1_200)) {
+                    closings.add(Arguments.of(options, roundTripMillis, pauseMillis, false));
+                    closings.add(Arguments.of(options, roundTripMillis, pauseMillis, true));
+                }
+            }
+        }
+        return closings;
     }
 
     private static void assertNeverPut(SlowLink link, WorkQueue<String> queue) throws InterruptedException {
