@@ -1,5 +1,6 @@
 package io.pinfold.embedded;
 
+import io.pinfold.NoAuthException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.SessionState;
 import io.pinfold.evidence.Checklist;
@@ -13,13 +14,18 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds out for an instance that is no member whether the ensemble can spare one: each voter of the stored membership has to give
- * it a session of its own, which only members with a leader do, and none of the voters may be this instance. Once that was so, it is not
- * asked again. Thread-safe: guarded by a lock.
+ * it a session of its own, which only members with a leader do, and none of the voters may be this instance. If an ACL hides the
+ * membership, the configured members count instead. Once the ensemble could spare one, it is not asked again.
+ *
+ * <p>Thread-safe: guarded by a lock.
  */
 final class MembersCheck implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MembersCheck.class);
     private static final String SPARE = "whether one more member may stop";
 
     private final List<InstanceAddress> members;
@@ -103,7 +109,12 @@ final class MembersCheck implements AutoCloseable {
             try {
                 stored = read.join();
             } catch (CompletionException e) {
-                whyUnread = "cannot read the membership in " + StoredVoters.PATH + " (" + e.getCause() + ")";
+                if (!(e.getCause() instanceof NoAuthException)) {
+                    whyUnread = "cannot read the membership in " + StoredVoters.PATH + " (" + e.getCause() + ")";
+                } else if (stored == null) {
+                    LOG.warn("membership-not-readable path={} members={}", StoredVoters.PATH, members);
+                    stored = new StoredVoters(members, 0);
+                }
             }
         }
         reads.put(

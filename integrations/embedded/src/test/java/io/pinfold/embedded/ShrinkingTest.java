@@ -132,11 +132,13 @@ class ShrinkingTest {
     }
 
     @Test
-    void instanceThatMayNotReadTheMembershipSaysSo() throws Exception {
+    void instanceThatMayNotReadTheMembershipCountsTheConfiguredMembers() throws Exception {
         client.setAcl(MEMBERSHIP, Acl.CREATOR_ALL);
-        assertUnready(deploy(6, 5), "cannot read the membership in " + MEMBERSHIP);
+        instances.stop(4);
+        instances.stop(5);
+        assertUnready(deploy(6, 5), "[" + instances.address(4) + ", " + instances.address(5) + "] do not serve it");
 
-        client.setAcl(MEMBERSHIP, Acl.READ_ONLY);
+        deploy(4, 5);
         Instances.awaitReady(instances.get(6));
     }
 
