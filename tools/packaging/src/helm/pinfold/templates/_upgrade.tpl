@@ -12,7 +12,11 @@
   {{- end }}
 {{- end }}
 {{- if and $set (ne (toString .Values.updateStrategy) "OnDelete") }}
-  {{- include "pinfold.checkMajority" (list . $set) }}
+  {{- /* A healthy ensemble needs no permission to read pods. Unlike the StatefulSet, the budget does not count a terminating pod. */}}
+  {{- $budget := lookup "policy/v1" "PodDisruptionBudget" .Release.Namespace $name }}
+  {{- if lt (dig "status" "currentHealthy" 0 $budget | int64) (max .Values.members $set.spec.replicas) }}
+    {{- include "pinfold.checkMajority" (list . $set) }}
+  {{- end }}
 {{- end }}
 {{- end }}
 

@@ -39,7 +39,8 @@ final class ApiServer {
                 cd; kube-apiserver --etcd-servers=http://127.0.0.1:2379 --cert-dir=certificates --token-auth-file=tokens.csv \
                     --service-account-key-file=accounts.key --service-account-signing-key-file=accounts.key \
                     --service-account-issuer=https://localhost --service-cluster-ip-range=10.96.0.0/24 \
-                    --bind-address=127.0.0.1 --advertise-address=127.0.0.1 --endpoint-reconciler-type=none
+                    --bind-address=127.0.0.1 --advertise-address=127.0.0.1 --endpoint-reconciler-type=none \
+                    --authorization-mode=RBAC
                 """);
         sandbox.retry("""
                 kubectl config set-cluster test --server=https://127.0.0.1:6443 \

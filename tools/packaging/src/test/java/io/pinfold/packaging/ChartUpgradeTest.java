@@ -39,8 +39,8 @@ class ChartUpgradeTest {
     @BeforeAll
     static void startController(@TempDir Path home) throws Exception {
         sandbox = ApiServer.start(home);
-        sandbox.start("kube-controller-manager --kubeconfig=$KUBECONFIG --controllers=statefulset --leader-elect=false"
-                + " --secure-port=0");
+        sandbox.start("kube-controller-manager --kubeconfig=$KUBECONFIG --controllers=statefulset,disruption"
+                + " --leader-elect=false --secure-port=0");
         sandbox.run("kubectl create priorityclass critical --value=1000");
     }
 
@@ -99,6 +99,7 @@ class ChartUpgradeTest {
         sandbox.run("""
                 kubectl patch pod pinfold-0 -p '{"metadata":{"finalizers":["example.com/hold"]}}'
                 kubectl delete pod pinfold-0 --wait=false
+                kubectl wait --for=jsonpath={.status.currentHealthy}=2 poddisruptionbudget pinfold
                 """);
         assertContains(message, sandbox.fail(upgrade));
 
@@ -120,6 +121,24 @@ class ChartUpgradeTest {
         sandbox.run(UPGRADE + "--set service.labels.new=label,prometheus.namespace=other");
 
         assertEquals("12", readyAfterTheController());
+    }
+
+    @Test
+    void healthyEnsembleIsUpgradedWithoutPermissionToReadPods() throws Exception {
+        String upgrade = UPGRADE + "--kube-as-user=deployer --set image=pinfold:2";
+        install("", "12");
+        sandbox.run("""
+                kubectl create role deployer --verb='*' \
+                    --resource=configmaps,networkpolicies,poddisruptionbudgets,secrets,services,statefulsets
+                kubectl create rolebinding deployer --role=deployer --user=deployer
+                """);
+        sandbox.retry("kubectl auth can-i get secrets --as=deployer");
+        assertContains("pods \"pinfold-0\" is forbidden", sandbox.fail(upgrade));
+
+        setReady("0", true);
+        sandbox.run(upgrade);
+
+        completeRollingUpdate();
     }
 
     @Test
@@ -331,7 +350,8 @@ class ChartUpgradeTest {
                 set -- $(kubectl get statefulset pinfold -o 'jsonpath={.metadata.generation} {.status.observedGeneration} \
                 {.spec.replicas} {.status.replicas} {.status.readyReplicas}')
                 ready=$(READY_PODS)
-                [[ $1 = $2 && $3 = $4 && ${5:-0} = ${#ready} ]]
+                healthy=$(kubectl get poddisruptionbudget pinfold -o jsonpath={.status.currentHealthy})
+                [[ $1 = $2 && $3 = $4 && ${5:-0} = ${#ready} && $healthy = ${#ready} ]]
                 echo $ready
                 """.replace("READY_PODS", READY_PODS));
     }
