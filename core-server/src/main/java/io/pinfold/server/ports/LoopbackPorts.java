@@ -17,7 +17,9 @@ import java.util.concurrent.ThreadLocalRandom;
  * claims a block of ports by binding the block's first port, without listening there, so other processes skip that block.
  */
 public final class LoopbackPorts {
-    private static final int FIRST = 12_000;
+    /** Not a round number, so that no claim takes a port that a program is likely to have fixed. */
+    private static final int FIRST = 12_137;
+
     private static final int BLOCK_SIZE = 250;
     private static final int BLOCKS = 80;
     private static final int PORTS = BLOCKS * BLOCK_SIZE;
