@@ -260,7 +260,7 @@ class ContainersTest {
         String client =
                 "podman exec --workdir /etc/pinfold-tls pinfold-0 pinfold ls / --connect pinfold-1.pinfold-members:";
         assertContains(
-                "zookeeper", sandbox.run(client + "2281 --tls-trust ca.crt --tls-cert tls.crt --tls-key tls.key"));
+                "zookeeper", sandbox.retry(client + "2281 --tls-trust ca.crt --tls-cert tls.crt --tls-key tls.key"));
         sandbox.fail(client + "2181");
         assertFalse(sandbox.run("podman logs pinfold-0").contains("protection-disabled"));
     }

@@ -99,7 +99,7 @@ final class Pods {
 
     void awaitReady(int ordinal) throws IOException, InterruptedException {
         sandbox.retry(probe("readinessProbe", ordinal) + " || { podman logs " + name(ordinal) + "; false; }");
-        sandbox.run(probe("livenessProbe", ordinal));
+        sandbox.retry(probe("livenessProbe", ordinal)); // a kubelet also tolerates a failure
     }
 
     String probe(String kind, int ordinal) {
