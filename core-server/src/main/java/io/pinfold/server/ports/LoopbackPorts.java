@@ -8,9 +8,10 @@ import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Hands out ports for servers that start later, or restart on the same port. Thread-safe.
+ * Hands out ports for servers that start later, or restart on the same port. Thread-safe: guarded by a lock.
  *
  * <p>A port looks free while its server is down, so three rules keep others away from it. The range is below the ephemeral
  * ports of outgoing connections. Ports are handed out in turn, so the threads of a process get different ones. And a process
@@ -29,6 +30,7 @@ public final class LoopbackPorts {
     private static final LoopbackPorts OF_PROCESS =
             new LoopbackPorts(ThreadLocalRandom.current().nextInt(BLOCKS));
 
+    private final ReentrantLock guard = new ReentrantLock();
     private final Deque<Socket> claims = new ArrayDeque<>();
     /** The offset of the next port in the range. */
     private int next;
@@ -46,7 +48,16 @@ public final class LoopbackPorts {
         return OF_PROCESS.next();
     }
 
-    synchronized int next() throws IOException {
+    int next() throws IOException {
+        guard.lock();
+        try {
+            return nextFree();
+        } finally {
+            guard.unlock();
+        }
+    }
+
+    private int nextFree() throws IOException {
         for (int tries = 0; tries < PORTS; tries++) {
             if (next % BLOCK_SIZE == 0) {
                 enterBlock();
