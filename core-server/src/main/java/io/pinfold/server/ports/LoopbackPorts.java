@@ -99,7 +99,7 @@ public final class LoopbackPorts {
             probe.bind(address(port));
             return true;
         } catch (IOException inUse) {
-            return false;
+            return false; // the caller tries the next port, and throws if none is left
         }
     }
 
