@@ -94,16 +94,32 @@ final class ClientMemory {
 
     /**
      * {@return whether this limit would admit this member's share of the connections and watches of a failed member that has as many} Any
-     * of the remaining members may get the heaviest connection, and watchers of every long path.
+     * of the remaining members may get the heaviest connection, and watchers of every long path. Some of them may also reach their limit
+     * for connections with the lightest clients, and leave the heaviest ones to the others.
      */
     boolean survivesFailover(Limit limit) {
+        MemoryUse use = use();
         // Finding the heaviest connection looks at every watcher, so the worst case is tried first.
-        if (peers() == 0 || admits(limit, use().afterFailover(peers(), watches.weight()))) {
+        if (peers() == 0 || admits(limit, use.afterFailover(peers(), use.watches()))) {
             return true;
         }
         Connection heaviest = watches.heaviest();
-        long undivided = watches.pathWeight() + (heaviest == null ? 0 : watches.weightOf(heaviest));
-        return admits(limit, use().afterFailover(peers(), undivided));
+        long maxWeight = heaviest == null ? 0 : watches.weightOf(heaviest);
+        long clients = use.connections();
+        long takenByFullMember = connectionsUntilFull(clients);
+        for (int members = peers(); members > 0 && clients > 0; members--, clients -= takenByFullMember) {
+            long weight = Math.min(use.watches(), watches.pathWeight() + clients * maxWeight);
+            if (!admits(limit, use.plusShareOf(clients, weight, members, watches.pathWeight() + maxWeight))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** {@return how many more connections fit} It is at least an even share, because less already raises the alarm for connections. */
+    private long connectionsUntilFull(long used) {
+        long maximum = capacity().connections();
+        return maximum == 0 ? used : Math.max(maximum - used, (used + peers() - 1) / peers());
     }
 
     private boolean admits(Limit limit, MemoryUse use) {

@@ -17,11 +17,16 @@ record MemoryUse(long dataBytes, long sessions, long watches, long connections) 
      * @param undividedWatches the part of the watches that each of these members may have to take in full
      */
     MemoryUse afterFailover(int remaining, long undividedWatches) {
+        return plusShareOf(connections, watches, remaining, undividedWatches);
+    }
+
+    /** {@return the same as {@link #afterFailover}, if only these connections and watches have to be shared} */
+    MemoryUse plusShareOf(long movedConnections, long movedWatches, int remaining, long undividedWatches) {
         return new MemoryUse(
                 dataBytes,
                 sessions,
-                watches + share(watches, undividedWatches, remaining),
-                connections + share(connections, 1, remaining));
+                watches + share(movedWatches, undividedWatches, remaining),
+                connections + share(movedConnections, 1, remaining));
     }
 
     private static long share(long total, long undivided, int members) {

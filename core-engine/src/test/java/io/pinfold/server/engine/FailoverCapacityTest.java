@@ -8,6 +8,7 @@ import io.pinfold.server.engine.EngineTeam.Mate;
 import io.pinfold.server.tree.Limit;
 import io.pinfold.wire.Request;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
@@ -105,16 +106,24 @@ class FailoverCapacityTest {
             return client.received().stream().allMatch(reply -> reply.endsWith(" -101"));
         }
 
-        /** Each client tries every remaining member once, beginning with a random one. */
+        /**
+         * Each client tries every remaining member once, beginning with a random one. In an uneven failover, the clients arrive sorted by
+         * their watches and begin with the same member, so one member gets the light clients and another the heavy ones.
+         */
         long refusedInFailover() {
             Mate failed = team.member(2);
             team.kill(failed.id);
             team.settle();
             List<Mate> others = team.members();
+            boolean isUneven = random.nextBoolean();
+            if (isUneven) {
+                Comparator<Watcher> lightestFirst = Comparator.comparingInt(watcher -> watcher.paths.size());
+                watchers.sort(random.nextBoolean() ? lightestFirst : lightestFirst.reversed());
+            }
             return watchers.stream()
                     .filter(watcher -> watcher.member.id == failed.id)
                     .filter(watcher -> {
-                        int first = random.nextInt(others.size());
+                        int first = isUneven ? 0 : random.nextInt(others.size());
                         return IntStream.range(first, first + others.size())
                                 .noneMatch(i -> move(watcher, others.get(i % others.size())));
                     })
