@@ -135,7 +135,8 @@ final class LivenessProbe {
 
     /**
      * {@return whether a member of the last release is in one of the states in which that release blocks its own ensembles, too} It is a
-     * learner that a change makes a voter, or a founder that was late, or it does not know a voter. The remedy is to upgrade it.
+     * learner that a change makes a voter, or a founder that was late, or it does not know a voter. Or it is a leader that another
+     * member knows only as removed, because its greeting does not show that its log is newer. The remedy is to upgrade it.
      */
     private boolean hasKnownDefect(SmallMember member) {
         if (!member.setup.isReleased()) {
@@ -148,7 +149,10 @@ final class LivenessProbe {
         boolean lacksVoter = inForce.stream()
                 .flatMap(one -> one.voters().stream())
                 .anyMatch(voter -> member.membership.find(voter) == null);
-        return isJoining || isLateFounder || lacksVoter;
+        boolean isTakenForRemoved = member.ledEpoch != 0
+                && cluster.running().stream()
+                        .anyMatch(id -> cluster.member(id).membership.removed().contains(member.id));
+        return isJoining || isLateFounder || lacksVoter || isTakenForRemoved;
     }
 
     private boolean hasCaughtUp(List<Integer> ids) {

@@ -1,6 +1,7 @@
 package io.pinfold.server.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -45,6 +46,18 @@ class ReleasedMembersTest {
 
         assertTrue(output.contains("3 wants a new link with 2"), output);
         assertTrue(output.contains("3 is at snapshot 2.0 now"), output);
+    }
+
+    @Test
+    void memberThatMissedTheReturnOfARemovedLeaderFollowsItOnceThatLeaderIsUpgraded() {
+        play("members voters 1 observers 2", "memory 0", "released 2", "transport", "led-by-first", "link 2-1");
+        play("piece 2", "compact 1", "change 1 voters 1", "piece 1", "piece 1");
+        play("change 1 voters 2 observers 1", "settle");
+
+        play("crash 1", "damage 1 1", "recover");
+
+        assertFalse(script.cluster.member(2).setup.isReleased(), "member 2 had to be upgraded");
+        assertEquals(2, script.cluster.member(1).api.leader());
     }
 
     private void play(String... commands) {
