@@ -75,6 +75,8 @@ final class ItemProducer {
     /** Whether puts require the {@link QuotaReserve}; false if this client lacks permission for it. */
     private boolean keepsReserve = true;
 
+    private CompletableFuture<Void> timeQuestion = CompletableFuture.completedFuture(null);
+
     private boolean swept;
     private boolean busy;
     /** Whether the queue is closed. Items are still put for running work. */
@@ -187,10 +189,10 @@ final class ItemProducer {
         } else if (bucket == null) {
             buckets.newest(closedBucket).whenComplete((number, failure) -> known(failure, () -> bucket = number));
         } else if (!capacity.isFor(waiting.element().size(), context.now())) {
-            askTimeAhead();
-            buckets.count().whenComplete((items, failure) -> measured(capacity, items, failure));
+            CompletableFuture<Integer> count = buckets.count();
+            askTimeBehindCount();
+            count.whenComplete((items, failure) -> measured(capacity, items, failure));
         } else if (!volume.isFor(waiting.element().bytes(), context.now())) {
-            askTimeAhead();
             long begun = context.now();
             buckets.bytes().whenComplete((bytes, failure) -> {
                 capacity.extend(context.now() - begun); // or slow checks would outdate each other for ever
@@ -219,13 +221,13 @@ final class ItemProducer {
     private void askTimeAndSend(PendingPut first, int into) {
         long asked = context.now();
         if (!context.clock().isFresh(asked)) {
-            context.askTime().whenComplete((nothing, failure) -> known(failure, () -> {}));
+            askTime().whenComplete((nothing, failure) -> known(failure, () -> {}));
             return;
         }
         first.beginRefresh();
         ActiveWork.Entry requests = LeaseRunner.activeWork(context.runtime()).addRequests(layout().root());
-        context.askTime().whenComplete((nothing, failure) -> {
-            if (failure == null && first.isRefreshing() && sendsAfterRefresh(first, asked)) {
+        askTime().whenComplete((nothing, failure) -> {
+            if (failure == null && first.isRefreshing() && !lacksTime(first) && sendsAfterRefresh(first, asked)) {
                 sendNext(into);
             } else {
                 first.endRefresh();
@@ -262,11 +264,23 @@ final class ItemProducer {
                 && !context.clock().isFreshForPut(pending.since);
     }
 
-    /** The answer arrives before that of the size check. After a failure, the put that lacks the time asks again. */
-    private void askTimeAhead() {
-        if (waiting.stream().limit(MAX_ITEMS).anyMatch(this::lacksTime)) {
-            context.askTime();
+    /**
+     * The question is a write, so it must follow the last read of the size check, which would otherwise wait for the disk.
+     * After a failure, the put that lacks the time asks again.
+     */
+    private void askTimeBehindCount() {
+        if (volume.isFor(waiting.element().bytes(), context.now())
+                && waiting.stream().limit(MAX_ITEMS).anyMatch(this::lacksTime)) {
+            askTime();
         }
+    }
+
+    /** {@return the question for the leader's time that is in flight, or else a new one} */
+    private CompletableFuture<Void> askTime() {
+        if (timeQuestion.isDone()) {
+            timeQuestion = context.askTime();
+        }
+        return timeQuestion;
     }
 
     private void measured(CapacityAllowance bound, @Nullable Number size, @Nullable Throwable failure) {

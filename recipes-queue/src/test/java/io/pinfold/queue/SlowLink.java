@@ -30,7 +30,8 @@ final class SlowLink {
 
     final PinfoldClient near;
     final PinfoldClient distant;
-    private final SimCluster cluster = SimCluster.on(new Hardware(), 1, EnsembleSetup.of(1));
+    private final Hardware hardware = new Hardware();
+    private final SimCluster cluster = SimCluster.on(hardware, 1, EnsembleSetup.of(1));
     private final Duration roundTrip;
     private int requests;
 
@@ -65,6 +66,10 @@ final class SlowLink {
 
     void advance(Duration time) throws InterruptedException {
         Waiting.atMost(new CompletableFuture<Void>(), time);
+    }
+
+    void setFsync(Duration time) {
+        hardware.setFsync(1, time.toNanos());
     }
 
     /** The server keeps its connections, but answers nothing for a time. */

@@ -131,6 +131,32 @@ class TimedDelayedPutTest {
         return closings;
     }
 
+    /** A read waits for the earlier writes of its session, so the refresh must not be sent ahead of the size check. */
+    @ParameterizedTest
+    @CsvSource({"0, 0", "100, 0", "0, 10000", "100, 10000"})
+    void slowDiskEndsNoDelayedPutAtItsTimeoutOrAtClosing(int maxItems, long maxBytes) throws Exception {
+        SlowLink.run(Duration.ofMillis(1), link -> {
+            WorkQueue<String> queue = WorkQueue.builder(link.distant, "/queue", Codec.TEXT)
+                    .maxItems(maxItems)
+                    .maxBytes(maxBytes)
+                    .build();
+            queue.put("first", DELAYED);
+            link.setFsync(Duration.ofMillis(250));
+            link.advance(IDLE);
+
+            assertTrue(queue.offer("timed", DELAYED, SHORT).isPresent());
+
+            link.advance(IDLE);
+            CompletableFuture<Receipt> put = queue.putAsync("last", DELAYED);
+            link.advance(SHORT);
+            queue.close();
+            link.distant.close();
+            link.advance(IDLE);
+
+            assertEquals(3, WorkQueue.at(link.near, "/queue", Codec.TEXT).size(), put::toString);
+        });
+    }
+
     private static void assertNeverPut(SlowLink link, WorkQueue<String> queue) throws InterruptedException {
         Duration latest = link.now().plus(SHORT).plus(SECOND).plusMillis(1);
         assertThrows(OperationTimeoutException.class, () -> queue.offer("second", DELAYED, SHORT));
