@@ -82,6 +82,7 @@ final class ItemProducer {
     /** Whether the queue is closed. Items are still put for running work. */
     private boolean closing;
 
+    private boolean waitsForCapacity = true;
     private boolean closed;
     /** When a check last found less capacity than the waiting puts need; null if none has. */
     private volatile @Nullable Long fullNanos;
@@ -142,13 +143,22 @@ final class ItemProducer {
         }
     }
 
+    /** From now on, a put fails if the queue is full. */
+    void stopWaitingForCapacity() {
+        waitsForCapacity = false;
+    }
+
     /** Has no effect while the queue is open. */
     private void endUnsent() {
+        endUnsent(closed);
+    }
+
+    private void endUnsent(boolean atOnce) {
         waiting.removeIf(pending -> {
             boolean ends = !pending.isDeadLetter
                     && !pending.isSent()
                     && !pending.isRefreshing()
-                    && (closed || closing && context.now() - pending.since >= Shutdown.FINISH_TIMEOUT.toNanos());
+                    && (atOnce || closing && context.now() - pending.since >= Shutdown.FINISH_TIMEOUT.toNanos());
             if (ends) {
                 pending.done.completeExceptionally(closed());
             }
@@ -299,7 +309,7 @@ final class ItemProducer {
             return;
         }
         waiting.removeIf(pending -> (!pending.waits || pending.isExpired()) && pending.done.complete(null));
-        endUnsent();
+        endUnsent(closed || !waitsForCapacity);
         context.later(crowded.next(), this::proceed);
     }
 

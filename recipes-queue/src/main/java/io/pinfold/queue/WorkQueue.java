@@ -620,7 +620,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      */
     @Override
     public void close() {
-        lifetime.close(this::release);
+        lifetime.close(() -> context.step(producer::stopWaitingForCapacity), this::release);
         context.step(() -> {
             producer.beginClosing();
             dispatcher.stopTaking();

@@ -239,6 +239,27 @@ class JvmShutdownTest {
         assertThat(client.sessionState()).isEqualTo(SessionState.CLOSED);
     }
 
+    @SimulatedTest(members = 1)
+    void closedQueueServesATakenItemButDoesNotLetItWaitForCapacity(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> mails = mails(client);
+        WorkQueue<String> full =
+                WorkQueue.builder(client, "/full", Codec.TEXT).maxItems(1).build();
+        mails.put("taken");
+        full.put("fills it");
+        Delivery<String> taken = mails.take();
+        var blocked = full.putAsync("waits");
+        CompletableFuture<Duration> exit = signal(ensemble, client);
+
+        mails.close();
+        full.close();
+
+        assertThatThrownBy(() -> ensemble.await(blocked)).isInstanceOf(ClientClosedException.class);
+        mails.put("checkpoint");
+        taken.ack();
+        assertThat(ensemble.await(exit)).isLessThan(SECOND);
+    }
+
     /** {@return the time that the shutdown hook takes} */
     private static CompletableFuture<Duration> signal(SimulatedEnsemble ensemble, PinfoldClient client)
             throws InterruptedException {

@@ -76,6 +76,17 @@ public final class RecipeLifetime {
      *     grace period has passed, before a closing client ends its session. Must not block or throw
      */
     public void close(Runnable release) {
+        close(() -> {}, release);
+    }
+
+    /**
+     * Closes a recipe whose calls can wait for other processes.
+     *
+     * @param endWaits runs as soon as only taken items keep the recipe usable. Their threads are the application's own, and
+     *     closing the recipe is how it wakes them. Must not block or throw
+     * @param release as for {@link #close(Runnable)}; runs after {@code endWaits}
+     */
+    public void close(Runnable endWaits, Runnable release) {
         if (!state.compareAndSet(RecipeState.OPEN, RecipeState.CLOSED)) {
             return;
         }
@@ -83,8 +94,10 @@ public final class RecipeLifetime {
         CompletableFuture<Void> graceOver = new CompletableFuture<>();
         Stream<Entry> earlier = Stream.concat(
                 creators.stream().filter(entry -> entry.work().isFinishing()), active.begunSince(created));
-        CompletableFuture<Void> released = CompletableFuture.allOf(
-                        takenItems(graceOver), finished(earlier, closers, graceOver))
+        CompletableFuture<Void> workEnded = finished(earlier, closers, graceOver)
+                .thenCompose(done -> finished(lastWorkOfClient(), closers, graceOver))
+                .thenRun(endWaits);
+        CompletableFuture<Void> released = CompletableFuture.allOf(takenItems(graceOver), workEnded)
                 .thenCompose(done -> finished(lastWorkOfClient(), closers, graceOver))
                 .thenRun(() -> {
                     state.set(RecipeState.RELEASED);
