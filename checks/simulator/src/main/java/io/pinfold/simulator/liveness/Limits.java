@@ -14,6 +14,19 @@ import java.util.List;
  */
 record Limits(Hardware hardware, List<Integer> members, List<Integer> usable) {
     private static final long SECOND = 1_000 * MILLI;
+    private static final long ELECTION_TIMEOUT = 300 * MILLI;
+
+    /**
+     * {@return how many elections recurring pauses may cause} Each one doubles the timeout, until that exceeds the pause. The last one
+     * can come at any time, because a pause that is about as long as the timeout only rarely exceeds it.
+     */
+    static int electionsToAdaptTo(long pauseNanos) {
+        int elections = 1;
+        while ((ELECTION_TIMEOUT << elections) < pauseNanos) {
+            elections++;
+        }
+        return elections;
+    }
 
     /** {@return the fsync time of the slowest member of the fastest majority} */
     long fsync() {

@@ -57,8 +57,8 @@ final class Stage {
     /** The member whose links were full, so that no commit could count on it; 0 for none. */
     int behindFullLink;
 
-    /** Pauses about as long as the timeout may cause their first election late, and only then does the timeout grow. */
     int electionsDuringPauses;
+    private long pauseNanos;
 
     Stage(long seed, Conditions conditions, @Nullable Consumer<String> story) {
         this.conditions = conditions;
@@ -178,6 +178,7 @@ final class Stage {
 
     /** Pauses a member, which can neither serve its clients nor send them away meanwhile. */
     void pause(int member, long nanos) {
+        pauseNanos = nanos;
         faults.pause(member, nanos);
         readers.onPause(member, nanos);
     }
@@ -195,7 +196,8 @@ final class Stage {
         require(
                 "LeaderKept",
                 !isStable,
-                (isPausing && electionsDuringPauses == 1) || limits.with(member).isSlowLeader(former),
+                (isPausing && electionsDuringPauses <= Limits.electionsToAdaptTo(pauseNanos))
+                        || limits.with(member).isSlowLeader(former),
                 "member " + member + " was elected although member " + former + " was healthy");
     }
 }
