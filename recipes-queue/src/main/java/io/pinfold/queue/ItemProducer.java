@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,6 +147,7 @@ final class ItemProducer {
     /** From now on, a put fails if the queue is full. */
     void stopWaitingForCapacity() {
         waitsForCapacity = false;
+        endUnsent(!waiting.isEmpty() && wasFullSince(waiting.element().since));
     }
 
     /** Has no effect while the queue is open. */
@@ -208,53 +210,68 @@ final class ItemProducer {
                 capacity.extend(context.now() - begun); // or slow checks would outdate each other for ever
                 measured(volume, bytes, failure);
             });
-        } else if (lacksTime(waiting.element())) {
-            askTimeAndSend(waiting.element(), bucket);
         } else {
             sendNext(bucket);
         }
     }
 
+    /** A batch waits for the time only until that is recent enough for its first put, so later puts cannot delay it for ever. */
     private void sendNext(int into) {
         List<PendingPut> next = nextTickets();
-        if (next.isEmpty()) {
-            proceed(); // all have just been withdrawn
+        if (!context.clock().isFreshForPut(next.get(0).since) && next.stream().anyMatch(this::lacksTime)) {
+            askTimeAndSend(next, into);
         } else {
-            send(next, into);
+            send(markAsSent(next, pending -> true), into);
         }
     }
 
     /**
-     * For a put that lacks nothing else. If the question only refreshes a known time, it counts as part of the write, so
-     * neither a timeout nor closing the queue or the client ends the put.
+     * For puts that lack nothing else. If the question only refreshes a known time, it counts as part of the write, so
+     * neither a timeout nor closing the queue or the client ends them.
      */
-    private void askTimeAndSend(PendingPut first, int into) {
+    private void askTimeAndSend(List<PendingPut> next, int into) {
         long asked = context.now();
         if (!context.clock().isFresh(asked)) {
             askTime().whenComplete((nothing, failure) -> known(failure, () -> {}));
             return;
         }
-        first.beginRefresh();
+        next.forEach(PendingPut::beginRefresh);
         ActiveWork.Entry requests = LeaseRunner.activeWork(context.runtime()).addRequests(layout().root());
         askTime().whenComplete((nothing, failure) -> {
-            if (failure == null && first.isRefreshing() && !lacksTime(first) && sendsAfterRefresh(first, asked)) {
-                sendNext(into);
+            List<PendingPut> tickets = markAsSent(
+                    next, pending -> failure == null && pending.isRefreshing() && sendsAfterRefresh(pending, asked));
+            next.forEach(PendingPut::endRefresh);
+            endUnsent();
+            if (failure == null) {
+                send(tickets, into);
             } else {
-                first.endRefresh();
-                endUnsent();
-                known(failure, () -> {});
+                setback(failure);
             }
             requests.remove();
         });
+    }
+
+    /** {@return the selected puts that have not been withdrawn, up to the first one that lacks the time} */
+    private List<PendingPut> markAsSent(List<PendingPut> next, Predicate<PendingPut> which) {
+        List<PendingPut> tickets = new ArrayList<>();
+        for (PendingPut pending : next) {
+            if (lacksTime(pending)) {
+                break;
+            }
+            if (which.test(pending) && pending.send()) {
+                tickets.add(pending);
+            }
+        }
+        return tickets;
     }
 
     /**
      * The write takes about as long as the refresh did, and its answer must fit into the allowance after a timeout. A put
      * that has not timed out starts again after such a slow refresh, because its size check is outdated, unless that would end it.
      */
-    private boolean sendsAfterRefresh(PendingPut first, long asked) {
+    private boolean sendsAfterRefresh(PendingPut pending, long asked) {
         long now = context.now();
-        Long timedOut = first.timedOutNanos;
+        Long timedOut = pending.timedOutNanos;
         long overdue = timedOut == null ? 0 : now - timedOut;
         return overdue + now - asked < PutSubmitter.ANSWER_ALLOWANCE.toNanos() || closed && timedOut == null;
     }
@@ -328,15 +345,11 @@ final class ItemProducer {
             bytes += pending.bytes();
             items += pending.size();
             boolean isDuplicate = pending.dedupKey != null && !dedupKeys.add(pending.dedupKey);
-            if (lacksTime(pending)
-                    || !next.isEmpty() && (singles > 0 || isDuplicate || items > most || bytes > largest)) {
+            if (!next.isEmpty() && (singles > 0 || isDuplicate || items > most || bytes > largest)) {
                 break;
             }
-            if (pending.send()) {
-                next.add(pending);
-            }
+            next.add(pending);
         }
-        singles = Math.max(0, singles - 1);
         return next;
     }
 
@@ -349,6 +362,11 @@ final class ItemProducer {
     }
 
     private void send(List<PendingPut> tickets, int into) {
+        if (tickets.isEmpty()) {
+            proceed(); // they have just been withdrawn, or have to start again
+            return;
+        }
+        singles = Math.max(0, singles - 1);
         PutBatch batch = new PutBatch(context, tickets, into, mark.next(), keepsReserve);
         Session session = context.client().session();
         // A move frees more than it takes, and its claim may be using the headroom.

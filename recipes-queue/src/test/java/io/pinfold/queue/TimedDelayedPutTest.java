@@ -157,6 +157,27 @@ class TimedDelayedPutTest {
         });
     }
 
+    /** The bits of the argument say which of three puts have a delay. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+    void closingEndsNoPutOfABatchThatOnlyRefreshesTheTime(int delays) throws Exception {
+        SlowLink.run(Duration.ofMillis(10), link -> {
+            WorkQueue<String> queue = idleQueue(link, 100);
+            link.setFsync(Duration.ofMillis(250));
+            List<CompletableFuture<Receipt>> puts = new ArrayList<>();
+            for (int bit : List.of(1, 2, 4)) {
+                puts.add(queue.putAsync("next", (delays & bit) == 0 ? PutOptions.DEFAULT : DELAYED));
+            }
+            link.advance(SHORT);
+
+            queue.close();
+            link.distant.close();
+            link.advance(IDLE);
+
+            assertEquals(4, WorkQueue.at(link.near, "/queue", Codec.TEXT).size(), puts::toString);
+        });
+    }
+
     private static void assertNeverPut(SlowLink link, WorkQueue<String> queue) throws InterruptedException {
         Duration latest = link.now().plus(SHORT).plus(SECOND).plusMillis(1);
         assertThrows(OperationTimeoutException.class, () -> queue.offer("second", DELAYED, SHORT));

@@ -249,12 +249,16 @@ class JvmShutdownTest {
         full.put("fills it");
         Delivery<String> taken = mails.take();
         var blocked = full.putAsync("waits");
+        ensemble.advance(SECOND);
+        ensemble.faults().pause(1);
         CompletableFuture<Duration> exit = signal(ensemble, client);
 
         mails.close();
         full.close();
 
         assertThatThrownBy(() -> ensemble.await(blocked)).isInstanceOf(ClientClosedException.class);
+        ensemble.faults().resume(1);
+        assertThatThrownBy(() -> full.put("later")).isInstanceOf(ClientClosedException.class);
         mails.put("checkpoint");
         taken.ack();
         assertThat(ensemble.await(exit)).isLessThan(SECOND);
