@@ -111,7 +111,7 @@ class DoubleBarrierTest {
                 ensemble.faults().onRequest(client, OpType.EXISTS, 1 + (int) (ensemble.seed() % 2));
         CompletableFuture<DoubleBarrierEntry> entering = barrier(client).enterAsync();
         ensemble.await(moment);
-        ensemble.advance(Duration.ofMillis(ensemble.seed() / 2));
+        ensemble.advance(Duration.ofMillis(ensemble.seed() / 2 % 7));
 
         entering.cancel(false);
         ensemble.advance(Duration.ofSeconds(1));
