@@ -2,13 +2,11 @@ package io.pinfold.client.net;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandler;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.PreferHeapByteBufAllocator;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * adapter, whose annotations a new JVM would read through generated proxies. Confined to the loop.
  */
 final class NettyConnection implements ChannelInboundHandler, ServerConnection {
-    /** The first buffer of Netty's default allocator initializes the Flight Recorder, which short programs cannot afford. */
-    static final ByteBufAllocator HEAP = new PreferHeapByteBufAllocator(new UnpooledByteBufAllocator(false));
-
     /** The JDK copies all that is left of a heap buffer for each partial write, so larger writes use the default allocator. */
     private static final int MAX_HEAP_WRITE_BYTES = 1 << 14;
 

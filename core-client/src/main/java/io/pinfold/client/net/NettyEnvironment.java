@@ -238,7 +238,7 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
         new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
-                .option(ChannelOption.ALLOCATOR, tlsConfig == null ? NettyConnection.HEAP : ByteBufAllocator.DEFAULT)
+                .option(ChannelOption.ALLOCATOR, tlsConfig == null ? new HeapAllocator() : ByteBufAllocator.DEFAULT)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, isLast ? GIVE_UP_MILLIS : NEXT_ADDRESS_MILLIS)
