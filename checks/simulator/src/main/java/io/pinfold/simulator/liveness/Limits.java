@@ -15,6 +15,12 @@ import java.util.List;
 record Limits(Hardware hardware, List<Integer> members, List<Integer> usable) {
     private static final long SECOND = 1_000 * MILLI;
     private static final long ELECTION_TIMEOUT = 300 * MILLI;
+    private static final int ELECTIONS_PER_MEMBER = 4;
+
+    /** {@return how many elections the members may cause before their timeouts have backed off} */
+    int electionsUntilBackoff() {
+        return ELECTIONS_PER_MEMBER * usable.size();
+    }
 
     /**
      * {@return how many elections recurring pauses may cause} Each one doubles the timeout, until that exceeds the pause. The last one

@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class Sessions {
     private static final Duration TIMEOUT = Clients.DEFAULT_SESSION;
 
-    /** Each member causes at most so many elections before its timeouts have backed off. */
-    private static final int ELECTIONS_PER_MEMBER = 4;
-
     private final Stage stage;
     private final SimClientEnvironment process;
     private @Nullable Holder holder;
@@ -46,8 +43,7 @@ final class Sessions {
     /** @param period the time between the faults that go on, each of which may cause an election; 0 if there are none */
     void requireEndOfHolder(long period) {
         long session = Objects.requireNonNull(holder).session;
-        long untilBackoff =
-                period * ELECTIONS_PER_MEMBER * stage.limits.usable().size();
+        long untilBackoff = period * stage.limits.electionsUntilBackoff();
         // A new leader restarts the timeout when the last live client is back. Its pauses do not count, and take up to
         // 60 % of the time.
         long timeout = TIMEOUT.toNanos() * (stage.isPausing ? 4 : 2);

@@ -195,6 +195,10 @@ final class Stage {
         electionsDuringPauses += isPausing ? 1 : 0;
         require(
                 "LeaderKept",
+                electionsDuringPauses <= limits.electionsUntilBackoff(),
+                "the pauses caused " + electionsDuringPauses + " elections");
+        require(
+                "LeaderKept",
                 !isStable,
                 (isPausing && electionsDuringPauses <= Limits.electionsToAdaptTo(pauseNanos))
                         || limits.with(member).isSlowLeader(former),
