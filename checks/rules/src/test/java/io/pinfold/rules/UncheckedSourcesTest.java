@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** The list of files that Error Prone and NullAway skip can only shrink. */
 class UncheckedSourcesTest {
-    private static final int MAX_FILES = 1565;
+    private static final int MAX_FILES = 1564;
 
     /** A pattern would exempt new files, and so would the name of a deleted file when it is used again. */
     @Test
