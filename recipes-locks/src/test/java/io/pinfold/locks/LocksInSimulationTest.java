@@ -94,7 +94,7 @@ class LocksInSimulationTest {
     @SimulatedTest(seeds = 12)
     void firstWaiterOfASemaphoreQueuesOnceAfterItsSessionExpired(SimulatedEnsemble ensemble, PinfoldClient other)
             throws Exception {
-        Duration aboutTheTimeOfALease = Duration.ofMillis(2130 + 10 * ensemble.seed());
+        Duration aboutTheTimeOfALease = Duration.ofMillis(2130 + 10 * (ensemble.seed() % 13));
         PinfoldClient client = ensemble.client("a", settings -> settings.operationTimeout(aboutTheTimeOfALease));
         DistributedSemaphore permits =
                 DistributedSemaphore.builder(other, "/semaphore").permits(1).build();

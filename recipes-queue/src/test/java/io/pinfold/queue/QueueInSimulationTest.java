@@ -151,7 +151,7 @@ class QueueInSimulationTest {
         client.exists("/queue");
         ensemble.faults().isolate(client);
         Consumption consumption = WorkQueue.at(client, "/queue", Codec.TEXT).consume(1, delivery -> {});
-        ensemble.advance(Duration.ofMillis(5800 + 150 * ensemble.seed()));
+        ensemble.advance(Duration.ofMillis(5800 + 150 * (ensemble.seed() % 11)));
         ensemble.faults().restore(client);
 
         for (int i = 0; i < 100; i++) {

@@ -77,7 +77,7 @@ class DocumentedTimesTest {
 
     /** Waits for a moment that depends on the seed. */
     private static void betweenTwoPings(SimulatedEnsemble ensemble) throws InterruptedException {
-        ensemble.advance(Duration.ofSeconds(30).plusMillis(ensemble.seed() * 250));
+        ensemble.advance(Duration.ofSeconds(30).plusMillis(ensemble.seed() % 100 * 250));
     }
 
     private static Duration scaled(int secondsOfThirty) {
