@@ -343,7 +343,12 @@ final class LeaderState extends RoleState {
         long own = Math.max(
                 replica.effects.fsyncNanos(replica.self), replica.status().diskSilenceNanos() - sharedStallNanos);
         return 2 * stuckNanos() <= own // the others' disks may hang, too
-                && replica.membership().isQuorum(id -> id != replica.self && 2 * replica.effects.fsyncNanos(id) <= own);
+                && replica.membership().isQuorum(id -> helpsToCommit(id) && 2 * replica.effects.fsyncNanos(id) <= own);
+    }
+
+    /** The disk of a peer that is down or still catching up speeds up no commit. */
+    private boolean helpsToCommit(int id) {
+        return id != replica.self && isSynced(id) && isHeard(id) && replica.eligibility.hasRecordedDirectory(id);
     }
 
     private long stuckNanos() {
