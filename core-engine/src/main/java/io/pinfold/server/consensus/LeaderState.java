@@ -346,9 +346,9 @@ final class LeaderState extends RoleState {
                 && replica.membership().isQuorum(id -> helpsToCommit(id) && 2 * replica.effects.fsyncNanos(id) <= own);
     }
 
-    /** The disk of a peer that is down or still catching up speeds up no commit. */
+    /** A peer that is down or has no vote speeds up no commit. One that only lags counts, because this leader may hold it back. */
     private boolean helpsToCommit(int id) {
-        return id != replica.self && isSynced(id) && isHeard(id) && replica.eligibility.hasRecordedDirectory(id);
+        return id != replica.self && isHeard(id) && replica.eligibility.hasRecordedDirectory(id);
     }
 
     private long stuckNanos() {
