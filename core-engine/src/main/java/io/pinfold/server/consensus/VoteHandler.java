@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers vote requests, after the vote is durable. Confined to its {@link Replica}. */
 final class VoteHandler {
+    private static final int FSYNCS_PER_VOTE = 2;
+
     private final Replica replica;
     private Vote vote;
     private long savedEpoch;
@@ -45,7 +47,23 @@ final class VoteHandler {
      * on slow disks or links would be superseded by the next one before its votes arrive.
      */
     private boolean awaitsResult() {
-        return isSaving() || replica.leader == 0 && replica.now < resultDueNanos;
+        return isSaving() || replica.leader == 0 && replica.now < resultDueNanos + headStartNanos();
+    }
+
+    /** {@return how much sooner this member saves a vote than the fastest quorum; 0 if no quorum is linked} */
+    private long headStartNanos() {
+        long quorumFsync = replica.links.keySet().stream()
+                .mapToLong(replica.effects::fsyncNanos)
+                .filter(this::hasQuorumWithin)
+                .min()
+                .orElse(0);
+        return FSYNCS_PER_VOTE * Math.max(0, quorumFsync - replica.effects.fsyncNanos(replica.self));
+    }
+
+    private boolean hasQuorumWithin(long fsyncNanos) {
+        return replica.membership()
+                .isQuorum(
+                        id -> id == replica.self || (replica.isUp(id) && replica.effects.fsyncNanos(id) <= fsyncNanos));
     }
 
     /** {@return whether this member has granted a pre-vote whose election has not begun yet} */

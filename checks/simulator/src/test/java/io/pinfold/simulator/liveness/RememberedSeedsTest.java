@@ -19,6 +19,7 @@ class RememberedSeedsTest {
         "57, OCCASIONAL_PAUSES, NONE, pauses caused elections for ever",
         "58, LEADER_DISKS_STALL, NONE, stalls caused handovers for ever",
         "2989, LEADER_CUT_OFF, HUNG_FOLLOWERS, a candidate that heard no answers caused one split vote after another",
+        "922310883, LEADER_PAUSED, NONE, members with fast disks superseded each election before the other votes were saved",
         "59, OUTAGE, NONE, a client waited behind its former session"
     })
     void runThatFoundADefectPasses(long seed, Incident incident, Complication complication, String defect) {
