@@ -118,7 +118,8 @@
  * <p>A new leader sends its barrier with its first probe, so an election takes three round trips and three fsyncs.
  *
  * <p>A vote takes two fsyncs, which may be longer than any timeout. So a candidate's timeout only begins another pre-vote, and the
- * votes of its epoch still count. Members refuse pre-votes while they store a vote, and for two round trips after that. Timeouts
+ * votes of its epoch still count. Members refuse pre-votes until they and the fastest quorum can have stored their votes, and for
+ * two round trips after that. Timeouts
  * also grow by the measured round trips and fsyncs; {@code core-engine/README.md} lists them.
  *
  * <p>If the majority was down and comes back, the members do not wait for the election timeout. They start elections
