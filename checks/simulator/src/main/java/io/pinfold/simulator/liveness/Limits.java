@@ -23,8 +23,8 @@ record Limits(Hardware hardware, List<Integer> members, List<Integer> usable) {
     }
 
     /**
-     * {@return how many elections recurring pauses may cause} Each one doubles the timeout, until that exceeds the pause. The last one
-     * can come at any time, because a pause that is about as long as the timeout only rarely exceeds it.
+     * {@return how often recurring pauses may depose the same leader} Each member has its own timeout, which doubles until it exceeds
+     * the pause. The last election can come at any time, because a pause that is about as long as the timeout only rarely exceeds it.
      */
     static int electionsToAdaptTo(long pauseNanos) {
         int elections = 1;

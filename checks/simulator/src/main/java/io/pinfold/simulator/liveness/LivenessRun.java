@@ -129,10 +129,10 @@ final class LivenessRun {
         long begun = cluster.nowNanos();
         long end = begun + duration;
         long longest = 0;
-        int elections = stage.electionsDuringPauses;
+        int elections = stage.deposedDuringPauses.size();
         boolean mayHandOver = false;
         while (cluster.nowNanos() < end) {
-            mayHandOver |= stage.limits.isSlowLeader(stage.lastElected) || stage.electionsDuringPauses > elections;
+            mayHandOver |= stage.limits.isSlowLeader(stage.lastElected) || stage.deposedDuringPauses.size() > elections;
             // A write may have waited for the incident before, which has its own limits.
             longest = Math.max(longest, Math.min(clients.longestWaitNanos(), cluster.nowNanos() - begun));
             stage.pass(STEP);

@@ -8,6 +8,8 @@ import io.pinfold.testing.sim.FaultInjector;
 import io.pinfold.testing.sim.Hardware;
 import io.pinfold.testing.sim.SimCluster;
 import io.pinfold.testing.sim.oracle.Violation;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,7 +59,9 @@ final class Stage {
     /** The member whose links were full, so that no commit could count on it; 0 for none. */
     int behindFullLink;
 
-    int electionsDuringPauses;
+    /** For each election during recurring pauses, the leader that it deposed. */
+    final List<Integer> deposedDuringPauses = new ArrayList<>();
+
     private long pauseNanos;
 
     Stage(long seed, Conditions conditions, @Nullable Consumer<String> story) {
@@ -192,16 +196,19 @@ final class Stage {
         int former = lastElected;
         lastElected = member;
         cluster.onNextElection(this::onElected);
-        electionsDuringPauses += isPausing ? 1 : 0;
+        if (isPausing) {
+            deposedDuringPauses.add(former);
+        }
         require(
                 "LeaderKept",
-                electionsDuringPauses <= limits.electionsUntilBackoff(),
-                "the pauses caused " + electionsDuringPauses + " elections");
+                deposedDuringPauses.size() <= limits.electionsUntilBackoff(),
+                "the pauses deposed the leaders " + deposedDuringPauses);
+        boolean wasAdapting = isPausing
+                && Collections.frequency(deposedDuringPauses, former) <= Limits.electionsToAdaptTo(pauseNanos);
         require(
                 "LeaderKept",
                 !isStable,
-                (isPausing && electionsDuringPauses <= Limits.electionsToAdaptTo(pauseNanos))
-                        || limits.with(member).isSlowLeader(former),
+                wasAdapting || limits.with(member).isSlowLeader(former),
                 "member " + member + " was elected although member " + former + " was healthy");
     }
 }
