@@ -7,6 +7,8 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A member whose acknowledgements always arrive one write later than those of the others. */
 @Tag("slow")
@@ -58,7 +60,7 @@ class SlowMemberTest {
     @Test
     void leaderDoesNotTakeAStallOfAllDisksForOneOfItsOwn() {
         SmallMember leader = cluster.member(1);
-        leader.measuredFsyncNanos = 500_000_000;
+        leader.measuredFsyncNanos = member -> 500_000_000;
         cluster.slow.addAll(List.of(1, 2, 3));
         cluster.propose(1, List.of("a"));
         cluster.run(3_000);
@@ -67,6 +69,26 @@ class SlowMemberTest {
         cluster.run(800);
 
         assertTrue(leader.replica().accepting());
+    }
+
+    /** The voter's disk is fast, and a slow disk needs two fsyncs of 100 ms to save a vote. */
+    @ParameterizedTest
+    @CsvSource({"2, 10, true", "3, 10, false", "3, 190, false", "3, 210, true"})
+    void voterRefusesPreVotesUntilTheFastestMajorityCanHaveSavedItsVotes(
+            int slowDisks, long millisAfterVote, boolean isGranted) {
+        SmallCluster five = SmallCluster.ledByFirst(5);
+        SmallMember voter = five.member(5);
+        voter.measuredFsyncNanos = member -> member <= slowDisks ? 100_000_000 : 0;
+        voter.measuredRoundTripNanos = 1_000_000;
+        long epoch = voter.replica().epoch();
+        long lastZxid = voter.replica().lastZxid();
+        voter.receive(1, new Message.VoteRequest(epoch + 1, lastZxid, false, false, 0));
+        voter.work();
+
+        five.pass(millisAfterVote, 5);
+        voter.receive(4, new Message.VoteRequest(epoch + 2, lastZxid, true, false, 0));
+
+        assertEquals(isGranted, voter.replica().votes.hasPromised());
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -88,8 +89,10 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     final TreeMap<Integer, Link> links = new TreeMap<>();
     /** This member's clock. */
     long now;
-    /** What this member has measured for every disk. It has no effect on how long the disks take. */
-    long measuredFsyncNanos;
+    /** What this member has measured for each member's disk. It has no effect on how long the disks take. */
+    IntToLongFunction measuredFsyncNanos = member -> 0;
+    /** What this member has measured for every link. It does not delay any message. */
+    long measuredRoundTripNanos;
     /** The last entry that was handed over as committed. */
     long appliedZxid;
     /** The latest membership in the log. */
@@ -463,7 +466,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
 
     @Override
     public long roundTripNanos(int peer) {
-        return 0;
+        return measuredRoundTripNanos;
     }
 
     @Override
@@ -473,7 +476,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
 
     @Override
     public long fsyncNanos(int member) {
-        return measuredFsyncNanos;
+        return measuredFsyncNanos.applyAsLong(member);
     }
 
     @Override
