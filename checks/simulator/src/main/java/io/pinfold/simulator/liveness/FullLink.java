@@ -33,6 +33,7 @@ final class FullLink {
     private int disconnections;
     private long maxLagNanos;
     private long bytesInFlight;
+    private long peakBytesInFlight;
     private boolean hasLostLeader;
 
     FullLink(Stage stage, int member) {
@@ -56,8 +57,12 @@ final class FullLink {
         stage.behindFullLink = member;
         cluster.say("the links of member " + member + " carry " + megabits + " Mbit/s");
 
+        boolean wasLeaseHeld = stage.clients.silenceBeforeLossNanos().isEmpty();
         upload(client);
         awaitInFlight(0);
+        if (wasLeaseHeld && stage.clients.silenceBeforeLossNanos().isPresent()) {
+            stage.queueingAtLossNanos = stage.limits.without(member).transmit(peakBytesInFlight);
+        }
         long last = cluster.view().applied().get(stage.leader() - 1);
         long end = cluster.nowNanos() + stage.limits.staleness(member, 0) + 30 * SECOND;
         while (cluster.nowNanos() < end
@@ -95,6 +100,7 @@ final class FullLink {
     private void write(AsyncClient client, byte[] value) {
         awaitInFlight(MAX_BYTES_IN_FLIGHT - value.length);
         bytesInFlight += value.length;
+        peakBytesInFlight = Math.max(peakBytesInFlight, bytesInFlight);
         var unused = client.set("/", value, -1).whenComplete((stat, failure) -> bytesInFlight -= value.length);
     }
 

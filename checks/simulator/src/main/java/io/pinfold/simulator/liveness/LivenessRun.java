@@ -166,7 +166,9 @@ final class LivenessRun {
     private void requireLeaseKept() {
         long silence = clients.silenceBeforeLossNanos().orElse(-1);
         Limits majority = stage.limits.without(stage.behindFullLink);
-        boolean mayBeSilent = majority.fsync() + majority.roundTrip() > SECOND
+        // Queueing alone must not cost the lease, but a client that has waited for hung members has little time left.
+        long queueing = conditions.complication() == Complication.HUNG_FOLLOWERS ? stage.queueingAtLossNanos : 0;
+        boolean mayBeSilent = majority.fsync() + majority.roundTrip() + queueing > SECOND
                 || conditions.incident() == Incident.OUTAGE
                 || conditions.incident() == Incident.DISKS_STALL;
         stage.require(

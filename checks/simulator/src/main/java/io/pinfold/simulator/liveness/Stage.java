@@ -59,6 +59,9 @@ final class Stage {
     /** The member whose links were full, so that no commit could count on it; 0 for none. */
     int behindFullLink;
 
+    /** If the lease was lost during an upload, how long that upload could queue on the links of the other members; otherwise 0. */
+    long queueingAtLossNanos;
+
     /** For each election during recurring pauses, the leader that it deposed. */
     final List<Integer> deposedDuringPauses = new ArrayList<>();
 
