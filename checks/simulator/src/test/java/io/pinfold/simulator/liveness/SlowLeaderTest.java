@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two of five members have slow disks, and one of those leads. A handover helps only while the three others can commit. */
-@Tag("slow")
+@Tag("long") // runs one case at a time, because the simulated disks of two can fill the heap
 class SlowLeaderTest {
     enum Absence {
         KILLED,
