@@ -59,6 +59,11 @@ class RoundTripTest {
     private static final String LOGIN = "super:secret";
     private static final String SUPER_DIGEST = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** ZooKeeper answers no ping during a slow write, and the client drops a connection that is silent for a third of this time. */
+    private static final Duration SESSION_TIMEOUT = TIMEOUT.multipliedBy(3);
+
+    private static final String SESSION_LIMIT = "maxSessionTimeout=" + SESSION_TIMEOUT.toMillis() + "\n";
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -166,7 +171,7 @@ class RoundTripTest {
         Original original = original(shape);
         close();
         ApacheEnsemble old = zooKeeperWithOriginal(shape);
-        String following = "pinfold.follow=" + old.config() + "\npinfold.followClients=true";
+        String following = SESSION_LIMIT + "pinfold.follow=" + old.config() + "\npinfold.followClients=true";
         if (shape.limit() > DEFAULT_LIMIT) {
             ConfigException refusal =
                     assertThrows(ConfigException.class, () -> start("copy", shape.limit(), following));
@@ -201,7 +206,7 @@ class RoundTripTest {
                 "-Xss16m", // ZooKeeper serializes its tree recursively
                 "-Djute.maxbuffer=" + shape.limit(),
                 "-Dzookeeper.DigestAuthenticationProvider.superDigest=" + SUPER_DIGEST);
-        ApacheEnsemble old = ApacheEnsemble.start(dir, jvm, "initLimit=240\nsyncLimit=120\n");
+        ApacheEnsemble old = ApacheEnsemble.start(dir, jvm, "initLimit=240\nsyncLimit=120\n" + SESSION_LIMIT);
         opened.push(old);
         return old;
     }
@@ -265,6 +270,7 @@ class RoundTripTest {
                 .maxRequestBytes(maxRequestBytes)
                 .maxReplyBytes(Integer.MAX_VALUE)
                 .operationTimeout(TIMEOUT)
+                .sessionTimeout(SESSION_TIMEOUT)
                 .build();
         client.awaitConnected(TIMEOUT);
         client.addAuth("digest", LOGIN.getBytes(UTF_8));
