@@ -77,10 +77,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Later ones (up to 4.2.22 at least) register a flight recorder listener that leaks the class loader; see UndeployTest. -->
-    <netty.version>4.2.19.Final</netty.version>
-    <!-- The 4.1 that client and server are tested with too: that of Apache ZooKeeper. -->
-    <netty41.version>4.1.130.Final</netty41.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <!-- The client and the server are also tested with the newest 4.1. -->
+    <netty41.version>4.1.142.Final</netty41.version>
     <caffeine.version>3.3.1</caffeine.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
