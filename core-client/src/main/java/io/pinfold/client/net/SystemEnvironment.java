@@ -26,7 +26,7 @@ public abstract class SystemEnvironment implements ClientEnvironment {
 
     @Override
     public String processName() {
-        return ProcessName.HOST_AND_PID;
+        return ProcessName.hostAndPid();
     }
 
     /**
