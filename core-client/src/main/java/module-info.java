@@ -47,6 +47,7 @@ module io.pinfold.client {
             io.pinfold.queue;
     exports io.pinfold.internal.core to
             io.pinfold.config,
+            io.pinfold.election,
             io.pinfold.locks,
             io.pinfold.queue,
             io.pinfold.watchdog;

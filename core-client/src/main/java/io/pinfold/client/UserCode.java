@@ -1,5 +1,6 @@
 package io.pinfold.client;
 
+import io.pinfold.internal.core.MdcSnapshot;
 import io.pinfold.mistakes.MistakeLog;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ public final class UserCode {
     }
 
     /**
-     * Runs code on a user's executor.
+     * Runs code on a user's executor, and then restores the MDC of its thread.
      *
      * @param executor runs the code; if it refuses the task, the future fails with its exception
      * @param code the user's code
@@ -39,20 +40,24 @@ public final class UserCode {
      */
     public static <T> CompletableFuture<T> callOn(Executor executor, Callable<? extends T> code) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        offer(executor, () -> callInto(result, code), result::completeExceptionally);
+        offer(executor, () -> run(() -> callInto(result, code)), result::completeExceptionally);
         return result;
     }
 
     /**
-     * Runs a callback whose result no caller needs. Its exceptions are logged.
+     * Runs a callback whose result no caller needs. Its exceptions are logged with the MDC that it has left, and then
+     * the previous MDC is restored, because the thread's next callback may belong to another recipe.
      *
      * @param callback the callback
      */
     public static void run(Runnable callback) {
+        MdcSnapshot previous = MdcSnapshot.take();
         try {
             callback.run();
         } catch (Throwable failure) {
             LOG.error("callback-failed reason=a listener threw this exception; later callbacks still run", failure);
+        } finally {
+            previous.restore();
         }
     }
 

@@ -5,6 +5,7 @@ import io.pinfold.client.UserCode;
 import io.pinfold.election.TermEnd.Reason;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.internal.Futures;
+import io.pinfold.internal.core.MdcSnapshot;
 import io.pinfold.internal.lease.InterruptOrigin;
 import io.pinfold.internal.lease.LeasedWork;
 import java.util.Optional;
@@ -99,6 +100,7 @@ final class BodyThread {
     private void perform(ElectionRun run, Term term) throws InterruptedException {
         AtomicBoolean interruptedByOthers = new AtomicBoolean();
         BooleanSupplier otherInterrupts = InterruptOrigin.watch();
+        MdcSnapshot previous = MdcSnapshot.take();
         CompletableFuture<Boolean> done = UserCode.call(() -> term.work().tryRun(() -> {
             try {
                 body.lead(term.leadership());
@@ -111,6 +113,7 @@ final class BodyThread {
                 }
             }
         }));
+        previous.restore();
         boolean isPending = Thread.interrupted();
         boolean endsRun = otherInterrupts.getAsBoolean() || isPending || interruptedByOthers.get();
         if (endsRun) {

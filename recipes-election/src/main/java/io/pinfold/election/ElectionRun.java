@@ -281,7 +281,7 @@ final class ElectionRun {
         if (well) {
             backoff.reset();
         } else {
-            report(cause);
+            report(work, cause);
         }
         if (stopping != null) {
             finish(lastTermGone);
@@ -302,9 +302,10 @@ final class ElectionRun {
         endPauseWithClient();
     }
 
-    private void report(Throwable thrown) {
+    private void report(LeasedWork work, Throwable thrown) {
         onFailure.accept(thrown);
         RuntimeException reported = thrown instanceof RuntimeException known ? known : new CompletionException(thrown);
-        listeners.execute(() -> settings.failureListener().accept(reported));
+        listeners.execute(
+                () -> work.reportFailure(() -> settings.failureListener().accept(reported)));
     }
 }

@@ -165,7 +165,7 @@ final class PartitionClaim {
                             if (failure == null) {
                                 work.succeeded();
                             } else {
-                                work.tryAgain(failure, () -> assignAgain(place));
+                                place.work.reportFailure(() -> work.tryAgain(failure, () -> assignAgain(place)));
                             }
                         })));
     }

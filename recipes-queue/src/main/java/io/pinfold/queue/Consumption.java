@@ -8,6 +8,7 @@ import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Failures;
 import io.pinfold.internal.Backoff;
+import io.pinfold.internal.core.MdcSnapshot;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.mistakes.MistakeLog;
@@ -263,6 +264,7 @@ public final class Consumption implements AutoCloseable {
             LeasedWork work = runner.begin(delivery);
             boolean isPipelined = lastAck.isDone();
             unfinished.incrementAndGet();
+            MdcSnapshot previous = MdcSnapshot.take();
             lastAck = UserCode.call(() ->
                             !group.isStopped() && queue.handOut().isGranted() && work.tryRun(() -> handle(delivery)))
                     .thenCompose(started -> finish(delivery, work))
@@ -271,6 +273,7 @@ public final class Consumption implements AutoCloseable {
                         work.close();
                         leave();
                     });
+            previous.restore(); // a direct executor may run the next handler inside next()
             if (isPipelined) {
                 next();
             } else {

@@ -1,10 +1,9 @@
 package io.pinfold.internal.lease;
 
 import io.pinfold.client.ClientRuntime;
-import java.util.Map;
+import io.pinfold.internal.core.MdcSnapshot;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.MDC;
 
 /** Carries the context of a caller to the thread that runs its code. Stateless. */
 public final class CallerContext {
@@ -20,23 +19,15 @@ public final class CallerContext {
     public static <T> Callable<T> capture(@Nullable ClientRuntime runtime, Callable<T> code) {
         Callable<T> hooked =
                 runtime == null ? code : LeaseRunner.activeWork(runtime).hooks().inCallersContext(code);
-        Map<String, String> callers = MDC.getCopyOfContextMap();
+        MdcSnapshot callers = MdcSnapshot.take();
         return () -> {
-            Map<String, String> previous = MDC.getCopyOfContextMap();
-            replaceMdc(callers);
+            MdcSnapshot previous = MdcSnapshot.take();
+            callers.restore();
             try {
                 return hooked.call();
             } finally {
-                replaceMdc(previous);
+                previous.restore();
             }
         };
-    }
-
-    private static void replaceMdc(@Nullable Map<String, String> entries) {
-        if (entries == null) {
-            MDC.clear();
-        } else {
-            MDC.setContextMap(entries);
-        }
     }
 }

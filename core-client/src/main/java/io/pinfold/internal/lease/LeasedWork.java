@@ -6,6 +6,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.LeasedCode.Code;
+import io.pinfold.internal.core.MdcSnapshot;
 import io.pinfold.internal.shutdown.ActiveWork;
 import java.util.List;
 import java.util.Queue;
@@ -56,6 +57,8 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
 
     private volatile boolean interrupted;
     private volatile boolean closed;
+    /** The MDC that the code left when it last threw an exception. */
+    private volatile @Nullable MdcSnapshot mdcOfFailure;
 
     LeasedWork(LeaseRunner runner, List<Lease> leases, ActiveWork active) {
         this.runner = runner;
@@ -93,7 +96,7 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
             if (isOver()) {
                 throw lost("before the code started");
             }
-            return code.call();
+            return recordingMdc(code);
         } catch (Exception failure) {
             if (interrupted && !(failure instanceof LeaseLostException)) { // an interrupt takes many forms
                 LeaseLostException lost = lost("while the code ran");
@@ -133,8 +136,10 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
             if (isOver()) {
                 return false;
             }
-            code.run();
-            return true;
+            return recordingMdc(() -> {
+                code.run();
+                return true;
+            });
         }
     }
 
@@ -145,7 +150,33 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
      */
     public void runCleanup(Runnable code) {
         try (Call call = new Call(false)) {
-            code.run();
+            recordingMdc(() -> {
+                code.run();
+                return true;
+            });
+        }
+    }
+
+    private <T, E extends Exception> T recordingMdc(Code<T, E> code) throws E {
+        try {
+            return code.call();
+        } catch (Throwable failure) {
+            mdcOfFailure = MdcSnapshot.take();
+            throw failure;
+        }
+    }
+
+    /**
+     * Reports a failure with the MDC that the code had when it threw, for recipes that log it in another thread.
+     *
+     * @param report logs the failure in the calling thread
+     */
+    public void reportFailure(Runnable report) {
+        MdcSnapshot mdc = mdcOfFailure;
+        if (mdc == null) {
+            report.run();
+        } else {
+            mdc.run(report);
         }
     }
 
