@@ -24,6 +24,9 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Timeout(120)
 class UndeployTest {
+    /** Since Netty 4.2.20, its Flight Recorder events keep the class loader alive unless this property is false. */
+    private static final String NETTY_JFR = "io.netty.jfr.enabled";
+
     @Test
     void classesOfAnUndeployedApplicationAreCollected() throws Exception {
         ReferenceQueue<ClassLoader> collected = new ReferenceQueue<>();
@@ -73,6 +76,7 @@ class UndeployTest {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         try {
+            System.setProperty(NETTY_JFR, "false"); // the server's copy of Netty has already read it
             thread.setContextClassLoader(application);
             application
                     .loadClass(DeployedApplication.class.getName())
@@ -81,6 +85,7 @@ class UndeployTest {
             return application;
         } finally {
             thread.setContextClassLoader(before);
+            System.clearProperty(NETTY_JFR);
             useAnotherRecord();
         }
     }
