@@ -28,20 +28,13 @@ final class GracePeriodInstances {
         this.graceNanos = Blocking.toNanos(grace);
     }
 
-    /** {@return the instances, sorted by id} Also records which instances have disappeared since the last call. */
+    /**
+     * {@return the instances, sorted by id; the same list until they change} Also records which instances have
+     * disappeared since the last call.
+     */
     List<ServiceInstance> instances() {
-        if (graceNanos <= 0) {
-            return List.copyOf(byId(group.members()).values());
-        }
         long nanos = runtime.nanoTime();
-        Picture seen = picture.updateAndGet(last -> last.next(group.members(), nanos, graceNanos));
-        SortedMap<String, ServiceInstance> all = byId(seen.members);
-        seen.gone.forEach((id, gone) -> {
-            if (gone.until - nanos > 0) {
-                all.putIfAbsent(id, gone.instance);
-            }
-        });
-        return List.copyOf(all.values());
+        return picture.updateAndGet(last -> last.next(group.members(), nanos, graceNanos)).instances;
     }
 
     private static SortedMap<String, ServiceInstance> byId(Members<ServiceInstance> members) {
@@ -57,19 +50,32 @@ final class GracePeriodInstances {
     /** An instance that has disappeared. Immutable. */
     private record Gone(ServiceInstance instance, long until) {}
 
-    /** The instances at the last check, and those that disappeared before. Immutable. */
-    private record Picture(Members<ServiceInstance> members, Map<String, Gone> gone) {
-        static final Picture EMPTY = new Picture(new Members<>(new TreeMap<>(), 0, true), Map.of());
+    /**
+     * The members at the last check, and the instances that disappeared before. Immutable.
+     *
+     * @param instances those of both
+     * @param validity lasts until the first of the grace periods ends
+     */
+    private record Picture(
+            Members<ServiceInstance> members,
+            Map<String, Gone> gone,
+            List<ServiceInstance> instances,
+            Validity validity) {
+        static final Picture EMPTY =
+                new Picture(new Members<>(new TreeMap<>(), 0, true), Map.of(), List.of(), Validity.UNLIMITED);
 
         Picture next(Members<ServiceInstance> now, long nanos, long graceNanos) {
-            if (now == members) {
+            if (now == members && validity.includes(nanos)) {
                 return this;
             }
             Map<String, Gone> still = new HashMap<>(gone);
-            still.values().removeIf(each -> each.until - nanos <= 0);
             byId(members).forEach((id, instance) -> still.put(id, new Gone(instance, nanos + graceNanos)));
             still.keySet().removeAll(now.ids());
-            return new Picture(now, Map.copyOf(still));
+            still.values().removeIf(each -> each.until - nanos <= 0);
+            SortedMap<String, ServiceInstance> all = byId(now);
+            still.forEach((id, each) -> all.put(id, each.instance));
+            Validity next = Validity.untilFirstOf(still.values().stream().mapToLong(Gone::until), nanos);
+            return new Picture(now, Map.copyOf(still), List.copyOf(all.values()), next);
         }
     }
 }

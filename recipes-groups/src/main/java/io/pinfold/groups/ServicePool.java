@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,12 +44,16 @@ public final class ServicePool implements AutoCloseable {
     private final GracePeriodInstances gracePeriodInstances;
     private final ClientRuntime runtime;
     private final Strategy strategy;
-    private final Predicate<ServiceInstance> filter;
+    private final @Nullable Predicate<ServiceInstance> filter;
     private final @Nullable String zone;
     private final int failuresToEject;
     private final Duration ejection;
     private final ConcurrentMap<Life, Health> health = new ConcurrentHashMap<>();
     private final AtomicInteger turn = new AtomicInteger();
+    /** Counts the ejections, each after it has taken effect. */
+    private final AtomicInteger ejections = new AtomicInteger();
+
+    private volatile Selection selection = new Selection(List.of(), 0, Validity.UNLIMITED, List.of());
 
     private ServicePool(Builder builder) {
         this.group = builder.instances.get();
@@ -77,8 +82,25 @@ public final class ServicePool implements AutoCloseable {
 
     /** {@return the instances that may currently be chosen, sorted by id} Does not block. */
     public List<ServiceInstance> candidates() {
-        List<ServiceInstance> wanted = gracePeriodInstances.instances().stream()
-                .filter(instance -> instance.enabled() && filter.test(instance))
+        List<ServiceInstance> all = gracePeriodInstances.instances();
+        if (filter != null) {
+            return select(all, filter); // it may answer differently at each call
+        }
+        int ejectionsSoFar = ejections.get();
+        long nanos = runtime.nanoTime();
+        Selection last = selection;
+        if (last.source != all || last.ejections != ejectionsSoFar || !last.validity.includes(nanos)) {
+            LongStream ends =
+                    health.values().stream().filter(its -> its.ejected).mapToLong(its -> its.ejectedUntil);
+            last = new Selection(all, ejectionsSoFar, Validity.untilFirstOf(ends, nanos), select(all, any -> true));
+            selection = last;
+        }
+        return last.candidates;
+    }
+
+    private List<ServiceInstance> select(List<ServiceInstance> all, Predicate<ServiceInstance> which) {
+        List<ServiceInstance> wanted = all.stream()
+                .filter(instance -> instance.enabled() && which.test(instance))
                 .toList();
         List<ServiceInstance> healthy = preferring(wanted, instance -> !isEjected(instance));
         String near = zone;
@@ -133,6 +155,7 @@ public final class ServicePool implements AutoCloseable {
             its.failures.set(0);
             its.ejectedUntil = runtime.nanoTime() + Blocking.toNanos(ejection);
             its.ejected = true;
+            ejections.incrementAndGet();
         }
     }
 
@@ -193,6 +216,10 @@ public final class ServicePool implements AutoCloseable {
         T ask(ServiceInstance instance) throws X;
     }
 
+    /** The candidates among some instances, until another ejection begins or the first one ends. Immutable. */
+    private record Selection(
+            List<ServiceInstance> source, int ejections, Validity validity, List<ServiceInstance> candidates) {}
+
     /** One process of an instance. A successor with the same id is not judged by its failures. Immutable. */
     private record Life(String id, String address, OptionalInt port, OptionalInt sslPort, long registeredAt) {
         static Life of(ServiceInstance instance) {
@@ -214,7 +241,7 @@ public final class ServicePool implements AutoCloseable {
         private final RecipeClient client;
         private final Supplier<Group<ServiceInstance>> instances;
         private Strategy strategy = Strategy.POWER_OF_TWO;
-        private Predicate<ServiceInstance> filter = instance -> true;
+        private @Nullable Predicate<ServiceInstance> filter;
         private @Nullable String zone;
         private int failuresToEject = 3;
         private Duration ejection = Duration.ofSeconds(30);
