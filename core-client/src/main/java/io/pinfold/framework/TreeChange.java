@@ -19,6 +19,6 @@ public record TreeChange(TreeSnapshot before, TreeSnapshot after, List<NodeChang
      * @param changes the change of each znode that differs
      */
     public TreeChange {
-        changes = List.copyOf(changes);
+        changes = changes instanceof AddedNodes ? changes : List.copyOf(changes); // a copy would fill it
     }
 }

@@ -195,9 +195,7 @@ public final class WatchedTree implements AutoCloseable {
     }
 
     private TreeChange presentState() {
-        List<NodeChange> all =
-                snapshot.nodes().stream().<NodeChange>map(NodeChange.Added::new).toList();
-        return new TreeChange(new TreeSnapshot(options.root(), 0, true, null), snapshot, all);
+        return new TreeChange(new TreeSnapshot(options.root(), 0, true, null), snapshot, new AddedNodes(snapshot));
     }
 
     /**

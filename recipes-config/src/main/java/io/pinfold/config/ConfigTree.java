@@ -80,7 +80,7 @@ public final class ConfigTree implements AutoCloseable {
         this.refusalReports = new RefusalReports(client, keys, writes.marks());
         LastGoodFile file = builder.file == null
                 ? null
-                : new LastGoodFile(builder.file, keys, client.runtime().callbackExecutor(), this::goodOne);
+                : new LastGoodFile(builder.file, keys, client.runtime().callbackExecutor(), this::goodOnes);
         if (file != null) {
             file.open();
         }
@@ -444,25 +444,8 @@ public final class ConfigTree implements AutoCloseable {
         }
     }
 
-    private ConfigEntry goodOne(ConfigEntry entry) {
-        ConfigEntry found = entry;
-        for (ConfigValue<?> value : values.all()) {
-            found = value.key().equals(entry.key()) ? value.goodOne(found) : found;
-            found = StagedValue.keyOf(value.key()).equals(entry.key()) ? goodStagedOne(value, found) : found;
-        }
-        return found;
-    }
-
-    /** {@return the staged value to save: with the last valid data, if this member gets it and refuses it} */
-    private ConfigEntry goodStagedOne(ConfigValue<?> value, ConfigEntry entry) {
-        StagedValue staged = StagedValue.decode(entry.data()).orElse(null);
-        if (member == null || staged == null || !StagedValue.isMeant(member, value.key(), staged.percent())) {
-            return entry;
-        }
-        ConfigEntry good = value.goodOne(
-                new ConfigEntry(value.key(), staged.data(), entry.version(), entry.createdAt(), entry.changedAt()));
-        byte[] data = new StagedValue(staged.percent(), good.data()).encode();
-        return new ConfigEntry(entry.key(), data, good.version(), good.createdAt(), good.changedAt());
+    private List<ConfigEntry> goodOnes(List<ConfigEntry> entries) {
+        return new LastGoodEntries(values.all(), member).replacing(entries);
     }
 
     /** {@return a future that completes when the latest configuration is in the file} */

@@ -19,6 +19,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -49,7 +50,7 @@ final class LastGoodFile {
 
     private final Path file;
     private final KeyPaths keys;
-    private final UnaryOperator<ConfigEntry> good;
+    private final UnaryOperator<List<ConfigEntry>> good;
     private final SerialExecutor disk;
     /** Held while a configuration is being written, so that an older one never replaces it. */
     private final ReentrantLock writing = new ReentrantLock();
@@ -71,8 +72,8 @@ final class LastGoodFile {
 
     private final AtomicReference<Optional<Pending>> newest = new AtomicReference<>(Optional.empty());
 
-    /** Creates the store; {@code good} returns the entry to save for a given one. */
-    LastGoodFile(Path file, KeyPaths keys, Executor threads, UnaryOperator<ConfigEntry> good) {
+    /** Creates the store; {@code good} returns the entries to save for those of a snapshot. */
+    LastGoodFile(Path file, KeyPaths keys, Executor threads, UnaryOperator<List<ConfigEntry>> good) {
         this.disk = new SerialExecutor(threads);
         this.file = file.toAbsolutePath().normalize();
         this.keys = keys;
@@ -239,8 +240,7 @@ final class LastGoodFile {
             out.writeUTF(snapshot.root());
             out.writeLong(snapshot.zxid());
             out.writeBoolean(snapshot.exact());
-            for (ConfigEntry seen : snapshot.entries()) {
-                ConfigEntry entry = good.apply(seen);
+            for (ConfigEntry entry : good.apply(snapshot.entries())) {
                 out.writeBoolean(true);
                 out.writeUTF(entry.key());
                 out.writeInt(entry.version());
