@@ -80,6 +80,15 @@ final class LockTrials {
                     "lock: hand-over, " + contenders + " contenders",
                     with(connect -> (servers, path) -> new Crowd(connect, servers, path, contenders, ofEach)));
         }
+        for (int contenders : new int[] {100, 1000, CROWD}) {
+            comparison.row(
+                    "lock: hand-over in a standing queue of " + contenders + " contenders",
+                    Map.of(
+                            Library.PINFOLD,
+                            (servers, path) -> new StandingQueue(Pinfold::new, servers, path, contenders),
+                            Library.CURATOR,
+                            (servers, path) -> new StandingQueue(Curator::new, servers, path, contenders)));
+        }
         // The first waiters compete; behind them are znodes that only wait, like those of thousands of other clients.
         comparison.row(
                 "lock: hand-over, the first " + FRONT + " of " + CROWD + " waiters",
@@ -237,6 +246,79 @@ final class LockTrials {
         @Override
         public void close() {
             ConcurrentClose.all(clients, Client::close);
+        }
+    }
+
+    /**
+     * Waiters, each a thread, that have all queued before the measurement begins. Each queues again after its turn, so
+     * the queue keeps its length.
+     */
+    private static final class StandingQueue implements Trial {
+        private static final int HAND_OVERS = 1000;
+        private static final int ARRIVING = 100;
+
+        private final List<Client> clients = new ArrayList<>();
+        private final List<Thread> threads = new ArrayList<>();
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        private final String servers;
+        private final String path;
+        private final int contenders;
+        /** Guarded by the measured lock. */
+        private volatile long released;
+
+        StandingQueue(Connect connect, String servers, String path, int contenders) {
+            this.servers = servers;
+            this.path = path;
+            this.contenders = contenders;
+            for (int i = 0; i < CLIENTS; i++) {
+                clients.add(connect.to(servers));
+            }
+        }
+
+        @Override
+        public void run(Round round) throws Exception {
+            AutoCloseable first = clients.get(0).contender(path).hold();
+            try (PinfoldClient onlooker = PinfoldClient.connect(servers)) {
+                for (int i = 1; i <= contenders; i++) {
+                    Turn turn = clients.get(i % CLIENTS).contender(path);
+                    Thread thread = new Thread(() -> take(turn, round), "contender-" + i);
+                    thread.setDaemon(true);
+                    thread.start();
+                    threads.add(thread);
+                    int started = i;
+                    if (started % ARRIVING == 0) {
+                        Awaitility.await()
+                                .until(() -> onlooker.exists(path).orElseThrow().numChildren() > started);
+                    }
+                }
+            }
+            first.close();
+            ended.get();
+        }
+
+        private void take(Turn turn, Round round) {
+            try {
+                while (true) {
+                    AutoCloseable held = turn.hold();
+                    if (released != 0) {
+                        round.record(System.nanoTime() - released);
+                    }
+                    if (round.operations() >= HAND_OVERS) {
+                        ended.complete(null); // keeps the lock, so that the others stay in the queue
+                        return;
+                    }
+                    released = System.nanoTime();
+                    held.close();
+                }
+            } catch (Exception e) {
+                ended.completeExceptionally(e);
+            }
+        }
+
+        @Override
+        public void close() {
+            ConcurrentClose.all(clients, Client::close);
+            threads.forEach(Thread::interrupt);
         }
     }
 

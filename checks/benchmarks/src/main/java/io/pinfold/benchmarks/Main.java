@@ -19,7 +19,8 @@ import picocli.CommandLine.Spec;
             FailuresCommand.class,
             GapsCommand.class,
             SlowCommand.class,
-            ScaleCommand.class
+            ScaleCommand.class,
+            ListingCommand.class
         })
 final class Main implements Runnable {
     @Spec

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /**
  * A session of ZooKeeper's protocol that takes next to nothing in this process, so that there can be very many. Confined to one thread.
@@ -16,6 +17,7 @@ final class RawSession implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 3_600_000;
     private static final int PASSWORD_BYTES = 16;
     private static final int EXISTS = 3;
+    private static final int GET_CHILDREN = 8;
     private static final int EVENT = -1;
     private static final int NO_SUCH_ZNODE = -101;
 
@@ -60,6 +62,27 @@ final class RawSession implements AutoCloseable {
             }
             in.skipNBytes(length - 4 - 8 - 4);
         }
+    }
+
+    /** {@return the time from a request for the children of a znode to the first byte of the reply} */
+    Duration timeUntilListingBegins(String parent) throws IOException {
+        byte[] path = parent.getBytes(StandardCharsets.US_ASCII);
+        out.writeInt(4 + 4 + 4 + path.length + 1);
+        out.writeInt(1);
+        out.writeInt(GET_CHILDREN);
+        out.writeInt(path.length);
+        out.write(path);
+        out.writeBoolean(false);
+        long start = System.nanoTime();
+        out.flush();
+        int length = in.readInt();
+        Duration time = Duration.ofNanos(System.nanoTime() - start);
+        in.skipNBytes(4 + 8);
+        if (in.readInt() != 0) {
+            throw new IOException("The server refused to list " + parent);
+        }
+        in.skipNBytes(length - 4 - 8 - 4);
+        return time;
     }
 
     /** Waits until one of the watches tells of a change. */

@@ -51,6 +51,14 @@ class BenchmarksTest {
     }
 
     @Test
+    void listingsOfBothProductsAreMeasured() throws Exception {
+        List<String> rows = run("listing", "--children", "100000");
+
+        assertEquals(3, rows.size(), rows::toString);
+        assertTrue(rows.get(1).matches("1,Pinfold,100000,[1-9][0-9]*,.*"), rows.get(1));
+    }
+
+    @Test
     void throughputOfSeveralSizesIsDrawn() throws Exception {
         List<String> rows =
                 run("read-share", "--members", "1,3", "--reads", "50,100", "--duration", "300ms", "--warmup", "100ms");
