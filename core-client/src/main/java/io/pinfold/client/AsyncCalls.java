@@ -17,6 +17,7 @@ import io.pinfold.ZnodePath;
 import io.pinfold.client.PendingCall.Decoder;
 import io.pinfold.client.session.WatchRequest;
 import io.pinfold.internal.core.IdentityCheckingCalls;
+import io.pinfold.internal.core.PartialListingCalls;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.MalformedFrameException;
 import io.pinfold.wire.MultiReplyCodec;
@@ -49,7 +50,7 @@ record AsyncCalls(
         @Nullable LiveSession owner,
         CallbackExecutor completions,
         CallbackExecutor events)
-        implements AsyncClient, IdentityCheckingCalls {
+        implements AsyncClient, IdentityCheckingCalls, PartialListingCalls {
     /** Servers store the TTL in five bytes. */
     private static final Duration LONGEST_TTL = Duration.ofMillis((1L << 40) - 1);
 
@@ -147,12 +148,19 @@ record AsyncCalls(
 
     @Override
     public CompletableFuture<Children> children(String path, @Nullable Watcher watcher) {
-        Decoder<Children> listing =
-                body -> ReplyBodyCodec.readChildren(body, (names, stat) -> new Children(path, names, stat));
         return send(
                 path,
-                at -> read(path, new Request.GetChildren2(at, watcher != null), listing)
+                at -> read(path, new Request.GetChildren2(at, watcher != null), listing(path))
                         .watching(oneShot(WatchRequest.Kind.CHILDREN, at, watcher)));
+    }
+
+    @Override
+    public CompletableFuture<Children> childrenUpTo(String path, String last, int limit) {
+        return send(path, at -> read(path, new Request.GetChildren2(at, false, limit, last), listing(path)));
+    }
+
+    private static Decoder<Children> listing(String path) {
+        return body -> ReplyBodyCodec.readChildren(body, (names, stat) -> new Children(path, names, stat));
     }
 
     private @Nullable WatchRequest oneShot(WatchRequest.Kind kind, String serverPath, @Nullable Watcher watcher) {

@@ -1,5 +1,7 @@
 package io.pinfold.framework;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pinfold.PinfoldException;
 import io.pinfold.framework.ContenderActions.Grant;
 import java.util.Collection;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Our znode is identified by its name <em>and</em> its owner: a znode of an expired session is never taken for it.
  *   <li>Each read has a round number; answers to reads of older rounds are ignored.
  *   <li>After a reconnection the queue is listed again before the contender moves on.
+ *   <li>A partial listing grants the place only if it begins at the oldest child. Sequences follow the order of
+ *       creation, so such a listing contains every contender before us.
  *   <li>If the predecessor was the first at the last listing, its deletion alone makes us the first, because later
  *       contenders queue after us. The watch on our znode is set before the one on the predecessor, so the deletion of
  *       our znode is reported first.
@@ -378,7 +382,7 @@ final class Contender {
         switch (phase) {
             case RESOLVING -> actions.resolve(round);
             case IDENTIFYING -> actions.identify(found, round);
-            case RANKING -> actions.listPlaces(round);
+            case RANKING -> actions.listPlacesUpTo(requireNonNull(own).name(), round);
             default -> throw new IllegalStateException("Nothing to ask in phase " + phase);
         }
     }
@@ -420,6 +424,10 @@ final class Contender {
         boolean sentAlong = earlyPending;
         early = null;
         earlyPending = false;
+        if (PlaceListing.mayOmitOlder(listed)) {
+            findPredecessor(mine.name(), children, sentAlong);
+            return;
+        }
         if (!children.contains(mine.name())) {
             if (sentAlong) {
                 ask(); // the creation was repeated after the listing was sent
@@ -434,6 +442,20 @@ final class Contender {
             hold(); // if this grant is doubted, it counts as one more setback
         } else {
             await(standing);
+        }
+    }
+
+    /** Without the oldest children, a listing shows at most whom we wait for, and not how far ahead the holder is. */
+    private void findPredecessor(String ownName, Collection<String> window, boolean sentAlong) {
+        Optional<String> waitsFor =
+                window.contains(ownName) ? ranking.judge(ownName, window).waitsFor() : Optional.empty();
+        if (waitsFor.isPresent()) {
+            await(new Ranking.Standing(waitsFor, false));
+        } else if (sentAlong) {
+            ask(); // the window ended at the youngest child, not at ours
+        } else {
+            round++;
+            actions.listPlaces(round); // other children fill the window
         }
     }
 

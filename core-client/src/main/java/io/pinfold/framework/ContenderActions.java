@@ -17,11 +17,14 @@ interface ContenderActions {
         STALE
     }
 
-    /** Creates {@code request} (the server appends the sequence) and lists the directory, sent together. */
+    /** Creates {@code request} (the server appends the sequence) and lists at least the youngest children, sent together. */
     void enlist(String guid, String request, int round);
 
     /** Lists the directory. */
     void listPlaces(int round);
+
+    /** Lists at least our znode and a few children before it. */
+    void listPlacesUpTo(String name, int round);
 
     /** Syncs, then lists the directory, to find out the outcome of a creation. */
     void resolve(int round);

@@ -29,6 +29,7 @@ import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.OwnWrites;
 import io.pinfold.internal.SyncedRead;
 import io.pinfold.internal.core.InlineBudget;
+import io.pinfold.internal.core.PartialListingCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,7 @@ final class ContenderCalls implements ContenderActions {
     private final PlaceTerms placeOptions;
     private final AsyncClient async;
     private final SharedListings listings;
+    private final MixedDirectories mixedDirectories;
     private final LocalPlaces places;
     private final LivePlaces livePlaces;
     private final EntryLimiter entries;
@@ -99,6 +101,7 @@ final class ContenderCalls implements ContenderActions {
         this.placeOptions = placeOptions;
         this.async = client.async(Runnable::run);
         this.listings = SharedListings.of(client);
+        this.mixedDirectories = MixedDirectories.of(client);
         this.places = LocalPlaces.of(client);
         this.livePlaces = LivePlaces.of(client);
         this.entries = EntryLimiter.of(client);
@@ -192,7 +195,7 @@ final class ContenderCalls implements ContenderActions {
 
     private CompletableFuture<Created> createAndList(Prediction prediction, String request, int round) {
         CompletableFuture<Created> creation = async.create(path(request), placeOptions.data(), options);
-        takeListing(listings.list(placeOptions.directory()), round);
+        listPlacesUpTo(PartialListingCalls.YOUNGEST, round);
         return creation.thenApply(created -> {
             directories.used(prediction, created.path().endsWith(FIRST_SEQUENCE));
             return created;
@@ -233,6 +236,20 @@ final class ContenderCalls implements ContenderActions {
     }
 
     @Override
+    public void listPlacesUpTo(String name, int round) {
+        String directory = placeOptions.directory();
+        if (acceptsWindows() && !mixedDirectories.contains(directory)) {
+            takeListing(listings.listUpTo(directory, name), round);
+        } else {
+            listPlaces(round);
+        }
+    }
+
+    private boolean acceptsWindows() {
+        return placeOptions.ranking() instanceof FirstPlaceRanking;
+    }
+
+    @Override
     public void resolve(int round) {
         String directory = placeOptions.directory();
         takeListing(SyncedRead.of(async, directory, () -> listings.list(directory)), round);
@@ -242,6 +259,9 @@ final class ContenderCalls implements ContenderActions {
         listing.whenComplete((children, failure) -> steps.execute(() -> {
             if (children != null) {
                 pending.answered();
+                if (acceptsWindows()) {
+                    mixedDirectories.update(placeOptions.directory(), children, placeOptions.names());
+                }
                 contender.listed(round, children);
             } else if (Failures.causeOf(failure) instanceof NoNodeException) {
                 contender.listed(round, List.of());

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlaceListing extends AbstractCollection<String> {
     private final IndexedList names;
+    private final boolean mayOmitOlder;
     /** By marker, because the first hash code of a record makes a new JVM generate dozens of classes. */
     private final Map<String, List<String>> queues = new ConcurrentHashMap<>();
 
@@ -28,7 +29,23 @@ final class PlaceListing extends AbstractCollection<String> {
     private volatile String @Nullable [] sorted;
 
     PlaceListing(List<String> names) {
+        this(names, names.size(), names.size());
+    }
+
+    /**
+     * Creates the listing from a reply that may be partial.
+     *
+     * @param limit the number of names that was requested
+     * @param children the number of all children
+     */
+    PlaceListing(List<String> names, int limit, int children) {
         this.names = new IndexedList(names);
+        this.mayOmitOlder = names.size() == limit && limit < children;
+    }
+
+    /** {@return whether the names are a partial listing that is not known to begin at the oldest child} */
+    static boolean mayOmitOlder(Collection<String> names) {
+        return names instanceof PlaceListing listing && listing.mayOmitOlder;
     }
 
     /** {@return the queue of places with these names; sorted once} */

@@ -30,18 +30,7 @@ public interface Ranking {
      * @param names the names of the places
      */
     static Ranking first(PlaceNames names) {
-        Ranking one = firstOf(names, 1);
-        return new Ranking() {
-            @Override
-            public Standing judge(String own, Collection<String> children) {
-                return one.judge(own, children);
-            }
-
-            @Override
-            public boolean isExclusive() {
-                return true;
-            }
-        };
+        return new FirstPlaceRanking(names);
     }
 
     /**

@@ -1,29 +1,68 @@
 package io.pinfold.framework;
 
+import static io.pinfold.internal.core.PartialListingCalls.YOUNGEST;
+
 import io.pinfold.client.AsyncClient;
+import io.pinfold.client.Children;
 import io.pinfold.client.RecipeClient;
+import io.pinfold.internal.core.PartialListingCalls;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists directories for all contenders of a client. Each directory has one listing under way; requests in the meantime
- * share the next one. A listing is always sent after it was requested, so it contains earlier creations of the same
- * client.
+ * Lists directories for all contenders of a client. Each directory has one batch of listings in flight, and requests in
+ * the meantime form the next batch. A listing is always sent after it was requested, so it contains earlier creations of
+ * the same client.
  *
- * <p>Thread-safe.
+ * <p>A contender may ask for only a <em>window</em>: its own znode and the few before it. An older server answers that
+ * with all children, so a thousand waiters that reconnect to it must not each send a request. A batch therefore sends
+ * several windows only if the directory's previous window was answered partially, and otherwise shares one full
+ * listing. That evidence is dropped whenever the directory is idle, so a new connection has to supply it again.
+ *
+ * <p>Thread-safe: guarded by a lock, which is not held while a request is sent or a future completes.
  */
 final class SharedListings {
-    /** Marks a directory that is being listed, while nobody waits for the next listing. Never completes. */
-    private static final CompletableFuture<PlaceListing> NOBODY_WAITS = new CompletableFuture<>();
+    /** The number of children in the window of one contender. */
+    static final int WINDOW = 8;
+
+    /** Limits the full listings that a batch causes if it is repeated on an older server after a lost connection. */
+    static final int MAX_WINDOWS = 16;
+
+    /** Stands for a full listing where the last child of a window is expected. No child can have this name. */
+    private static final String ALL = "/";
+
+    /** The requests for one directory that are sent together. */
+    private static final class Batch {
+        /** By the child at which the listing ends. */
+        private final Map<String, CompletableFuture<PlaceListing>> answers = new LinkedHashMap<>();
+        /** How many contenders share the window of the youngest children. */
+        private int newcomers;
+
+        CompletableFuture<PlaceListing> add(String last) {
+            newcomers += last.equals(YOUNGEST) ? 1 : 0;
+            return answers.computeIfAbsent(last, key -> new CompletableFuture<>());
+        }
+
+        int limit(String last) {
+            return last.equals(YOUNGEST) ? WINDOW - 1 + newcomers : WINDOW;
+        }
+    }
 
     private final AsyncClient async;
-    /** By directory, while it is being listed: the future for requests since that listing was sent. */
-    private final Map<String, CompletableFuture<PlaceListing>> next = new ConcurrentHashMap<>();
+    private final PartialListingCalls partial;
+    private final ReentrantLock lock = new ReentrantLock();
+    /** By directory, while it is being listed: the requests since its current batch was sent. */
+    private final Map<String, Batch> next = new HashMap<>();
 
     private SharedListings(RecipeClient client) {
         this.async = client.async(Runnable::run);
+        this.partial = PartialListingCalls.of(async);
     }
 
     static SharedListings of(RecipeClient client) {
@@ -32,32 +71,83 @@ final class SharedListings {
 
     /** {@return the children of a directory; completes on the client's I/O thread, so pass it on at once} */
     CompletableFuture<PlaceListing> list(String directory) {
-        CompletableFuture<PlaceListing> answer = new CompletableFuture<>();
-        CompletableFuture<PlaceListing> shared =
-                next.merge(directory, NOBODY_WAITS, (waiting, unused) -> waiting == NOBODY_WAITS ? answer : waiting);
-        if (shared != NOBODY_WAITS) {
-            return shared;
+        return listUpTo(directory, ALL);
+    }
+
+    /**
+     * {@return like {@link #list}, but perhaps only a window}
+     *
+     * @param last the child at which the window ends, or {@link PartialListingCalls#YOUNGEST}
+     */
+    CompletableFuture<PlaceListing> listUpTo(String directory, String last) {
+        lock.lock();
+        try {
+            Batch waiting = next.get(directory);
+            if (waiting != null) {
+                return waiting.add(last);
+            }
+            next.put(directory, new Batch());
+        } finally {
+            lock.unlock();
         }
-        send(directory, answer);
+        Batch alone = new Batch();
+        CompletableFuture<PlaceListing> answer = alone.add(last);
+        send(directory, alone, false);
         return answer;
     }
 
-    private void send(String directory, CompletableFuture<PlaceListing> answer) {
-        async.children(directory, null).whenComplete((children, failure) -> {
-            CompletableFuture<PlaceListing> waiting = takeNext(directory);
-            if (waiting != null) {
-                send(directory, waiting);
-            }
-            if (children == null) {
-                answer.completeExceptionally(failure);
-            } else {
-                answer.complete(new PlaceListing(children.names()));
-            }
-        });
+    /** @param wasPartial whether the server answered the directory's previous window with only some children */
+    private void send(String directory, Batch batch, boolean wasPartial) {
+        if (batch.answers.containsKey(ALL) || batch.answers.size() > (wasPartial ? MAX_WINDOWS : 1)) {
+            var unused = async.children(directory, null).whenComplete((children, failure) -> {
+                sendNext(directory, wasPartial);
+                complete(batch.answers.values(), children, failure, Integer.MAX_VALUE);
+            });
+            return;
+        }
+        int remaining = batch.answers.size();
+        for (var window : batch.answers.entrySet()) {
+            boolean endsBatch = --remaining == 0;
+            int limit = batch.limit(window.getKey());
+            var unused = partial.childrenUpTo(directory, window.getKey(), limit).whenComplete((children, failure) -> {
+                if (endsBatch) {
+                    sendNext(directory, children != null && isPartial(children));
+                }
+                complete(List.of(window.getValue()), children, failure, limit);
+            });
+        }
     }
 
-    /** Only the listing under way replaces a waiting future, so it cannot change between these two steps. */
-    private @Nullable CompletableFuture<PlaceListing> takeNext(String directory) {
-        return next.remove(directory, NOBODY_WAITS) ? null : next.put(directory, NOBODY_WAITS);
+    private void sendNext(String directory, boolean wasPartial) {
+        Batch batch;
+        lock.lock();
+        try {
+            batch = next.remove(directory);
+            if (batch == null || batch.answers.isEmpty()) {
+                return;
+            }
+            next.put(directory, new Batch());
+        } finally {
+            lock.unlock();
+        }
+        send(directory, batch, wasPartial);
+    }
+
+    private static void complete(
+            Collection<CompletableFuture<PlaceListing>> answers,
+            @Nullable Children children,
+            Throwable failure,
+            int limit) {
+        if (children == null) {
+            answers.forEach(answer -> answer.completeExceptionally(failure));
+        } else {
+            PlaceListing listing =
+                    new PlaceListing(children.names(), limit, children.stat().numChildren());
+            answers.forEach(answer -> answer.complete(listing));
+        }
+    }
+
+    private static boolean isPartial(Children children) {
+        return children.names().size() < children.stat().numChildren();
     }
 }

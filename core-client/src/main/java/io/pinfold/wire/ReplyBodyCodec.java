@@ -4,7 +4,6 @@ import io.pinfold.Acl;
 import io.pinfold.Stat;
 import java.util.List;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,19 +32,6 @@ public final class ReplyBodyCodec {
          * @param out the destination
          */
         void writeStat(JuteWriter out);
-    }
-
-    /** Provides the names of a znode's children. */
-    public interface NameSource {
-        /** {@return the number of children} */
-        int childCount();
-
-        /**
-         * Passes each name to the consumer, as many as {@link #childCount} returns.
-         *
-         * @param consumer receives the names
-         */
-        void forEachChild(Consumer<String> consumer);
     }
 
     private ReplyBodyCodec() {}
@@ -98,29 +84,6 @@ public final class ReplyBodyCodec {
     public static <T> T readData(JuteReader in, BiFunction<byte @Nullable [], Stat, T> make)
             throws MalformedFrameException {
         return make.apply(in.readBuffer(), ReplyFieldCodec.readStat(in));
-    }
-
-    /**
-     * Appends the body for {@code getChildren}.
-     *
-     * @param out the destination
-     * @param names provides the names
-     */
-    public static void writeNames(JuteWriter out, NameSource names) {
-        out.writeInt(names.childCount());
-        names.forEachChild(out::writeString);
-    }
-
-    /**
-     * Appends the body for {@code getChildren2}.
-     *
-     * @param out the destination
-     * @param names provides the names
-     * @param stat provides the metadata of the parent
-     */
-    public static void writeChildren(JuteWriter out, NameSource names, StatSource stat) {
-        writeNames(out, names);
-        stat.writeStat(out);
     }
 
     /**

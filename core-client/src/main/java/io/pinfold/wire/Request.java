@@ -254,8 +254,35 @@ public sealed interface Request {
      *
      * @param path the znode
      * @param watch whether to set a watch on the list of children
+     * @param limit if positive, asks for at most this many consecutive children, in the order of their creation. This
+     *     field and the next extend ZooKeeper's protocol, and are only sent then
+     * @param last the name of the child at which they end; empty for the youngest child
      */
-    record GetChildren2(String path, boolean watch) implements Watching {
+    record GetChildren2(String path, boolean watch, int limit, String last) implements Watching {
+        /**
+         * Asks for all children.
+         *
+         * @param path the znode
+         * @param watch whether to set a watch on the list of children
+         */
+        public GetChildren2(String path, boolean watch) {
+            this(path, watch, 0, "");
+        }
+
+        /** {@return whether it asks for only some children} */
+        public boolean isPartial() {
+            return limit > 0;
+        }
+
+        @Override
+        public void write(JuteWriter out) {
+            Watching.super.write(out);
+            if (isPartial()) {
+                out.writeInt(limit);
+                out.writeString(last);
+            }
+        }
+
         @Override
         public OpCode opCode() {
             return OpCode.GET_CHILDREN2;

@@ -26,7 +26,7 @@ public final class RequestCodec {
             case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> readCreate(op, in);
             case DELETE -> new Request.Delete(in.readPath(), in.readInt());
             case GET_CHILDREN -> new Request.GetChildren(in.readPath(), in.readBool());
-            case GET_CHILDREN2 -> new Request.GetChildren2(in.readPath(), in.readBool());
+            case GET_CHILDREN2 -> readGetChildren2(in);
             case PING -> Request.Ping.INSTANCE;
             case CHECK -> new Request.Check(in.readPath(), in.readInt());
             case MULTI -> new Request.Multi(MultiRequestCodec.read(op, in));
@@ -48,6 +48,15 @@ public final class RequestCodec {
             case NOTIFICATION, DELETE_CONTAINER, ERROR, CREATE_SESSION ->
                 throw new MalformedFrameException(op + " is not a request");
         };
+    }
+
+    private static Request.GetChildren2 readGetChildren2(JuteReader in) throws MalformedFrameException {
+        String path = in.readPath();
+        boolean watch = in.readBool();
+        int limit = in.remaining() >= 2 * Integer.BYTES ? in.readInt() : 0;
+        return limit > 0
+                ? new Request.GetChildren2(path, watch, limit, in.readText())
+                : new Request.GetChildren2(path, watch);
     }
 
     private static Request.Create readCreate(OpCode op, JuteReader in) throws MalformedFrameException {

@@ -69,6 +69,39 @@ class ContenderModelTest {
         }
     }
 
+    /** The client moves between servers that return windows of two to four children, and ones that return all. */
+    @Test
+    void partialListingsAndPersistentLookAlikesDoNoHarm() {
+        for (long seed = 0; seed < 3_000; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            QueueModel model = new QueueModel();
+            try {
+                for (int i = 0; i < 200; i++) {
+                    changeQueueAtRandom(model, random);
+                    stepAtRandom(model, random);
+                    model.check();
+                }
+                finish(model, 0, List.of());
+                checkEnd(model);
+            } catch (AssertionError | IllegalStateException e) {
+                throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    private static void changeQueueAtRandom(QueueModel model, SplittableRandom random) {
+        int choice = random.nextInt(40);
+        if (model.actors.isEmpty() || choice < 4 && model.actors.size() < 5) {
+            model.enter(random.nextInt(8) > 0);
+        } else if (choice == 4) {
+            model.addLookAlike(random.nextInt(-6, 7));
+        } else if (choice == 5) {
+            model.addStrangers("notes" + random.nextInt());
+        } else if (choice < 10) {
+            model.window = choice == 6 ? 0 : random.nextInt(2, 5);
+        }
+    }
+
     @Test
     void foreignChildIsNoContender() {
         QueueModel model = new QueueModel();
@@ -165,7 +198,7 @@ class ContenderModelTest {
             assertTrue(actor.isGone(), () -> "stuck in " + actor.contender.phase());
             assertTrue(actor.granted || !actor.wants, "waited without a grant");
         }
-        assertEquals(List.of(), List.copyOf(model.nodes.keySet()), "znodes that were not deleted");
+        assertEquals(List.of(), model.places(), "znodes that were not deleted");
     }
 
     private static void runAtRandom(long seed) {

@@ -62,7 +62,26 @@ class ContenderTest {
         contender.enter();
         contender.listed(1, List.of(A));
 
-        assertEquals(List.of(call("listPlaces", 2)), after(() -> contender.created("g1", MINE, 50, SESSION)));
+        assertEquals(List.of(call("listPlacesUpTo", MINE, 2)), after(() -> contender.created("g1", MINE, 50, SESSION)));
+    }
+
+    @Test
+    void windowWithoutTheOldestChildNeverGrantsThePlace() {
+        waitBehind(A, B);
+        contender.predecessorGone(B, false);
+
+        assertEquals(
+                List.of(call("listPlaces", 3)),
+                after(() -> contender.listed(2, new PlaceListing(List.of("notes", MINE), 2, 3))));
+    }
+
+    @Test
+    void predecessorInAWindowIsNotTakenForTheHolder() {
+        waitBehind(A, B);
+        contender.sessionResumed();
+        contender.listed(2, new PlaceListing(List.of(B, MINE), 2, 3));
+
+        assertEquals(List.of(call("listPlacesUpTo", MINE, 3)), after(() -> contender.predecessorGone(B, false)));
     }
 
     @Test
@@ -86,7 +105,7 @@ class ContenderTest {
     void contenderListsAgainWhenAPredecessorInTheMiddleIsDeleted() {
         waitBehind(A, B);
 
-        assertEquals(List.of(call("listPlaces", 2)), after(() -> contender.predecessorGone(B, false)));
+        assertEquals(List.of(call("listPlacesUpTo", MINE, 2)), after(() -> contender.predecessorGone(B, false)));
         assertEquals(List.of(call("watchPredecessor", A)), after(() -> contender.listed(2, List.of(A, MINE))));
     }
 
@@ -114,7 +133,7 @@ class ContenderTest {
     void contenderListsAgainAfterAReconnection() {
         waitBehind(A);
 
-        assertEquals(List.of(call("listPlaces", 2)), after(() -> contender.sessionResumed()));
+        assertEquals(List.of(call("listPlacesUpTo", MINE, 2)), after(() -> contender.sessionResumed()));
     }
 
     @Test
@@ -345,7 +364,7 @@ class ContenderTest {
                 List.of(call("grant", MINE, 50, SESSION), call("pause", 2, 1)),
                 after(() -> contender.predecessorGone(A, false)));
         grant = Grant.ACCEPTED;
-        assertEquals(List.of(call("listPlaces", 3)), after(() -> contender.pauseOver(2)));
+        assertEquals(List.of(call("listPlacesUpTo", MINE, 3)), after(() -> contender.pauseOver(2)));
         assertEquals(List.of(call("grant", MINE, 50, SESSION)), after(() -> contender.listed(3, List.of(MINE))));
     }
 

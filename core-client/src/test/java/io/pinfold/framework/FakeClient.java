@@ -24,6 +24,7 @@ import io.pinfold.client.SessionListener;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
 import io.pinfold.client.Watcher;
+import io.pinfold.internal.core.PartialListingCalls;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client whose calls wait until the test answers them from an in-memory tree, or fails them. Confined to one thread.
  */
-final class FakeClient implements RecipeClient, AsyncClient {
+final class FakeClient implements RecipeClient, AsyncClient, PartialListingCalls {
     /** A call without an answer yet. */
     private record Pending(String what, CompletableFuture<?> future, Runnable answer) {}
 
@@ -50,6 +51,9 @@ final class FakeClient implements RecipeClient, AsyncClient {
     final List<SessionListener> listeners = new ArrayList<>();
     final Map<String, List<Watcher>> watchers = new LinkedHashMap<>();
     FakeSession session = new FakeSession(time, 7);
+    /** Whether the server answers a request for some children with only those, instead of all. */
+    boolean listsPartially;
+
     private final Deque<Pending> pending = new ArrayDeque<>();
     private long zxid = 100;
     private int counter;
@@ -208,6 +212,16 @@ final class FakeClient implements RecipeClient, AsyncClient {
                 "children " + path,
                 () -> new Children(
                         path, nodes.keySet().stream().map(ZnodePath::name).toList(), stat(1, 0, 0)));
+    }
+
+    @Override
+    public CompletableFuture<Children> childrenUpTo(String path, String last, int limit) {
+        return ask("children " + path, () -> {
+            List<String> all = nodes.keySet().stream().map(ZnodePath::name).toList();
+            int end = last.isEmpty() ? all.size() : all.indexOf(last) + 1;
+            List<String> names = listsPartially ? all.subList(Math.max(0, end - limit), end) : all;
+            return new Children(path, names, new Stat(1, 1, 0, 0, 0, 0, 0, 0, 0, all.size(), 1));
+        });
     }
 
     @Override

@@ -49,7 +49,8 @@ final class QueueModel {
     private sealed interface Call {
         record Create(String guid, String request) implements Call {}
 
-        record Listing(int round) implements Call {}
+        /** @param last the child at which a window ends, empty for the youngest; null for a full listing */
+        record Listing(int round, @Nullable String last) implements Call {}
 
         record Identify(String name, int round) implements Call {}
 
@@ -78,6 +79,9 @@ final class QueueModel {
 
     boolean adminWasHere;
 
+    /** The number of children in a partial listing; 0 for a server that always returns all. */
+    int window;
+
     Actor enter(boolean waits) {
         Actor actor = new Actor(waits);
         actors.add(actor);
@@ -89,6 +93,29 @@ final class QueueModel {
         for (String name : names) {
             nodes.put(name, new Znode(++zxid, 0));
         }
+    }
+
+    /** Adds a persistent znode that is named like a place, with a sequence at any distance from the next one. */
+    void addLookAlike(int distance) {
+        addStrangers(NAMES.request("copy" + guids++) + String.format("%010d", counter + distance));
+    }
+
+    /** {@return the names of the ephemeral znodes} */
+    List<String> places() {
+        return nodes.keySet().stream().filter(this::isPlace).toList();
+    }
+
+    private boolean isPlace(String name) {
+        return nodes.containsKey(name) && nodes.get(name).owner() != 0;
+    }
+
+    private PlaceListing list(@Nullable String last) {
+        List<String> all = List.copyOf(nodes.keySet());
+        if (last == null || window == 0) {
+            return new PlaceListing(all);
+        }
+        int end = last.isEmpty() ? all.size() : all.indexOf(last) + 1;
+        return new PlaceListing(all.subList(Math.max(0, end - window), end), window, all.size());
     }
 
     private long newSession() {
@@ -130,7 +157,7 @@ final class QueueModel {
         require(inPlace <= 1, "two leases are held");
         require(adminWasHere || holders.size() <= 1, "two contenders count as the holder");
         for (Actor holder : holders) {
-            List<String> queue = NAMES.inOrder(nodes.keySet());
+            List<String> queue = NAMES.inOrder(places());
             require(
                     !nodes.containsKey(holder.heldName) || queue.get(0).equals(holder.heldName),
                     "the holder is not the first");
@@ -214,7 +241,7 @@ final class QueueModel {
             if (call instanceof Call.Create create) {
                 serveCreate(create);
             } else if (call instanceof Call.Listing listing) {
-                List<String> children = List.copyOf(nodes.keySet());
+                PlaceListing children = list(listing.last());
                 answer(call, () -> contender.listed(listing.round(), children));
             } else if (call instanceof Call.Identify identify) {
                 Znode node = nodes.get(identify.name());
@@ -225,7 +252,7 @@ final class QueueModel {
             } else if (call instanceof Call.Watch watch) {
                 serveWatch(watch);
             } else if (call instanceof Call.Check check) {
-                boolean isThere = nodes.containsKey(check.name());
+                boolean isThere = isPlace(check.name());
                 answer(call, () -> {
                     if (isThere) {
                         contender.predecessorIsPlace(check.name());
@@ -255,7 +282,13 @@ final class QueueModel {
         private void serveWatch(Call.Watch watch) {
             if (nodes.containsKey(watch.name())) {
                 serverWatches.add(watch.name());
-                answer(watch, () -> clientWatches.put(watch.name(), watch.own()));
+                boolean isPlace = isPlace(watch.name());
+                answer(watch, () -> {
+                    clientWatches.put(watch.name(), watch.own());
+                    if (!isPlace) {
+                        contender.predecessorIsNoPlace(watch.name());
+                    }
+                });
             } else {
                 answer(watch, () -> gone(watch.name(), watch.own()));
             }
@@ -440,17 +473,22 @@ final class QueueModel {
         @Override
         public void enlist(String guid, String request, int round) {
             requests.add(new Call.Create(guid, request));
-            requests.add(new Call.Listing(round));
+            listPlacesUpTo("", round);
+        }
+
+        @Override
+        public void listPlacesUpTo(String name, int round) {
+            requests.add(new Call.Listing(round, name));
         }
 
         @Override
         public void listPlaces(int round) {
-            requests.add(new Call.Listing(round));
+            requests.add(new Call.Listing(round, null));
         }
 
         @Override
         public void resolve(int round) {
-            requests.add(new Call.Listing(round));
+            requests.add(new Call.Listing(round, null));
         }
 
         @Override

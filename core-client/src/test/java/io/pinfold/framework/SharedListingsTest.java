@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.ConnectionLostException;
+import io.pinfold.ZnodePath;
+import io.pinfold.internal.core.PartialListingCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SharedListingsTest {
@@ -35,6 +38,83 @@ class SharedListingsTest {
         late.forEach(answer -> assertSame(late.get(0).join(), answer.join()));
         assertNotSame(first.join(), late.get(0).join());
         assertTrue(late.get(0).join().contains(place.substring("/q/".length())));
+    }
+
+    @Test
+    void waitersOnAnOlderServerShareOneFullListing() {
+        List<CompletableFuture<PlaceListing>> answers = listUpToEach(queue(100).subList(90, 95));
+
+        client.answerNext();
+
+        assertEquals(List.of("children /q"), client.asked());
+        client.answerNext();
+        answers.forEach(answer -> assertEquals(100, answer.join().size()));
+    }
+
+    @Test
+    void eachWaiterGetsItsOwnWindowOnceTheServerHasReturnedOne() {
+        client.listsPartially = true;
+        List<String> queue = queue(100);
+        List<CompletableFuture<PlaceListing>> answers = listUpToEach(queue.subList(90, 95));
+
+        client.answerAll();
+
+        for (int i = 0; i < answers.size(); i++) {
+            assertEquals(
+                    queue.subList(83 + i, 91 + i), List.copyOf(answers.get(i).join()));
+            assertTrue(PlaceListing.mayOmitOlder(answers.get(i).join()));
+        }
+    }
+
+    @Test
+    void supportOfAnEarlierServerIsNotAssumed() {
+        client.listsPartially = true;
+        List<String> queue = queue(100);
+        listUpToEach(queue.subList(90, 95));
+        client.answerAll();
+
+        client.listsPartially = false;
+        listUpToEach(queue.subList(90, 95));
+        assertEquals(List.of("children /q"), client.asked());
+        client.answerNext();
+
+        assertEquals(List.of("children /q"), client.asked());
+    }
+
+    @Test
+    void manyWaitersShareOneFullListingOnAnyServer() {
+        client.listsPartially = true;
+        List<CompletableFuture<PlaceListing>> answers = listUpToEach(queue(1000));
+
+        client.answerNext();
+
+        assertEquals(List.of("children /q"), client.asked());
+        client.answerNext();
+        assertSame(answers.get(1).join(), answers.get(999).join());
+    }
+
+    @Test
+    void newcomersShareAWindowThatContainsThemAllAndTheirPredecessors() {
+        client.listsPartially = true;
+        List<String> queue = queue(100);
+        List<CompletableFuture<PlaceListing>> answers = IntStream.range(0, 21)
+                .mapToObj(i -> listings.listUpTo("/q", PartialListingCalls.YOUNGEST))
+                .toList();
+
+        client.answerAll();
+
+        assertSame(answers.get(1).join(), answers.get(20).join());
+        assertEquals(queue.subList(73, 100), List.copyOf(answers.get(1).join()));
+    }
+
+    private List<String> queue(int places) {
+        return IntStream.range(0, places)
+                .mapToObj(i -> ZnodePath.name(client.put("/q/lock-", 1)))
+                .toList();
+    }
+
+    private List<CompletableFuture<PlaceListing>> listUpToEach(List<String> names) {
+        return names.stream().map(name -> listings.listUpTo("/q", name)).toList();
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.pinfold.ReadResult;
 import io.pinfold.Stat;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 
 /** The bodies of replies that {@link ReplyBodyCodec} supports, as {@link Codec}s. Stateless. */
 final class BodyCodecs {
@@ -18,19 +17,6 @@ final class BodyCodecs {
 
     /** A challenge, or none. */
     record Token(byte[] bytes) {}
-
-    /** A list of names as a {@link ReplyBodyCodec.NameSource}. */
-    private record Names(List<String> names) implements ReplyBodyCodec.NameSource {
-        @Override
-        public int childCount() {
-            return names.size();
-        }
-
-        @Override
-        public void forEachChild(Consumer<String> consumer) {
-            names.forEach(consumer);
-        }
-    }
 
     static final Codec<String> PATH =
             new Codec<>("path", RandomRecords::text, JuteReader::readPath, JuteWriter::writeString);
@@ -47,17 +33,17 @@ final class BodyCodecs {
             in -> ReplyBodyCodec.readData(in, ReadResult.Data::new),
             (out, data) -> ReplyBodyCodec.writeData(out, data.data(), stat(data.stat())));
 
-    static final Codec<List<String>> NAMES = new Codec<>(
-            "names",
-            RandomRecords::texts,
-            ReplyFieldCodec::readStrings,
-            (out, names) -> ReplyBodyCodec.writeNames(out, new Names(names)));
+    static final Codec<List<String>> NAMES =
+            new Codec<>("names", RandomRecords::texts, ReplyFieldCodec::readStrings, ReplyFieldCodec::writeStrings);
 
     static final Codec<Listing> CHILDREN = new Codec<>(
             "names and stat",
             random -> new Listing(random.texts(), random.stat()),
             in -> ReplyBodyCodec.readChildren(in, Listing::new),
-            (out, listing) -> ReplyBodyCodec.writeChildren(out, new Names(listing.names()), stat(listing.stat())));
+            (out, listing) -> {
+                ReplyFieldCodec.writeStrings(out, listing.names());
+                ReplyFieldCodec.writeStat(out, listing.stat());
+            });
 
     static final Codec<Access> ACL = new Codec<>(
             "acls and stat",

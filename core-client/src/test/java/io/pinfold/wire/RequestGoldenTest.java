@@ -126,6 +126,19 @@ class RequestGoldenTest {
         Same.assertSameRequest(request, read);
     }
 
+    /** It is not among the other requests, because it remains a valid request without its last two fields. */
+    @Test
+    void partialListingHasTwoTrailingFields() throws MalformedFrameException {
+        Request request = new Request.GetChildren2("/", false, 8, "a");
+        String golden = "00000001 2f 00 00000008 00000001 61";
+        JuteWriter out = new JuteWriter(16);
+
+        request.write(out);
+
+        assertArrayEquals(bytes(golden), out.toByteArray());
+        assertEquals(request, RequestCodec.read(OpCode.GET_CHILDREN2, Hex.reader(golden)));
+    }
+
     @ParameterizedTest
     @MethodSource("requests")
     void bytesAfterARequestAreIgnored(Request request, String golden) throws MalformedFrameException {

@@ -25,6 +25,7 @@ import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
 import io.pinfold.shell.Connector;
 import io.pinfold.testing.ApacheZooKeeper;
+import io.pinfold.testing.scene.LockQueue;
 import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -93,6 +94,9 @@ class ZooKeeperReleasesTest {
                     Leadership leadership = election.campaign()) {
                 assertFalse(DistributedLock.at(client, "/lock").inspect().isFree());
             }
+            try (PinfoldClient other = PinfoldClient.connect(server.connectString())) {
+                new LockQueue("/crowd", List.of(client, other)).assertServedInOrder();
+            }
             assertThrows(
                     UnimplementedException.class,
                     () -> client.watch("/config", WatchMode.PERSISTENT_RECURSIVE, event -> {}));
@@ -104,6 +108,10 @@ class ZooKeeperReleasesTest {
     void recipesWorkOnEachRelease(String release) throws Exception {
         try (ApacheZooKeeper server = start(release)) {
             DeployedApplication.main(new String[] {server.connectString()});
+            try (PinfoldClient first = PinfoldClient.connect(server.connectString());
+                    PinfoldClient second = PinfoldClient.connect(server.connectString())) {
+                new LockQueue("/crowd", List.of(first, second)).assertServedInOrder();
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.pinfold.server.engine;
 import io.pinfold.Acl;
 import io.pinfold.AuthId;
 import io.pinfold.ErrorCode;
+import io.pinfold.ZnodePath;
 import io.pinfold.server.tree.Authorizer;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.Limit;
@@ -10,6 +11,7 @@ import io.pinfold.server.tree.Znode;
 import io.pinfold.server.watch.Watch;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MultiReplyCodec;
+import io.pinfold.wire.OpCode;
 import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
@@ -60,9 +62,13 @@ final class ReadResponder {
         }
         return switch (request.opCode()) {
             case GET_DATA -> node.dataLength();
-            case GET_CHILDREN, GET_CHILDREN2 -> (long) NAME_BYTES * node.childCount();
+            case GET_CHILDREN, GET_CHILDREN2 -> (long) NAME_BYTES * Math.min(node.childCount(), maxNames(request));
             default -> 0;
         };
+    }
+
+    private static int maxNames(Request listing) {
+        return listing instanceof Request.GetChildren2 read && read.isPartial() ? read.limit() : Integer.MAX_VALUE;
     }
 
     void answer(Connection connection, List<AuthId> asWhom, int xid, Request request) {
@@ -70,14 +76,7 @@ final class ReadResponder {
         switch (request.opCode()) {
             case GET_DATA -> getData(connection, xid, (Request.GetData) request);
             case EXISTS -> exists(connection, xid, (Request.Exists) request);
-            case GET_CHILDREN -> {
-                Request.GetChildren read = (Request.GetChildren) request;
-                getChildren(connection, xid, read.path(), read.watch(), false);
-            }
-            case GET_CHILDREN2 -> {
-                Request.GetChildren2 read = (Request.GetChildren2) request;
-                getChildren(connection, xid, read.path(), read.watch(), true);
-            }
+            case GET_CHILDREN, GET_CHILDREN2 -> getChildren(connection, xid, (Request.Watching) request);
             case GET_ACL -> getAcl(connection, xid, (Request.GetAcl) request);
             case GET_ALL_CHILDREN_NUMBER -> countDescendants(connection, xid, (Request.GetAllChildrenNumber) request);
             case GET_EPHEMERALS -> getEphemerals(connection, xid, (Request.GetEphemerals) request);
@@ -132,20 +131,30 @@ final class ReadResponder {
         connection.out.endFrame(mark);
     }
 
-    private void getChildren(Connection connection, int xid, String path, boolean watch, boolean withStat) {
+    private void getChildren(Connection connection, int xid, Request.Watching request) {
+        String path = request.path();
         Znode node = readable(connection, xid, path);
-        if (node == null || watch && !watches.watch(connection, xid, path, Watch.CHILD)) {
+        if (node == null || request.watch() && !watches.watch(connection, xid, path, Watch.CHILD)) {
             return;
         }
         int mark = replies.beginReply(connection, xid);
         JuteWriter out = connection.out;
-        ensureCapacity(out, node);
-        if (withStat) {
-            ReplyBodyCodec.writeChildren(out, node, node);
+        if (request instanceof Request.GetChildren2 read && read.isPartial()) {
+            node.writeChildNames(out, lastChild(node, read), read.limit());
         } else {
-            ReplyBodyCodec.writeNames(out, node);
+            ensureCapacity(out, node);
+            node.writeChildNames(out);
+        }
+        if (request.opCode() == OpCode.GET_CHILDREN2) {
+            node.writeStat(out);
         }
         out.endFrame(mark);
+    }
+
+    /** {@return the child at which a partial listing ends; null if it does not exist} */
+    private @Nullable Znode lastChild(Znode parent, Request.GetChildren2 read) {
+        Znode last = read.last().isEmpty() ? parent.lastChild() : tree.get(ZnodePath.child(read.path(), read.last()));
+        return last != null && last.parent() == parent ? last : null; // a name with a slash can reach a descendant
     }
 
     /** Allocates the buffer for a long list at once. Growing it in steps would take three times as much memory. */
@@ -238,7 +247,7 @@ final class ReadResponder {
         if (op instanceof Request.GetData) {
             writeData(out, node);
         } else {
-            ReplyBodyCodec.writeNames(out, node);
+            node.writeChildNames(out);
         }
     }
 }

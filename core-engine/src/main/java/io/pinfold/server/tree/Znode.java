@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>There may be tens of millions, so it takes little memory: it knows its name only, and finds the path through its parents; and
  * what only some znodes need is in {@link ChildList} and in subclasses. {@code ZnodesByPathTest} counts the bytes.
  */
-public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource, ReplyBodyCodec.NameSource
-        permits EphemeralZnode, TtlZnode {
+public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource permits EphemeralZnode, TtlZnode {
     private static final NodeKind[] KINDS = NodeKind.values();
 
     final long czxid;
@@ -314,12 +312,39 @@ public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource, ReplyB
         out.writeLong(pzxid());
     }
 
-    /** Hands over the name of each child, the oldest first. */
-    @Override
-    public void forEachChild(Consumer<String> consumer) {
-        for (Znode child = firstChild(); child != null; child = child.nextSibling) {
-            consumer.accept(child.name());
+    /** Appends the number of children and their names, the oldest first. */
+    public void writeChildNames(JuteWriter out) {
+        writeNames(out, firstChild(), childCount());
+    }
+
+    /**
+     * Appends the number and the names of consecutive children, the oldest first.
+     *
+     * @param last the child at which they end; null for none
+     * @param limit their maximum number, at least 1
+     */
+    public void writeChildNames(JuteWriter out, @Nullable Znode last, int limit) {
+        Znode first = last;
+        int count = last == null ? 0 : 1;
+        while (first != null && first != firstChild() && count < limit) {
+            first = first.previousSibling;
+            count++;
         }
+        writeNames(out, first, count);
+    }
+
+    private static void writeNames(JuteWriter out, @Nullable Znode first, int count) {
+        out.writeInt(count);
+        Znode child = first;
+        for (int i = 0; i < count && child != null; i++, child = child.nextSibling) {
+            out.writeInt(child.nameLength);
+            out.writeRaw(child.nameAndData, 0, child.nameLength);
+        }
+    }
+
+    /** {@return the youngest child; null if there is none} */
+    public @Nullable Znode lastChild() {
+        return children == null ? null : children.last();
     }
 
     /** {@return the oldest children, the oldest first} */
@@ -354,7 +379,7 @@ public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource, ReplyB
         return child;
     }
 
-    /** {@return about how many bytes {@link #forEachChild} hands over, with a length for each name} */
+    /** {@return how many bytes the names of all children take in a reply, with a length for each name} */
     public long nameBytes() {
         long bytes = 0;
         for (Znode child = firstChild(); child != null; child = child.nextSibling) {

@@ -1,6 +1,7 @@
 package io.pinfold.server.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
@@ -50,6 +51,24 @@ class ReadSchedulerTest {
         assertEquals(List.of("1 0"), modest.received());
         harness.settle();
         assertEquals(replies(2 + answered, 1 + READS), greedy.received());
+    }
+
+    @Test
+    void partialListingsBehindAWriteCountOnlyWithTheNamesThatTheyAskFor() {
+        for (int i = 0; i < 6000; i++) {
+            greedy.create("/child-" + i);
+            harness.settle();
+        }
+        modest.create("/a");
+        for (int i = 0; i < 3; i++) {
+            modest.send(new Request.GetChildren2("/", false, 8, ""));
+        }
+        assertTrue(modest.reading);
+
+        for (int i = 0; i < 3; i++) {
+            modest.send(new Request.GetChildren2("/", false));
+        }
+        assertFalse(modest.reading);
     }
 
     @Test

@@ -218,7 +218,7 @@ class DataTreeTest {
 
     private List<String> children(String path) {
         List<String> names = new ArrayList<>();
-        node(path).forEachChild(names::add);
+        node(path).oldestChildren(Integer.MAX_VALUE).forEach(child -> names.add(child.name()));
         return names;
     }
 

@@ -34,7 +34,7 @@ public final class TreeDump {
                 + node.ttlMillis() + " "
                 + node.ordinal + "\n");
         List<String> children = new ArrayList<>();
-        node.forEachChild(children::add);
+        node.oldestChildren(Integer.MAX_VALUE).forEach(child -> children.add(child.name()));
         for (String child : children) {
             append(tree, path.equals("/") ? "/" + child : path + "/" + child, out);
         }

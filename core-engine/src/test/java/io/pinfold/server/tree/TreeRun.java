@@ -186,7 +186,7 @@ final class TreeRun {
             assertEquals(expected.container, node.kind() == NodeKind.CONTAINER);
             assertEquals(true, Arrays.equals(expected.data, node.data()));
             TreeSet<String> children = new TreeSet<>();
-            node.forEachChild(children::add);
+            node.oldestChildren(Integer.MAX_VALUE).forEach(child -> children.add(child.name()));
             assertEquals(model.children(path), children);
             int below = (int) model.nodes.keySet().stream()
                     .filter(other -> other.startsWith(path.equals("/") ? path : path + "/") && !other.equals(path))

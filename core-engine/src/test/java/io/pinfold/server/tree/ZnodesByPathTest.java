@@ -70,7 +70,7 @@ class ZnodesByPathTest {
             assertEquals(100, tree.get(path).data().length);
         }
         Set<String> names = new HashSet<>();
-        tree.get("/é/漢字").forEachChild(names::add);
+        tree.get("/é/漢字").oldestChildren(Integer.MAX_VALUE).forEach(child -> names.add(child.name()));
         assertEquals(Set.of("😀"), names);
         assertNull(tree.get("/é/漢"));
         assertNull(tree.get("/漢字"));

@@ -58,7 +58,7 @@ final class ReadIsStateAtZxid implements Invariant {
             }
         } else if (request instanceof Request.GetChildren2 read) {
             if (error == ErrorCode.OK) {
-                requireNames(requestRecord, state, read.path(), ReplyFieldCodec.readStrings(body));
+                requireListing(requestRecord, state, read, ReplyFieldCodec.readStrings(body));
                 requireStat(requestRecord, state, read.path(), ReplyFieldCodec.readStat(body));
             } else {
                 requireAbsent(requestRecord, state, read.path(), error);
@@ -131,6 +131,20 @@ final class ReadIsStateAtZxid implements Invariant {
                     "",
                     stat);
         }
+    }
+
+    /** A member of an older release answers a request for some children with all of them. */
+    private void requireListing(
+            RequestRecord requestRecord, State state, Request.GetChildren2 read, List<String> names) {
+        present(requestRecord, state, read.path());
+        if (!read.isPartial()
+                || names.size() == state.required(read.path()).children.size()) {
+            requireNames(requestRecord, state, read.path(), names);
+            return;
+        }
+        List<String> all = state.childrenByAge(read.path());
+        int end = read.last().isEmpty() ? all.size() : all.indexOf(read.last()) + 1;
+        require(requestRecord, names.equals(all.subList(Math.max(0, end - read.limit()), end)), "names ", names);
     }
 
     private void requireNames(RequestRecord requestRecord, State state, String path, List<String> names) {

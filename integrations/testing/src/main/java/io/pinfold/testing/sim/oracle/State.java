@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * immutable once complete. Confined to the simulation thread.
  */
 final class State {
+    private static final Comparator<ModelNode> BY_AGE =
+            Comparator.<ModelNode>comparingLong(node -> node.czxid).thenComparingInt(node -> node.ordinal);
+
     static final String CONFIG = "/zookeeper/config";
     private static final String INVARIANT = "committed transactions fit the state";
 
@@ -103,9 +106,15 @@ final class State {
                 owned.add(Map.entry(path, node));
             }
         });
-        owned.sort(Comparator.<Map.Entry<String, ModelNode>>comparingLong(e -> e.getValue().czxid)
-                .thenComparingInt(e -> e.getValue().ordinal));
+        owned.sort(Map.Entry.comparingByValue(BY_AGE));
         return owned.stream().map(Map.Entry::getKey).toList();
+    }
+
+    /** {@return the names of a znode's children, the oldest first} */
+    List<String> childrenByAge(String path) {
+        return required(path).children.stream()
+                .sorted(Comparator.comparing(name -> required(ZnodePath.child(path, name)), BY_AGE))
+                .toList();
     }
 
     // ---- changes ----

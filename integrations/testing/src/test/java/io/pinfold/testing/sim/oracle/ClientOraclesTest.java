@@ -57,6 +57,25 @@ class ClientOraclesTest {
     }
 
     @Test
+    void partialListingThatOmitsAnOlderChildIsDetected() {
+        harness.write(1, 1, InvariantHarness.create("/c"));
+        harness.write(1, 2, InvariantHarness.create("/a"));
+        harness.write(1, 3, InvariantHarness.create("/b"));
+        answerPartialListing(4, List.of("c", "a"));
+
+        InvariantHarness.assertViolates(ReadIsStateAtZxid.class, () -> answerPartialListing(5, List.of("a")));
+    }
+
+    private void answerPartialListing(int xid, List<String> names) {
+        Stat root = harness.state().node("/").stat();
+        harness.request(1, xid, new Request.GetChildren2("/", false, 2, "a"));
+        harness.answer(1, xid, harness.zxid, ErrorCode.OK, out -> {
+            ReplyFieldCodec.writeStrings(out, names);
+            ReplyFieldCodec.writeStat(out, root);
+        });
+    }
+
+    @Test
     void existingZnodeReportedAsMissingIsDetected() {
         harness.write(1, 1, InvariantHarness.create("/a"));
         harness.request(1, 2, new Request.GetData("/a", false));

@@ -1,0 +1,25 @@
+package io.pinfold.framework;
+
+import java.util.Collection;
+
+/**
+ * The ranking of locks and elections. It depends only on the places before the contender's own, which were all created
+ * earlier, so a partial listing is enough for it. Every other {@link Ranking} gets the names of all children.
+ */
+final class FirstPlaceRanking implements Ranking {
+    private final Ranking firstOfOne;
+
+    FirstPlaceRanking(PlaceNames names) {
+        this.firstOfOne = Ranking.firstOf(names, 1);
+    }
+
+    @Override
+    public Standing judge(String own, Collection<String> names) {
+        return firstOfOne.judge(own, names);
+    }
+
+    @Override
+    public boolean isExclusive() {
+        return true;
+    }
+}
