@@ -10,10 +10,12 @@ import io.pinfold.OutcomeUnknownException;
 import io.pinfold.SessionExpiredException;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
+import io.pinfold.internal.core.PartialListingCalls;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,8 +26,21 @@ final class RecursiveDelete {
     /** Other clients may create znodes meanwhile, and replies may be lost; but not for ever. */
     private static final int ROUNDS = 10;
 
-    /** A znode whose children are listed and deleted first, or that is deleted now. */
-    private record Step(String path, boolean isEmptied) {}
+    /**
+     * A znode whose children are listed and deleted first, or that is deleted now.
+     *
+     * @param unlisted how many more children this round lists at most. It only decreases, so the round ends although
+     *     other clients keep adding children
+     */
+    private record Step(String path, int unlisted) {
+        Step(String path) {
+            this(path, Integer.MAX_VALUE);
+        }
+
+        boolean isEmptied() {
+            return unlisted <= 0;
+        }
+    }
 
     private final AsyncClient calls;
     private final Deque<Step> steps = new ArrayDeque<>();
@@ -99,19 +114,16 @@ final class RecursiveDelete {
 
     /** {@return whether the tree is known to be gone} A request cannot depend on a czxid, so it is checked between them. */
     private boolean deleteOnce(String top, long czxid) {
-        steps.push(new Step(top, false));
+        steps.push(new Step(top));
         for (Step step = steps.poll(); step != null; step = steps.poll()) {
-            List<String> paths = step.isEmptied() ? List.of(step.path()) : children(step.path());
-            if (!step.isEmptied()) {
-                steps.push(new Step(step.path(), true));
-            }
+            List<String> paths = step.isEmptied() ? List.of(step.path()) : listChildren(step);
             for (int from = 0; from < paths.size(); from += MOST_PENDING) {
                 if (isGone(top, czxid, lostReply)) {
                     return true;
                 }
                 List<String> parents = deleteLeaves(paths.subList(from, Math.min(from + MOST_PENDING, paths.size())));
                 if (!step.isEmptied()) { // otherwise the next round finds what remains
-                    parents.forEach(parent -> steps.push(new Step(parent, false)));
+                    parents.forEach(parent -> steps.push(new Step(parent)));
                 }
             }
         }
@@ -119,18 +131,29 @@ final class RecursiveDelete {
         return false;
     }
 
-    private List<String> children(String parent) {
+    /** {@return the paths of the next children} Also adds the step with which the parent continues after them. */
+    private List<String> listChildren(Step step) {
+        String parent = step.path();
+        Optional<Children> listing = youngestChildren(parent);
+        List<String> names = listing.map(Children::names).orElse(List.of());
+        int count = listing.map(children -> children.stat().numChildren()).orElse(0);
+        steps.push(new Step(parent, Math.min(step.unlisted(), count) - names.size()));
+        return names.stream().map(name -> ZnodePath.child(parent, name)).toList();
+    }
+
+    /** The names of all children may not fit into a reply. An older server returns them all nevertheless. */
+    private Optional<Children> youngestChildren(String parent) {
         try {
             if (BlockingCalls.call(() -> calls.exists(parent, null), parent, false)
                     .filter(stat -> stat.numChildren() > 0)
                     .isEmpty()) {
-                return List.of(); // a leaf can be deleted without the permission to read it
+                return Optional.empty(); // a leaf can be deleted without the permission to read it
             }
-            return BlockingCalls.call(() -> calls.children(parent, null), parent, false).names().stream()
-                    .map(name -> ZnodePath.child(parent, name))
-                    .toList();
+            PartialListingCalls partial = PartialListingCalls.of(calls);
+            return Optional.of(BlockingCalls.call(
+                    () -> partial.childrenUpTo(parent, PartialListingCalls.YOUNGEST, MOST_PENDING), parent, false));
         } catch (NoNodeException e) {
-            return List.of(); // another client deleted it
+            return Optional.empty(); // another client deleted it
         }
     }
 

@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.BadArgumentsException;
+import io.pinfold.CreateMode;
 import io.pinfold.NoNodeException;
+import io.pinfold.NotEmptyException;
 import io.pinfold.Op;
 import io.pinfold.OutcomeUnknownException;
+import io.pinfold.PinfoldException;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.OpType;
@@ -16,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 
 /** {@link PinfoldClient#deleteRecursively} on a simulated ensemble. */
 class RecursiveDeleteTest {
@@ -32,6 +36,22 @@ class RecursiveDeleteTest {
 
         assertEquals(Optional.empty(), client.exists("/app"));
         assertTrue(client.exists("/app-other").isPresent());
+    }
+
+    @SimulatedTest
+    void deletesAParentWhoseNamesDoNotFitIntoAReply(SimulatedEnsemble ensemble) {
+        PinfoldClient client = ensemble.client("small", builder -> builder.maxReplyBytes(20_000));
+        create(client, "/app", "/app/old", "/app/old/child");
+        for (int from = 100_000; from < 102_500; from += 100) {
+            create(
+                    client,
+                    IntStream.range(from, from + 100).mapToObj(i -> "/app/" + i).toArray(String[]::new));
+        }
+        assertThrows(PinfoldException.class, () -> client.children("/app"));
+
+        client.deleteRecursively("/app");
+
+        assertEquals(Optional.empty(), client.exists("/app"));
     }
 
     @SimulatedTest
@@ -59,6 +79,26 @@ class RecursiveDeleteTest {
 
         ensemble.await(late);
         assertEquals(Optional.empty(), client.exists("/app"));
+    }
+
+    @SimulatedTest
+    @Tag("slow")
+    void givesUpIfAWideParentKeepsGettingChildren(PinfoldClient client) {
+        create(client, "/app");
+        create(client, IntStream.range(0, 1001).mapToObj(i -> "/app/" + i).toArray(String[]::new));
+        keepCreating(client); // another session could fall behind for a whole round
+
+        assertThrows(NotEmptyException.class, () -> client.deleteRecursively("/app"));
+    }
+
+    private static void keepCreating(PinfoldClient client) {
+        var unused = client.async()
+                .create("/app/late-", null, CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL))
+                .whenComplete((created, failure) -> {
+                    if (failure == null || failure instanceof OutcomeUnknownException) {
+                        keepCreating(client);
+                    }
+                });
     }
 
     @SimulatedTest
