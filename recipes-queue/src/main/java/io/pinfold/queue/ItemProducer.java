@@ -14,8 +14,6 @@ import io.pinfold.client.SessionState;
 import io.pinfold.framework.Failures;
 import io.pinfold.internal.Attempts;
 import io.pinfold.internal.Backoff;
-import io.pinfold.internal.lease.LeaseRunner;
-import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.internal.shutdown.Shutdown;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -27,7 +25,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,8 +72,6 @@ final class ItemProducer {
 
     /** Whether puts require the {@link QuotaReserve}; false if this client lacks permission for it. */
     private boolean keepsReserve = true;
-
-    private CompletableFuture<Void> timeQuestion = CompletableFuture.completedFuture(null);
 
     private boolean swept;
     private boolean busy;
@@ -159,7 +154,6 @@ final class ItemProducer {
         waiting.removeIf(pending -> {
             boolean ends = !pending.isDeadLetter
                     && !pending.isSent()
-                    && !pending.isRefreshing()
                     && (atOnce || closing && context.now() - pending.since >= Shutdown.FINISH_TIMEOUT.toNanos());
             if (ends) {
                 pending.done.completeExceptionally(closed());
@@ -201,79 +195,36 @@ final class ItemProducer {
         } else if (bucket == null) {
             buckets.newest(closedBucket).whenComplete((number, failure) -> known(failure, () -> bucket = number));
         } else if (!capacity.isFor(waiting.element().size(), context.now())) {
-            CompletableFuture<Integer> count = buckets.count();
-            askTimeBehindCount();
-            count.whenComplete((items, failure) -> measured(capacity, items, failure));
+            askTimeIfLacking()
+                    .thenCombine(buckets.count(), (nothing, items) -> items)
+                    .whenComplete((items, failure) -> measured(capacity, items, failure));
         } else if (!volume.isFor(waiting.element().bytes(), context.now())) {
             long begun = context.now();
-            buckets.bytes().whenComplete((bytes, failure) -> {
-                capacity.extend(context.now() - begun); // or slow checks would outdate each other for ever
-                measured(volume, bytes, failure);
-            });
+            askTimeIfLacking()
+                    .thenCombine(buckets.bytes(), (nothing, bytes) -> bytes)
+                    .whenComplete((bytes, failure) -> {
+                        capacity.extend(context.now() - begun); // or slow checks would outdate each other for ever
+                        measured(volume, bytes, failure);
+                    });
+        } else if (lacksTime(waiting.element())) {
+            context.askTime().whenComplete((nothing, failure) -> known(failure, () -> {}));
         } else {
-            sendNext(bucket);
+            send(markAsSent(nextTickets()), bucket);
         }
     }
 
-    /** A batch waits for the time only until that is recent enough for its first put, so later puts cannot delay it for ever. */
-    private void sendNext(int into) {
-        List<PendingPut> next = nextTickets();
-        if (!context.clock().isFreshForPut(next.get(0).since) && next.stream().anyMatch(this::lacksTime)) {
-            askTimeAndSend(next, into);
-        } else {
-            send(markAsSent(next, pending -> true), into);
-        }
-    }
-
-    /**
-     * For puts that lack nothing else. If the question only refreshes a known time, it counts as part of the write, so
-     * neither a timeout nor closing the queue or the client ends them.
-     */
-    private void askTimeAndSend(List<PendingPut> next, int into) {
-        long asked = context.now();
-        if (!context.clock().isFresh(asked)) {
-            askTime().whenComplete((nothing, failure) -> known(failure, () -> {}));
-            return;
-        }
-        next.forEach(PendingPut::beginRefresh);
-        ActiveWork.Entry requests = LeaseRunner.activeWork(context.runtime()).addRequests(layout().root());
-        askTime().whenComplete((nothing, failure) -> {
-            List<PendingPut> tickets = markAsSent(
-                    next, pending -> failure == null && pending.isRefreshing() && sendsAfterRefresh(pending, asked));
-            next.forEach(PendingPut::endRefresh);
-            endUnsent();
-            if (failure == null) {
-                send(tickets, into);
-            } else {
-                setback(failure);
-            }
-            requests.remove();
-        });
-    }
-
-    /** {@return the selected puts that have not been withdrawn, up to the first one that lacks the time} */
-    private List<PendingPut> markAsSent(List<PendingPut> next, Predicate<PendingPut> which) {
+    /** {@return the puts that have not been withdrawn, up to the first one that lacks the time} */
+    private List<PendingPut> markAsSent(List<PendingPut> next) {
         List<PendingPut> tickets = new ArrayList<>();
         for (PendingPut pending : next) {
             if (lacksTime(pending)) {
                 break;
             }
-            if (which.test(pending) && pending.send()) {
+            if (pending.send()) {
                 tickets.add(pending);
             }
         }
         return tickets;
-    }
-
-    /**
-     * The write takes about as long as the refresh did, and its answer must fit into the allowance after a timeout. A put
-     * that has not timed out starts again after such a slow refresh, because its size check is outdated, unless that would end it.
-     */
-    private boolean sendsAfterRefresh(PendingPut pending, long asked) {
-        long now = context.now();
-        Long timedOut = pending.timedOutNanos;
-        long overdue = timedOut == null ? 0 : now - timedOut;
-        return overdue + now - asked < PutSubmitter.ANSWER_ALLOWANCE.toNanos() || closed && timedOut == null;
     }
 
     private void known(@Nullable Throwable failure, Runnable learn) {
@@ -286,28 +237,15 @@ final class ItemProducer {
     }
 
     private boolean lacksTime(PendingPut pending) {
-        return !pending.options.delay().isZero()
+        return pending.isDelayed()
                 && !pending.isExpired()
-                && !context.clock().isFreshForPut(pending.since);
+                && !context.clock()
+                        .canDate(pending.since, context.now(), context.runtime().wallMillis());
     }
 
-    /**
-     * The question is a write, so it must follow the last read of the size check, which would otherwise wait for the disk.
-     * After a failure, the put that lacks the time asks again.
-     */
-    private void askTimeBehindCount() {
-        if (volume.isFor(waiting.element().bytes(), context.now())
-                && waiting.stream().limit(MAX_ITEMS).anyMatch(this::lacksTime)) {
-            askTime();
-        }
-    }
-
-    /** {@return the question for the leader's time that is in flight, or else a new one} */
-    private CompletableFuture<Void> askTime() {
-        if (timeQuestion.isDone()) {
-            timeQuestion = context.askTime();
-        }
-        return timeQuestion;
+    /** The question is sent before the size check, which would otherwise age while the question waits for the disk. */
+    private CompletableFuture<Void> askTimeIfLacking() {
+        return lacksTime(waiting.element()) ? context.askTime() : CompletableFuture.completedFuture(null);
     }
 
     private void measured(CapacityAllowance bound, @Nullable Number size, @Nullable Throwable failure) {
@@ -363,7 +301,7 @@ final class ItemProducer {
 
     private void send(List<PendingPut> tickets, int into) {
         if (tickets.isEmpty()) {
-            proceed(); // they have just been withdrawn, or have to start again
+            proceed(); // they have just been withdrawn
             return;
         }
         singles = Math.max(0, singles - 1);
@@ -373,6 +311,7 @@ final class ItemProducer {
         boolean isMove = tickets.stream().allMatch(PendingPut::deletes);
         (isMove ? async.multi(batch.ops()) : context.reserve().grow(batch.ops())).whenComplete((results, failure) -> {
             if (failure == null) {
+                PutBatch.leaderMillis(results).ifPresent(batch::verifyTime);
                 committed(batch, results);
             } else {
                 failed(batch, session, Failures.causeOf(failure));
@@ -542,12 +481,14 @@ final class ItemProducer {
 
     /** The reply was lost. */
     private void resolve(PutBatch batch, Session session) {
-        mark.fate().whenComplete((fate, failure) -> {
+        mark.outcome().whenComplete((outcome, failure) -> {
+            ProducerMark.Fate fate = failure == null ? outcome.fate() : ProducerMark.Fate.UNKNOWN;
             if (failure != null && Failures.mayPass(Failures.causeOf(failure))) {
                 retries.retrySoon(() -> resolve(batch, session));
-            } else if (failure != null || fate == ProducerMark.Fate.UNKNOWN) {
+            } else if (fate == ProducerMark.Fate.UNKNOWN) {
                 unknown(batch);
             } else if (fate == ProducerMark.Fate.COUNTED) {
+                batch.verifyTime(outcome.leaderMillis());
                 committed(batch, List.of());
             } else if (fate == ProducerMark.Fate.BLOCKED) {
                 mark.counted();

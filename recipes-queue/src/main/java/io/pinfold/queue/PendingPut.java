@@ -26,8 +26,6 @@ final class PendingPut {
     final boolean isDeadLetter;
 
     final long since;
-    /** When the caller's timeout passed; null if it has not. */
-    volatile @Nullable Long timedOutNanos;
 
     /**
      * The version of the entry of the dedup key if it outlived its item and is replaced, otherwise {@link
@@ -44,8 +42,6 @@ final class PendingPut {
 
     private enum Stage {
         WAITING,
-        /** It only waits for a newer time of the leader. Its timeout does not withdraw it, as if it had been sent. */
-        REFRESHING,
         /** It will never be sent, but its caller waits to learn whether the queue is full. */
         EXPIRED,
         /** The items may be in the queue. */
@@ -86,22 +82,11 @@ final class PendingPut {
         if (isExpired()) {
             withdraw();
         }
-        return stage.compareAndSet(Stage.WAITING, Stage.SENT) || stage.compareAndSet(Stage.REFRESHING, Stage.SENT);
+        return stage.compareAndSet(Stage.WAITING, Stage.SENT);
     }
 
-    void beginRefresh() {
-        stage.compareAndSet(Stage.WAITING, Stage.REFRESHING);
-    }
-
-    boolean isRefreshing() {
-        return stage.get() == Stage.REFRESHING && !done.isDone();
-    }
-
-    /** The time came late or not at all, so the timeout applies again. */
-    void endRefresh() {
-        if (stage.compareAndSet(Stage.REFRESHING, Stage.WAITING) && isAbandoned) {
-            withdraw();
-        }
+    boolean isDelayed() {
+        return !options.delay().isZero();
     }
 
     /** {@return whether its transaction deletes znodes, like that of a move, and so may need no space} */
@@ -134,9 +119,7 @@ final class PendingPut {
     /** Withdraws it now, or as soon as the transaction under way is known to have had no effect; any thread. */
     void abandon() {
         isAbandoned = true;
-        if (!isRefreshing()) {
-            withdraw();
-        }
+        withdraw();
     }
 
     /** Like {@link #abandon}, but a put that has not been sent stays until its size check; any thread. */

@@ -28,6 +28,14 @@ final class ProducerMark {
         UNKNOWN
     }
 
+    /**
+     * What the znode shows.
+     *
+     * @param fate what became of the transaction under way
+     * @param leaderMillis the leader's time of that transaction, if it was counted
+     */
+    record Outcome(Fate fate, long leaderMillis) {}
+
     private static final int NOT_MADE = -1;
     /** The data that a block writes; a put writes none. */
     private static final byte[] BLOCK = {1};
@@ -103,13 +111,14 @@ final class ProducerMark {
     }
 
     /** {@return what became of the transaction under way} */
-    CompletableFuture<Fate> fate() {
+    CompletableFuture<Outcome> outcome() {
         return SyncedRead.exists(context.async(), path).thenApply(stat -> {
             int now = stat.map(Stat::version).orElse(NOT_MADE);
             if (now != version + 1) {
-                return now == version ? Fate.OPEN : Fate.UNKNOWN;
+                return new Outcome(now == version ? Fate.OPEN : Fate.UNKNOWN, 0);
             }
-            return stat.orElseThrow().dataLength() == 0 ? Fate.COUNTED : Fate.BLOCKED;
+            Stat written = stat.orElseThrow();
+            return new Outcome(written.dataLength() == 0 ? Fate.COUNTED : Fate.BLOCKED, written.mtime());
         });
     }
 

@@ -3,11 +3,15 @@ package io.pinfold.queue;
 import io.pinfold.CreateMode;
 import io.pinfold.Op;
 import io.pinfold.OpResult;
+import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
+import io.pinfold.mistakes.MistakeLog;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Several puts with their common transaction. The operations check that the bucket is open, count the transaction in
@@ -19,6 +23,13 @@ final class PutBatch {
 
     static final int MARK = 1;
 
+    private static final MistakeLog LOG = new MistakeLog(PutBatch.class);
+
+    private final QueueContext context;
+    private final long sentNanos;
+    /** The copy of the leader's time from which the due times were calculated; null if no item is delayed. */
+    private final @Nullable ClockReading datedBy;
+
     private final List<PendingPut> tickets;
     private final List<Op> ops = new ArrayList<>();
     /** The index of the put for each operation. */
@@ -27,6 +38,9 @@ final class PutBatch {
     private final List<Integer> firsts = new ArrayList<>();
 
     PutBatch(QueueContext context, List<PendingPut> tickets, int bucket, Op mark, boolean keepsReserve) {
+        this.context = context;
+        this.sentNanos = context.now();
+        this.datedBy = tickets.stream().anyMatch(PendingPut::isDelayed) ? context.clock().copy() : null;
         this.tickets = List.copyOf(tickets);
         add(-1, context.layout().checkOfBucket(bucket));
         add(-1, mark);
@@ -68,6 +82,29 @@ final class PutBatch {
         return context.create(path, part.data(), CreateMode.PERSISTENT_SEQUENTIAL);
     }
 
+    /**
+     * Checks the copy of the leader's time against the time at which the transaction took effect, and logs the items that
+     * were misdated. They are not rewritten, because that would race with consumers.
+     */
+    void verifyTime(long leaderMillis) {
+        ClockReading reply = new ClockReading(sentNanos, context.now(), leaderMillis);
+        context.clock().verify(reply);
+        long step = datedBy == null ? 0 : datedBy.stepUntil(reply);
+        if (Math.abs(step) > ServerClock.MAX_SKEW_MILLIS) {
+            LOG.warn(
+                    "queue-item-misdated path={} items={} reason=the leader's clock jumped before the put, so these"
+                            + " items are due at least {} ms too {}. If that matters, cancel them and put them again",
+                    context.layout().root(),
+                    tickets.stream()
+                            .filter(PendingPut::isDelayed)
+                            .flatMap(pending -> pending.parts.stream())
+                            .map(PendingPut.Part::id)
+                            .collect(Collectors.joining(",")),
+                    Math.abs(step),
+                    step > 0 ? "early" : "late");
+        }
+    }
+
     List<PendingPut> tickets() {
         return tickets;
     }
@@ -85,6 +122,13 @@ final class PutBatch {
     /** {@return the index of an operation among the caller's own operations of its put} */
     int placeWithin(int op) {
         return op - firsts.get(owners.get(op));
+    }
+
+    /** {@return the leader's time of the transaction; older servers omit it when they create the producer's znode} */
+    static Optional<Long> leaderMillis(List<OpResult> results) {
+        OpResult mark = results.get(MARK);
+        Stat stat = mark instanceof OpResult.Created created ? created.stat() : ((OpResult.DataSet) mark).stat();
+        return Optional.ofNullable(stat).map(Stat::mtime);
     }
 
     /** {@return the largest sequence number that the server assigned; 0 if there is none} */

@@ -28,7 +28,7 @@ final class PutSubmitter<T> {
     static final Duration NO_TIMEOUT = ChronoUnit.FOREVER.getDuration();
 
     /** How long a write or a size check that is under way at the timeout may still wait for its answer. */
-    static final Duration ANSWER_ALLOWANCE = Duration.ofSeconds(1);
+    private static final Duration ANSWER_ALLOWANCE = Duration.ofSeconds(1);
 
     /** The size limit of a server's request, less the queue's own part. */
     private static final int MAX_BYTES = 1_000_000;
@@ -229,7 +229,6 @@ final class PutSubmitter<T> {
         try {
             return Blocking.get(pending.done, Blocking.toNanos(timeout));
         } catch (TimeoutException e) {
-            pending.timedOutNanos = context.now();
             boolean isBounded = queue.maxItems() > 0 || queue.maxBytes() > 0;
             if (isBounded && !context.isOffline() && !producer.wasFullSince(pending.since)) {
                 pending.expire();

@@ -1,52 +1,85 @@
 package io.pinfold.queue;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An estimate of the time on the ensemble's leader: one of its timestamps, and the times of the local monotonic clock
- * between which it was made. Confined to the queue's executor.
+ * A local copy of the time on the ensemble's leader, which advances with the monotonic clock. Confined to the queue's
+ * executor.
  */
 final class ServerClock {
+    /** Clocks that differ by no more than this count as synchronized. */
+    static final long MAX_SKEW_MILLIS = 2_000;
+
     /** Two clocks drift apart by some milliseconds in this time. */
     private static final long FRESH_NANOS = Duration.ofMinutes(1).toNanos();
-    /** A due time is stored, so it must not come from a clock that was corrected long before. */
-    private static final long FRESH_FOR_PUT_NANOS = Duration.ofSeconds(1).toNanos();
+    /** A larger difference between two readings means that the leader's clock was set, or that the leader has changed. */
+    private static final long MAX_DRIFT_MILLIS = 10;
+    /** How long a copy dates puts if the local wall clock disagrees, so that the leader's may be corrected at any moment. */
+    private static final long SKEWED_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private boolean known;
-    private long sentNanos;
-    private long receivedNanos;
-    private long leaderMillis;
+    private @Nullable ClockReading copy;
+    /** When the last request was sent that has replaced or confirmed the copy. */
+    private long confirmedNanos;
 
-    /** Records a timestamp that the leader made between two local times. */
+    /**
+     * Records the answer to a request for the time. An answer that took 8 s would postpone items by up to 8 s, so it only
+     * confirms a fresh copy with which it agrees.
+     */
     void learn(long sent, long received, long millis) {
-        known = true;
-        sentNanos = sent;
-        receivedNanos = received;
-        leaderMillis = millis;
+        ClockReading answer = new ClockReading(sent, received, millis);
+        confirmedNanos = sent;
+        if (!isFresh(sent) || isImprovedBy(answer)) {
+            copy = answer;
+        }
+    }
+
+    /** Compares an existing copy with the time in the reply to a put, and replaces it if it is wrong or less precise. */
+    void verify(ClockReading reply) {
+        if (copy != null && isImprovedBy(reply)) {
+            confirmedNanos = reply.sentNanos();
+            copy = reply;
+        }
+    }
+
+    private boolean isImprovedBy(ClockReading later) {
+        return Math.abs(copy().stepUntil(later)) > MAX_DRIFT_MILLIS
+                || later.roundTripNanos() <= copy().roundTripNanos();
     }
 
     boolean isFresh(long nowNanos) {
-        return known && nowNanos - receivedNanos < FRESH_NANOS;
+        return copy != null && nowNanos - copy.receivedNanos() < FRESH_NANOS;
     }
 
     /** {@return how much longer {@link #isFresh} is true} */
     Duration freshFor(long nowNanos) {
-        return Duration.ofNanos(FRESH_NANOS - (nowNanos - receivedNanos));
+        return Duration.ofNanos(FRESH_NANOS - (nowNanos - copy().receivedNanos()));
     }
 
-    /** {@return whether the timestamp is recent enough for a put that was submitted then, however long it has waited} */
-    boolean isFreshForPut(long submittedNanos) {
-        return known && submittedNanos - sentNanos < FRESH_FOR_PUT_NANOS;
+    /**
+     * {@return whether the copy may date a put, however long that has waited} A due time is stored, so it must not come
+     * from a clock that was corrected long before. The local wall clock shows whether that is likely.
+     */
+    boolean canDate(long submittedNanos, long nowNanos, long wallMillis) {
+        return copy != null
+                && (submittedNanos - confirmedNanos < SKEWED_NANOS
+                        || (isFresh(submittedNanos) && Math.abs(atMost(nowNanos) - wallMillis) <= MAX_SKEW_MILLIS));
+    }
+
+    /** {@return the current copy, which must exist} */
+    ClockReading copy() {
+        return requireNonNull(copy, "The leader's time is not known");
     }
 
     /** {@return a time that the leader's clock has reached} */
     long atLeast(long nowNanos) {
-        return leaderMillis + TimeUnit.NANOSECONDS.toMillis(nowNanos - receivedNanos);
+        return copy().atLeast(nowNanos);
     }
 
     /** {@return a time that the leader's clock has not passed} */
     long atMost(long nowNanos) {
-        return leaderMillis + 1 + TimeUnit.NANOSECONDS.toMillis(nowNanos - sentNanos);
+        return copy().atMost(nowNanos);
     }
 }

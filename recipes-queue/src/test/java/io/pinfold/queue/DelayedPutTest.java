@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
-/** The due time of an item comes from a time that the leader had at most a second before the put was submitted. */
+/** The due time of an item comes from a copy of the leader's time that is a second old at most, or agrees with the producer's clock. */
 class DelayedPutTest {
     private static final Layout LAYOUT = new OwnLayout("/queue");
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final PutOptions DELAYED = PutOptions.DEFAULT.withDelay(SECOND);
 
+    /** The producer's clock is wrong, like that of every simulated client that was not set. */
     @SimulatedTest(members = 1)
     void dueTimeFollowsTheLeadersClockASecondAfterAnyStep(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {
@@ -33,12 +34,57 @@ class DelayedPutTest {
                 var unused = queue.putAsync("shares the transaction");
             }
 
-            Item item = find(client, queue.put("delayed", DELAYED));
+            long error = errorMillis(client, queue.put("delayed", DELAYED));
 
-            long putAt = client.get(LAYOUT.item(item)).stat().ctime();
-            long error = item.due() - putAt - SECOND.toMillis();
             assertTrue(Math.abs(error) < 200, "round " + round + " is off by " + error + " ms");
         }
+    }
+
+    @SimulatedTest(members = 1)
+    void dueTimeIsRightASecondAfterTheLeadersClockWasCorrected(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        Clocks.synchronize(ensemble, client);
+        WorkQueue<String> queue = queue(client, 0);
+        for (Duration error : List.of(Duration.ofHours(2), Duration.ofSeconds(-3), Duration.ofSeconds(3))) {
+            ensemble.faults().setWallClockForward(1, error);
+            queue.put("learns the wrong time", DELAYED);
+            ensemble.faults().setWallClockForward(1, error.negated());
+            ensemble.advance(SECOND);
+
+            assertEquals(0, errorMillis(client, queue.put("delayed", DELAYED)), 200);
+        }
+    }
+
+    @SimulatedTest(members = 1)
+    void copyThatAgreesWithTheProducersClockIsUsedForAMinute(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        Clocks.synchronize(ensemble, client);
+        WorkQueue<String> queue = queue(client, 0);
+        queue.put("asks", DELAYED);
+        ensemble.advance(Duration.ofSeconds(58));
+        queue.put("does not ask", DELAYED);
+        assertEquals(1, client.get(LAYOUT.clock()).stat().version());
+
+        ensemble.faults().setWallClockForward(1, Duration.ofHours(2));
+        ensemble.advance(Duration.ofSeconds(61));
+
+        assertEquals(0, errorMillis(client, queue.put("asks again", DELAYED)), 200);
+    }
+
+    /** The producer's clock is wrong, so it asks during the stall. */
+    @SimulatedTest(members = 1)
+    void slowAnswerDoesNotPostponeTheItem(SimulatedEnsemble ensemble) throws Exception {
+        PinfoldClient client = ensemble.client("producer", builder -> builder.sessionTimeout(Duration.ofSeconds(30)));
+        WorkQueue<String> queue = queue(client, 0);
+        queue.put("first", DELAYED);
+        ensemble.advance(SECOND.multipliedBy(3));
+        ensemble.faults().pause(1);
+        CompletableFuture<Receipt> put = queue.putAsync("second", DELAYED);
+        ensemble.advance(SECOND.multipliedBy(8));
+
+        ensemble.faults().resume(1);
+
+        assertEquals(-8_000, errorMillis(client, ensemble.await(put)), 200);
     }
 
     @SimulatedTest(members = 1)
@@ -107,6 +153,12 @@ class DelayedPutTest {
         return WorkQueue.builder(client, LAYOUT.root(), Codec.TEXT)
                 .maxItems(maxItems)
                 .build();
+    }
+
+    /** {@return how much later than a second after its creation an item is due} */
+    static long errorMillis(PinfoldClient client, Receipt receipt) {
+        Item item = find(client, receipt);
+        return item.due() - client.get(LAYOUT.item(item)).stat().ctime() - SECOND.toMillis();
     }
 
     private static Item find(PinfoldClient client, Receipt receipt) {

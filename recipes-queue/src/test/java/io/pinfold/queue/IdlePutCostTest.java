@@ -31,6 +31,18 @@ class IdlePutCostTest {
     }
 
     @Test
+    void delayedPutAsksForTheTimeAgainOnlyIfTheProducersClockIsWrong() throws Exception {
+        SlowLink.run(ROUND_TRIP, link -> {
+            WorkQueue<String> queue = builder(link.distant).build();
+            queue.put("first", DELAYED);
+
+            assertEquals(new Cost(2, 4), link.afterIdling(() -> queue.put("wrong clock", DELAYED)));
+            link.synchronizeClocks();
+            assertEquals(new Cost(2, 3), link.afterIdling(() -> queue.put("right clock", DELAYED)));
+        });
+    }
+
+    @Test
     void eachBucketCostsARequestUntilItsDeletionIsSeen() throws Exception {
         SlowLink.run(ROUND_TRIP, link -> {
             WorkQueue<String> near = builder(link.near).build();

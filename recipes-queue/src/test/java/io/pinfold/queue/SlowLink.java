@@ -32,6 +32,7 @@ final class SlowLink {
     final PinfoldClient distant;
     private final Hardware hardware = new Hardware();
     private final SimCluster cluster = SimCluster.on(hardware, 1, EnsembleSetup.of(1));
+    private final SimClientEnvironment distantProcess = new SimClientEnvironment(cluster, "distant");
     private final Duration roundTrip;
     private int requests;
 
@@ -45,9 +46,8 @@ final class SlowLink {
                 requests++;
             }
         };
-        this.distant = PinfoldClient.builder(server)
-                .observer(counter)
-                .build(new DistantProcess(new SimClientEnvironment(cluster, "distant"), roundTrip));
+        this.distant =
+                PinfoldClient.builder(server).observer(counter).build(new DistantProcess(distantProcess, roundTrip));
     }
 
     static void run(Duration roundTrip, Story story) throws Exception {
@@ -68,6 +68,11 @@ final class SlowLink {
         Waiting.atMost(new CompletableFuture<Void>(), time);
     }
 
+    /** Sets the distant client's wall clock to the server's time. Simulated clients begin in 1970. */
+    void synchronizeClocks() {
+        distantProcess.setWallClockForward(Clocks.lag(near).toMillis());
+    }
+
     void setFsync(Duration time) {
         hardware.setFsync(1, time.toNanos());
     }
@@ -77,7 +82,7 @@ final class SlowLink {
         new FaultInjector(cluster).pause(1, time.toNanos());
     }
 
-    /** {@return the cost of a call after a pause that outdates the size check and the leader's time} */
+    /** {@return the cost of a call after a pause that outdates the size check} */
     Cost afterIdling(Body call) throws Exception {
         advance(Duration.ofSeconds(3));
         requests = 0;

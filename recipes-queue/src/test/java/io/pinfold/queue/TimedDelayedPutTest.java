@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Refreshing the leader's time does not use up the timeout of a delayed put. */
+/** If its producer's clock is right, a delayed put needs no more of its timeout than a plain one. */
 class TimedDelayedPutTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration SHORT = Duration.ofMillis(50);
@@ -26,7 +26,7 @@ class TimedDelayedPutTest {
     private static final Duration IDLE = Duration.ofSeconds(5);
     private static final PutOptions DELAYED = PutOptions.DEFAULT.withDelay(SECOND);
 
-    /** The refresh and the write together may take a second longer than the timeout. */
+    /** The write may take a second longer than the timeout. */
     @ParameterizedTest
     @CsvSource({"80, 50", "480, 50", "600, 500", "880, 800"})
     void timeoutMayBeShorterThanTheRoundTrip(int roundTripMillis, int timeoutMillis) throws Exception {
@@ -54,15 +54,29 @@ class TimedDelayedPutTest {
         });
     }
 
-    /** The answer to the write might not arrive within the second after the timeout. */
+    /** The producer's clock is wrong, so it has to ask. */
     @ParameterizedTest
-    @ValueSource(ints = {600, 3_000})
+    @ValueSource(ints = {0, 600, 3_000})
     void putIsWithdrawnIfTheTimeComesLate(int pauseMillis) throws Exception {
         SlowLink.run(ROUND_TRIP, link -> {
-            WorkQueue<String> queue = idleQueue(link, 0);
+            WorkQueue<String> queue = idleQueueWithWrongClock(link, 0);
             link.pauseServer(Duration.ofMillis(pauseMillis));
 
             assertNeverPut(link, queue);
+        });
+    }
+
+    @Test
+    void timedPutDoesNotWaitForTwoWritesOfADelayedOne() throws Exception {
+        SlowLink.run(Duration.ofMillis(1), link -> {
+            WorkQueue<String> queue = idleQueue(link, 100);
+            link.setFsync(Duration.ofMillis(400));
+            var unused = queue.putAsync("delayed", DELAYED);
+            link.advance(SHORT);
+
+            queue.put("timed", PutOptions.DEFAULT, Duration.ofMillis(650));
+
+            assertEquals(3, queue.size());
         });
     }
 
@@ -77,9 +91,9 @@ class TimedDelayedPutTest {
     }
 
     @Test
-    void putThatIsCancelledDuringTheRefreshLendsItsSizeCheckToNoOther() throws Exception {
+    void putThatIsCancelledWhileItAsksForTheTimeLendsItsSizeCheckToNoOther() throws Exception {
         SlowLink.run(ROUND_TRIP, link -> {
-            WorkQueue<String> queue = idleQueue(link, 9);
+            WorkQueue<String> queue = idleQueueWithWrongClock(link, 9);
             queue.put("checks the size");
             link.advance(Duration.ofMillis(10));
             CompletableFuture<Receipt> cancelled = queue.putAsync("cancelled", DELAYED);
@@ -97,7 +111,7 @@ class TimedDelayedPutTest {
     /** A put without a delay is sent at once and survives the closing, and so does a delayed one. */
     @ParameterizedTest
     @MethodSource("closings")
-    void closingDoesNotEndAPutThatOnlyRefreshesTheTime(
+    void closingDoesNotEndAPutWhoseProducerKnowsTheTime(
             PutOptions options, int roundTripMillis, int pauseMillis, boolean closesClient) throws Exception {
         SlowLink.run(Duration.ofMillis(roundTripMillis), link -> {
             WorkQueue<String> queue = idleQueue(link, 0);
@@ -131,11 +145,11 @@ class TimedDelayedPutTest {
         return closings;
     }
 
-    /** A read waits for the earlier writes of its session, so the refresh must not be sent ahead of the size check. */
     @ParameterizedTest
     @CsvSource({"0, 0", "100, 0", "0, 10000", "100, 10000"})
     void slowDiskEndsNoDelayedPutAtItsTimeoutOrAtClosing(int maxItems, long maxBytes) throws Exception {
         SlowLink.run(Duration.ofMillis(1), link -> {
+            link.synchronizeClocks();
             WorkQueue<String> queue = WorkQueue.builder(link.distant, "/queue", Codec.TEXT)
                     .maxItems(maxItems)
                     .maxBytes(maxBytes)
@@ -160,7 +174,7 @@ class TimedDelayedPutTest {
     /** The bits of the argument say which of three puts have a delay. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
-    void closingEndsNoPutOfABatchThatOnlyRefreshesTheTime(int delays) throws Exception {
+    void closingEndsNoPutOfABatchWhoseProducerKnowsTheTime(int delays) throws Exception {
         SlowLink.run(Duration.ofMillis(10), link -> {
             WorkQueue<String> queue = idleQueue(link, 100);
             link.setFsync(Duration.ofMillis(250));
@@ -188,6 +202,11 @@ class TimedDelayedPutTest {
 
     /** {@return a queue with one item, whose producer learned the leader's time some seconds ago} */
     private static WorkQueue<String> idleQueue(SlowLink link, int maxItems) throws InterruptedException {
+        link.synchronizeClocks();
+        return idleQueueWithWrongClock(link, maxItems);
+    }
+
+    private static WorkQueue<String> idleQueueWithWrongClock(SlowLink link, int maxItems) throws InterruptedException {
         WorkQueue<String> queue = WorkQueue.builder(link.distant, "/queue", Codec.TEXT)
                 .maxItems(maxItems)
                 .build();
