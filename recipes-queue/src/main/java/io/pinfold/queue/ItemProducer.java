@@ -38,6 +38,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the queue's executor, except for {@link #leave}.
  */
 final class ItemProducer {
+    /** The steps of closing, in order. Dead letters are put in every state, because claims may still be ended. */
+    private enum State {
+        OPEN,
+        /** Running work can still put items, but their wait for capacity or for a connection is limited. */
+        CLOSING,
+        /** Only the application's own threads can still put items, and a put fails if the queue is full. */
+        CLOSING_WITHOUT_WAITS,
+        /** Only puts that were already sent are completed. */
+        CLOSED
+    }
+
     /** The error codes for a conflict with the entry of a dedup key, after which the item may still be put. */
     private static final Set<ErrorCode> CONFLICTS =
             EnumSet.of(ErrorCode.NODE_EXISTS, ErrorCode.NO_NODE, ErrorCode.BAD_VERSION);
@@ -75,11 +86,7 @@ final class ItemProducer {
 
     private boolean swept;
     private boolean busy;
-    /** Whether the queue is closed. Items are still put for running work. */
-    private boolean closing;
-
-    private boolean waitsForCapacity = true;
-    private boolean closed;
+    private State state = State.OPEN;
     /** When a check last found less capacity than the waiting puts need; null if none has. */
     private volatile @Nullable Long fullNanos;
 
@@ -107,7 +114,7 @@ final class ItemProducer {
     /** Queues a put; any thread. */
     void submit(PendingPut pending) {
         context.step(() -> {
-            if (closed && !pending.isDeadLetter) {
+            if (state == State.CLOSED && !pending.isDeadLetter) {
                 pending.done.completeExceptionally(closed());
             } else {
                 waiting.add(pending);
@@ -126,14 +133,14 @@ final class ItemProducer {
      * ended.
      */
     void close() {
-        closed = true;
+        advanceTo(State.CLOSED);
         endUnsent();
         pump();
     }
 
     /** Limits the waits for capacity and for a connection. The running work that delays {@link #close} may be waiting itself. */
     void beginClosing() {
-        closing = true;
+        advanceTo(State.CLOSING);
         if (context.isOffline()) {
             endUnsent();
         }
@@ -141,20 +148,31 @@ final class ItemProducer {
 
     /** From now on, a put fails if the queue is full. */
     void stopWaitingForCapacity() {
-        waitsForCapacity = false;
+        advanceTo(State.CLOSING_WITHOUT_WAITS);
         endUnsent(!waiting.isEmpty() && wasFullSince(waiting.element().since));
+    }
+
+    /** A later step may be reported first, if no work is running. */
+    private void advanceTo(State next) {
+        if (!hasReached(next)) {
+            state = next;
+        }
+    }
+
+    private boolean hasReached(State step) {
+        return state.compareTo(step) >= 0;
     }
 
     /** Has no effect while the queue is open. */
     private void endUnsent() {
-        endUnsent(closed);
+        endUnsent(state == State.CLOSED);
     }
 
     private void endUnsent(boolean atOnce) {
         waiting.removeIf(pending -> {
             boolean ends = !pending.isDeadLetter
                     && !pending.isSent()
-                    && (atOnce || closing && context.now() - pending.since >= Shutdown.FINISH_TIMEOUT.toNanos());
+                    && (atOnce || state != State.OPEN && context.now() - pending.since >= Shutdown.FINISH_TIMEOUT.toNanos());
             if (ends) {
                 pending.done.completeExceptionally(closed());
             }
@@ -174,7 +192,7 @@ final class ItemProducer {
         if (!busy && !waiting.isEmpty()) {
             busy = true;
             proceed();
-        } else if (!busy && closed) {
+        } else if (!busy && state == State.CLOSED) {
             leave();
         }
     }
@@ -264,7 +282,7 @@ final class ItemProducer {
             return;
         }
         waiting.removeIf(pending -> (!pending.waits || pending.isExpired()) && pending.done.complete(null));
-        endUnsent(closed || !waitsForCapacity);
+        endUnsent(hasReached(State.CLOSING_WITHOUT_WAITS));
         context.later(crowded.next(), this::proceed);
     }
 
