@@ -102,10 +102,9 @@ final class PendingPut {
         return stage.get() == Stage.EXPIRED;
     }
 
-    /** {@return whether no caller waits for it and it is not under way} */
+    /** {@return whether it is withdrawn or completed} Only the producer completes a put that is under way. */
     boolean isOver() {
-        Stage now = stage.get();
-        return now == Stage.WITHDRAWN || now != Stage.SENT && done.isDone();
+        return stage.get() == Stage.WITHDRAWN || done.isDone();
     }
 
     /** It was sent, and the server has not put the items. */

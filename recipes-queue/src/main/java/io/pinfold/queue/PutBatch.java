@@ -30,22 +30,22 @@ final class PutBatch {
     /** The copy of the leader's time from which the due times were calculated; null if no item is delayed. */
     private final @Nullable ClockReading datedBy;
 
-    private final List<PendingPut> tickets;
+    private final List<PendingPut> puts;
     private final List<Op> ops = new ArrayList<>();
     /** The index of the put for each operation. */
     private final List<Integer> owners = new ArrayList<>();
 
     private final List<Integer> firsts = new ArrayList<>();
 
-    PutBatch(QueueContext context, List<PendingPut> tickets, int bucket, Op mark, boolean keepsReserve) {
+    PutBatch(QueueContext context, List<PendingPut> puts, int bucket, Op mark, boolean keepsReserve) {
         this.context = context;
         this.sentNanos = context.now();
-        this.datedBy = tickets.stream().anyMatch(PendingPut::isDelayed) ? context.clock().copy() : null;
-        this.tickets = List.copyOf(tickets);
+        this.datedBy = puts.stream().anyMatch(PendingPut::isDelayed) ? context.clock().copy() : null;
+        this.puts = List.copyOf(puts);
         add(-1, context.layout().checkOfBucket(bucket));
         add(-1, mark);
-        for (int i = 0; i < tickets.size(); i++) {
-            PendingPut pending = tickets.get(i);
+        for (int i = 0; i < puts.size(); i++) {
+            PendingPut pending = puts.get(i);
             firsts.add(ops.size());
             for (Op op : pending.along) {
                 add(i, op);
@@ -64,7 +64,7 @@ final class PutBatch {
                 add(i, item(context, bucket, pending, part));
             }
         }
-        if (keepsReserve && !tickets.stream().allMatch(pending -> pending.isDeadLetter || pending.skipsReserve)) {
+        if (keepsReserve && !puts.stream().allMatch(pending -> pending.isDeadLetter || pending.skipsReserve)) {
             context.layout().reserve().forEach(znode -> add(-1, Op.check(znode)));
         }
     }
@@ -95,7 +95,7 @@ final class PutBatch {
                     "queue-item-misdated path={} items={} reason=the leader's clock jumped before the put, so these"
                             + " items are due at least {} ms too {}. If that matters, cancel them and put them again",
                     context.layout().root(),
-                    tickets.stream()
+                    puts.stream()
                             .filter(PendingPut::isDelayed)
                             .flatMap(pending -> pending.parts.stream())
                             .map(PendingPut.Part::id)
@@ -105,8 +105,8 @@ final class PutBatch {
         }
     }
 
-    List<PendingPut> tickets() {
-        return tickets;
+    List<PendingPut> puts() {
+        return puts;
     }
 
     List<Op> ops() {
@@ -116,7 +116,7 @@ final class PutBatch {
     /** {@return the put to which an operation belongs; empty if it belongs to none} */
     Optional<PendingPut> owner(int op) {
         int owner = owners.get(op);
-        return owner < 0 ? Optional.empty() : Optional.of(tickets.get(owner));
+        return owner < 0 ? Optional.empty() : Optional.of(puts.get(owner));
     }
 
     /** {@return the index of an operation among the caller's own operations of its put} */
