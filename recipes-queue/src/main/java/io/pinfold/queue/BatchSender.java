@@ -109,7 +109,7 @@ final class BatchSender {
 
     /** Sends a batch. The bucket must be known, and the gate must admit the first put. */
     void send(Collection<PendingPut> waiting) {
-        int into = requireNonNull(bucket);
+        int into = newestBucket();
         List<PendingPut> puts = select(candidates(waiting));
         if (puts.isEmpty()) {
             onDone.run(); // they have just been withdrawn
@@ -130,6 +130,13 @@ final class BatchSender {
                 failed(batch, session, Failures.causeOf(failure));
             }
         });
+    }
+
+    /** A size check may have listed a newer bucket, which saves the refusal by the closed one. */
+    private int newestBucket() {
+        List<Integer> listed = buckets.lastListing();
+        bucket = Math.max(requireNonNull(bucket), listed.isEmpty() ? 0 : listed.get(listed.size() - 1));
+        return bucket;
     }
 
     /** A transaction that replaces one in doubt must not have other puts, because either of the two may take effect. */

@@ -124,13 +124,30 @@ final class Buckets {
         return listing.thenCompose(all -> Futures.map(all, number -> reads.computeIfAbsent(number, read)));
     }
 
-    /** {@return the number of items; the buckets are read one after the other} */
+    /** {@return the numbers of the buckets in the last listing, in order; none if the layout has no buckets} */
+    List<Integer> lastListing() {
+        return known;
+    }
+
+    CompletableFuture<Optional<Stat>> stat(int number) {
+        return context.async().exists(context.layout().bucket(number), null);
+    }
+
+    /** {@return the metadata of all buckets, in order; they are read one after the other} */
+    CompletableFuture<List<Optional<Stat>>> stats() {
+        return readAll(this::stat);
+    }
+
+    static long itemCount(List<Optional<Stat>> buckets) {
+        return buckets.stream()
+                .flatMap(Optional::stream)
+                .mapToLong(Stat::numChildren)
+                .sum();
+    }
+
+    /** {@return the number of items} */
     CompletableFuture<Integer> count() {
-        return readAll(number -> context.async().exists(context.layout().bucket(number), null))
-                .thenApply(stats -> stats.stream()
-                        .flatMap(Optional::stream)
-                        .mapToInt(Stat::numChildren)
-                        .sum());
+        return stats().thenApply(stats -> (int) itemCount(stats));
     }
 
     /**

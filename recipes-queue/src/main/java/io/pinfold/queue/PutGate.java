@@ -23,6 +23,8 @@ final class PutGate {
     /** A view of the {@link ItemProducer}'s puts, in order. */
     private final Collection<PendingPut> waiting;
 
+    private final SizeBound sizeBound;
+    private final int maxItems;
     private final CapacityAllowance items;
     private final CapacityAllowance bytes;
     private final Backoff pollDelays = Backoff.afterImmediateRetry(MIN_POLL_DELAY, MAX_POLL_DELAY);
@@ -33,7 +35,9 @@ final class PutGate {
         this.context = context;
         this.buckets = buckets;
         this.waiting = waiting;
-        this.items = new CapacityAllowance(options.maxItems());
+        this.sizeBound = new SizeBound(buckets);
+        this.maxItems = options.maxItems();
+        this.items = new CapacityAllowance(maxItems);
         this.bytes = new CapacityAllowance(options.maxBytes());
     }
 
@@ -66,7 +70,7 @@ final class PutGate {
         long begun = context.now();
         CompletableFuture<Void> time = lacksTime(first) ? context.askTime() : completedFuture(null);
         if (!items.isFor(first.size(), begun)) {
-            return time.thenCombine(buckets.count(), (known, count) -> measured(items, count, PendingPut::size));
+            return time.thenCombine(countItems(), (known, count) -> measured(items, count, PendingPut::size));
         }
         if (!bytes.isFor(first.bytes(), begun)) {
             return time.thenCombine(buckets.bytes(), (known, size) -> size)
@@ -75,6 +79,15 @@ final class PutGate {
                     .thenApply(size -> measured(bytes, size, PendingPut::bytes));
         }
         return time.thenApply(known -> true);
+    }
+
+    /**
+     * An upper bound is good enough below half the capacity, if it leaves room for all waiting puts. So only an exact count
+     * can make a put wait or fail.
+     */
+    private CompletableFuture<Long> countItems() {
+        long needed = pending().mapToLong(PendingPut::size).sum();
+        return sizeBound.check(Math.min(maxItems / 2, maxItems - needed));
     }
 
     private boolean measured(CapacityAllowance allowance, long size, ToIntFunction<PendingPut> need) {
