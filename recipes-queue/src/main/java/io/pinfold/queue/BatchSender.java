@@ -344,8 +344,8 @@ final class BatchSender {
 
     private void deduplicate(PendingPut put, DedupEntry entry, TransactionFailedException refusal) {
         put.staleEntry = entry.version();
-        if (entry.itemId() != null) {
-            put.done.complete(new Receipt(entry.itemId(), true));
+        if (entry.item() != null) {
+            put.done.complete(new Receipt(entry.item().id(), true));
             onDone.run();
         } else {
             retry(refusal); // its item was deleted by hand or has just left the queue, or the directory is missing

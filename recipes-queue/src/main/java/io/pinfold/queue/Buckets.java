@@ -49,41 +49,6 @@ final class Buckets {
                 .handle((results, failure) -> number); // a failure shows when an item is put into it
     }
 
-    /**
-     * {@return an item, if it is in the queue}
-     *
-     * @param id the id of the item
-     * @param zxid the transaction that put it, which determines the bucket
-     */
-    CompletableFuture<Optional<Item>> find(String id, long zxid) {
-        return numbers()
-                .thenCompose(all -> Futures.filter(all, number -> wasOpen(number, zxid)))
-                .thenCompose(buckets -> findIn(buckets, id));
-    }
-
-    /** {@return an item, if it is in the queue} Lists all buckets. */
-    CompletableFuture<Optional<Item>> find(String id) {
-        return numbers().thenCompose(all -> findIn(all, id));
-    }
-
-    private CompletableFuture<Boolean> wasOpen(int number, long zxid) {
-        return context.async()
-                .exists(context.layout().bucket(number), null)
-                .thenApply(stat -> stat.isPresent()
-                        && stat.get().czxid() <= zxid
-                        && (stat.get().version() == 0 || stat.get().mzxid() >= zxid));
-    }
-
-    private CompletableFuture<Optional<Item>> findIn(List<Integer> buckets, String id) {
-        return Futures.map(
-                        buckets,
-                        number -> items(number)
-                                .thenApply(items -> items.stream()
-                                        .filter(item -> item.id().equals(id))
-                                        .findAny()))
-                .thenApply(found -> found.stream().flatMap(Optional::stream).findAny());
-    }
-
     /** Deletes a bucket in the background if it is closed and empty. Consumers do that only when a claim ends. */
     void deleteIfUsedUp(int number) {
         String bucket = context.layout().bucket(number);

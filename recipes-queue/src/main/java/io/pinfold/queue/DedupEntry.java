@@ -6,16 +6,17 @@ import io.pinfold.client.Node;
 import io.pinfold.framework.Failures;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The current state of a dedup key. Immutable.
  *
- * @param itemId the item with this key, or {@code null} if there is none
+ * @param item the item with this key, or {@code null} if there is none
  * @param version the version of the key's znode if it outlived its item, otherwise {@link #NONE}
  */
-record DedupEntry(@Nullable String itemId, int version) {
+record DedupEntry(@Nullable Item item, int version) {
     static final int NONE = -1;
     private static final DedupEntry FREE = new DedupEntry(null, NONE);
 
@@ -30,22 +31,25 @@ record DedupEntry(@Nullable String itemId, int version) {
                 FREE);
     }
 
-    /** {@return the item with a key, if there is one; fails with NoNode if the key has no entry} */
-    static CompletableFuture<Optional<Item>> findItem(QueueContext context, String key) {
-        return context.async().get(context.layout().dedup(key), null).thenCompose(node -> findItem(context, node));
-    }
-
-    private static CompletableFuture<Optional<Item>> findItem(QueueContext context, Node entry) {
-        byte[] data = entry.data();
-        String id = data == null ? "" : new String(data, StandardCharsets.UTF_8);
-        return new Buckets(context).find(id, entry.stat().mzxid());
-    }
-
+    /**
+     * The zxid of the entry is that of its item, and so determines the bucket. A restore gives all znodes new zxids, so only
+     * a search of all buckets proves that an entry has outlived its item.
+     */
     private static CompletableFuture<DedupEntry> read(QueueContext context, String path, Node node) {
-        return findItem(context, node)
+        return search(context, path, node, OptionalLong.of(node.stat().mzxid()))
+                .thenCompose(entry -> entry.item() == null && entry.version() != NONE
+                        ? search(context, path, node, OptionalLong.empty())
+                        : CompletableFuture.completedFuture(entry));
+    }
+
+    private static CompletableFuture<DedupEntry> search(
+            QueueContext context, String path, Node node, OptionalLong zxid) {
+        byte[] data = node.data();
+        String id = data == null ? "" : new String(data, StandardCharsets.UTF_8);
+        return SharedSearches.find(context, new ItemSearch.Query(id, zxid))
                 .thenCompose(item -> item.isPresent()
                         ? CompletableFuture.completedFuture(
-                                new DedupEntry(item.get().id(), node.stat().version()))
+                                new DedupEntry(item.get(), node.stat().version()))
                         : context.async().exists(path, null).thenApply(now -> withoutItem(node.stat(), now)));
     }
 

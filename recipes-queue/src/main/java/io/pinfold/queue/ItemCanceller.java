@@ -17,6 +17,7 @@ import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.SyncedRead;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -40,7 +41,7 @@ final class ItemCanceller {
     }
 
     static ItemCanceller byId(QueueContext context, String id) {
-        ItemCanceller canceller = new ItemCanceller(context, () -> new Buckets(context).find(id));
+        ItemCanceller canceller = new ItemCanceller(context, () -> SharedSearches.find(context, new ItemSearch.Query(id, OptionalLong.empty())));
         if (!ItemNameParser.isId(requireNonNull(id, "id"))) {
             throw new IllegalArgumentException(
                     "Cannot cancel \"" + id + "\" in " + context.layout().root()
@@ -51,7 +52,7 @@ final class ItemCanceller {
 
     static ItemCanceller byDedupKey(QueueContext context, String key) {
         requireNonNull(key, "dedupKey");
-        return new ItemCanceller(context, () -> DedupEntry.findItem(context, key));
+        return new ItemCanceller(context, () -> DedupEntry.read(context, key).thenApply(entry -> Optional.ofNullable(entry.item())));
     }
 
     /** {@return a future that completes on the executor of the context} */

@@ -303,8 +303,8 @@ public final class WorkQueue<T> implements AutoCloseable {
      * Removes an item unless a consumer holds it. That frees its capacity and its dedup key, and lets the next item of
      * its key go. To cancel a dead letter, call this method on {@link #deadLetters()}.
      *
-     * <p>The call lists the names of all items, so {@link #cancelByDedupKey} is cheaper in a large queue. It does not
-     * wait through outages, or for puts that have not returned yet.
+     * <p>The call lists the names of all items, so {@link #cancelByDedupKey} is cheaper in a large queue. Concurrent
+     * calls share their listings. The call does not wait through outages, or for puts that have not returned yet.
      *
      * @param id the {@link Receipt#id()} of the item
      * @return whether the item was cancelled, or why not
