@@ -23,7 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the items of callers to the {@link ItemProducer}, and its answers back. Thread-safe: it has no state. */
+/** Passes the items of callers to the {@link ItemProducer}, and its answers back. Thread-safe. */
 final class PutSubmitter<T> {
     static final Duration NO_TIMEOUT = ChronoUnit.FOREVER.getDuration();
 
@@ -43,11 +43,13 @@ final class PutSubmitter<T> {
     private final QueueContext context;
     private final ItemProducer producer;
     private final QueueOptions<T> queue;
+    private final BlockedHandlerLog blockedHandlers;
 
     PutSubmitter(QueueContext context, ItemProducer producer, QueueOptions<T> queue) {
         this.context = context;
         this.producer = producer;
         this.queue = queue;
+        this.blockedHandlers = new BlockedHandlerLog(context, producer);
     }
 
     /** {@return how long a write with this timeout may take} */
@@ -200,7 +202,7 @@ final class PutSubmitter<T> {
     private Optional<Receipt> await(PendingPut pending, Duration timeout) throws InterruptedException {
         Duration limit = limit(timeout);
         try {
-            return Optional.ofNullable(limit.equals(NO_TIMEOUT) ? Blocking.get(pending.done) : answer(pending, limit));
+            return Optional.ofNullable(answer(pending, limit));
         } catch (CancellationException withdrawn) {
             ensureWasFull(pending.since, limit);
             return Optional.empty();
@@ -227,7 +229,7 @@ final class PutSubmitter<T> {
     private @Nullable Receipt answer(PendingPut pending, Duration timeout)
             throws ExecutionException, InterruptedException, TimeoutException {
         try {
-            return Blocking.get(pending.done, Blocking.toNanos(timeout));
+            return awaitWithin(pending, timeout);
         } catch (TimeoutException e) {
             boolean isBounded = queue.maxItems() > 0 || queue.maxBytes() > 0;
             if (isBounded && !context.isOffline() && !producer.wasFullSince(pending.since)) {
@@ -244,6 +246,27 @@ final class PutSubmitter<T> {
             }
             throw e;
         }
+    }
+
+    /** A put that returns soon does not have to find out whether a handler has made it. */
+    private @Nullable Receipt awaitWithin(PendingPut pending, Duration timeout)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        long interval = BlockedHandlerLog.CHECK_INTERVAL.toNanos();
+        long left = Blocking.toNanos(timeout);
+        long deadline = context.now() + left;
+        boolean mayBeHandler = true;
+        while (mayBeHandler && left > interval) {
+            try {
+                return Blocking.get(pending.done, interval);
+            } catch (TimeoutException e) {
+                mayBeHandler = blockedHandlers.isCalledByOwnHandler();
+                if (mayBeHandler) {
+                    blockedHandlers.warnIfFull(pending);
+                }
+                left = Math.max(0, deadline - context.now());
+            }
+        }
+        return timeout.equals(NO_TIMEOUT) ? Blocking.get(pending.done) : Blocking.get(pending.done, left);
     }
 
     /** Throws an exception with the reason why a put was not sent in time, unless that reason is a full queue. */
