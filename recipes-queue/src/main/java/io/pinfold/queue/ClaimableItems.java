@@ -65,8 +65,9 @@ final class ClaimableItems {
 
     /** All buckets were listed; missing ones have been deleted. */
     void bucketsListed(Collection<Integer> numbers) {
+        Set<Integer> listed = Set.copyOf(numbers);
         for (Integer known : List.copyOf(buckets.keySet())) {
-            if (!numbers.contains(known)) {
+            if (!listed.contains(known)) {
                 bucketRemoved(known);
             }
         }
