@@ -372,8 +372,8 @@ public final class WorkQueue<T> implements AutoCloseable {
      *
      * @param timeout how long to wait
      * @return the claimed item, or empty if none was available in time
-     * @throws io.pinfold.ConnectionLostException if no server answered within this time or the client's operation
-     *     timeout, whichever is longer
+     * @throws io.pinfold.ConnectionLostException if the client has no connection after this time, or after a second
+     *     if that is longer, or if a connected server does not answer within the client's operation timeout
      * @throws InterruptedException if the thread is interrupted; claimed items are released
      */
     public Optional<Delivery<T>> take(Duration timeout) throws InterruptedException {
@@ -387,7 +387,8 @@ public final class WorkQueue<T> implements AutoCloseable {
      * not for items.
      *
      * @return the claimed item, or empty if there is none
-     * @throws io.pinfold.ConnectionLostException if no server answered within the client's operation timeout
+     * @throws io.pinfold.ConnectionLostException if the client has no connection after a second, or if a connected
+     *     server does not answer within the client's operation timeout
      * @throws InterruptedException if the thread is interrupted; claimed items are released
      */
     public Optional<Delivery<T>> tryTake() throws InterruptedException {
