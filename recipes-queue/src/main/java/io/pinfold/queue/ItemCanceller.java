@@ -41,7 +41,8 @@ final class ItemCanceller {
     }
 
     static ItemCanceller byId(QueueContext context, String id) {
-        ItemCanceller canceller = new ItemCanceller(context, () -> SharedSearches.find(context, new ItemSearch.Query(id, OptionalLong.empty())));
+        ItemCanceller canceller = new ItemCanceller(
+                context, () -> SharedSearches.find(context, new ItemSearch.Query(id, OptionalLong.empty())));
         if (!ItemNameParser.isId(requireNonNull(id, "id"))) {
             throw new IllegalArgumentException(
                     "Cannot cancel \"" + id + "\" in " + context.layout().root()
@@ -52,7 +53,8 @@ final class ItemCanceller {
 
     static ItemCanceller byDedupKey(QueueContext context, String key) {
         requireNonNull(key, "dedupKey");
-        return new ItemCanceller(context, () -> DedupEntry.read(context, key).thenApply(entry -> Optional.ofNullable(entry.item())));
+        return new ItemCanceller(
+                context, () -> DedupEntry.read(context, key).thenApply(entry -> Optional.ofNullable(entry.item())));
     }
 
     /** {@return a future that completes on the executor of the context} */

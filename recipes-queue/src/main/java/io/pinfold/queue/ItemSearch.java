@@ -46,10 +46,12 @@ final class ItemSearch {
         Map<String, Item> found = new HashMap<>();
         return buckets.numbers()
                 .thenCompose(this::bucketsToList)
-                .thenCompose(numbers -> Futures.map(numbers, number -> buckets.items(number)
-                        .thenAccept(items -> items.stream()
-                                .filter(item -> ids.contains(item.id()))
-                                .forEach(item -> found.put(item.id(), item)))))
+                .thenCompose(numbers -> Futures.map(
+                        numbers,
+                        number -> buckets.items(number)
+                                .thenAccept(items -> items.stream()
+                                        .filter(item -> ids.contains(item.id()))
+                                        .forEach(item -> found.put(item.id(), item)))))
                 .thenApply(done -> found);
     }
 
@@ -58,7 +60,8 @@ final class ItemSearch {
             return completedFuture(all);
         }
         return Futures.map(queries, query -> openAt(query.zxid().getAsLong(), all))
-                .thenApply(each -> each.stream().flatMap(List::stream).distinct().toList());
+                .thenApply(
+                        each -> each.stream().flatMap(List::stream).distinct().toList());
     }
 
     /**

@@ -40,7 +40,8 @@ final class PutBatch {
     PutBatch(QueueContext context, List<PendingPut> puts, int bucket, Op mark, boolean keepsReserve) {
         this.context = context;
         this.sentNanos = context.now();
-        this.datedBy = puts.stream().anyMatch(PendingPut::isDelayed) ? context.clock().copy() : null;
+        this.datedBy =
+                puts.stream().anyMatch(PendingPut::isDelayed) ? context.clock().copy() : null;
         this.puts = List.copyOf(puts);
         add(-1, context.layout().checkOfBucket(bucket));
         add(-1, mark);

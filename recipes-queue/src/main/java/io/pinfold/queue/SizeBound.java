@@ -80,9 +80,11 @@ final class SizeBound {
         }
         List<Integer> newer = all.subList(older, all.size());
         return buckets.stat(all.get(older - 1))
-                .thenCombine(Futures.map(newer, buckets::stat), (lastOlder, stats) -> lastOlder
-                        .filter(stat -> stat.czxid() <= known.stat().czxid())
-                        .flatMap(stat -> census(newer, stats, known.olderItems())));
+                .thenCombine(
+                        Futures.map(newer, buckets::stat),
+                        (lastOlder, stats) -> lastOlder
+                                .filter(stat -> stat.czxid() <= known.stat().czxid())
+                                .flatMap(stat -> census(newer, stats, known.olderItems())));
     }
 
     /** {@return the census of these buckets and of the items before them; empty if there is no newest bucket} */

@@ -115,14 +115,20 @@ class BlockedHandlerLogTest {
     void simulatedTestThatPutsIntoAFullQueueStillFails() {
         AssertionError hang = assertThrows(
                 AssertionError.class,
-                () -> SimulatedEnsemble.run(1, 1, ensemble -> full(builder(ensemble.client("test"), "/pages"))
-                        .put("page")));
+                () -> SimulatedEnsemble.run(
+                        1,
+                        1,
+                        ensemble ->
+                                full(builder(ensemble.client("test"), "/pages")).put("page")));
 
         assertTrue(hang.getMessage().contains("got no answer"), hang::toString);
     }
 
     private static Consumption consume(
-            SimulatedEnsemble ensemble, PinfoldClient client, WorkQueue<String> queue, Handler.Throwing<String> handler) {
+            SimulatedEnsemble ensemble,
+            PinfoldClient client,
+            WorkQueue<String> queue,
+            Handler.Throwing<String> handler) {
         return queue.consume(2, task -> ensemble.start(client, "handler", task::run), handler);
     }
 

@@ -11,8 +11,10 @@ final class Clocks {
 
     /** {@return how far the client's wall clock is behind the leader's} */
     static Duration lag(PinfoldClient client) {
-        String path = client.create("/time-", null, CreateMode.EPHEMERAL_SEQUENTIAL).path();
-        return Duration.ofMillis(client.get(path).stat().ctime() - client.runtime().wallMillis());
+        String path =
+                client.create("/time-", null, CreateMode.EPHEMERAL_SEQUENTIAL).path();
+        return Duration.ofMillis(
+                client.get(path).stat().ctime() - client.runtime().wallMillis());
     }
 
     static void synchronize(SimulatedEnsemble ensemble, PinfoldClient client) {

@@ -44,14 +44,15 @@ class QueueGrowthTest {
                     fill(queue, keys, key -> PutOptions.DEFAULT.withKey("key-" + key));
                     return () -> {
                         var delivery = queue.take();
-                        queue.put("item", PutOptions.DEFAULT.withKey(delivery.key().orElseThrow()));
+                        queue.put(
+                                "item",
+                                PutOptions.DEFAULT.withKey(delivery.key().orElseThrow()));
                         delivery.ack();
                     };
                 }),
                 constant("put, take and ack, by buckets", 20, (crowd, buckets) -> cycle(scattered(crowd, buckets))),
                 constant("take and close, by items", 300, (crowd, items) -> {
-                    WorkQueue<String> queue =
-                            queue(crowd).maxDeliveries(0).build();
+                    WorkQueue<String> queue = queue(crowd).maxDeliveries(0).build();
                     fill(queue, items, item -> PutOptions.DEFAULT);
                     return () -> queue.take().closeAsync().join();
                 }),
@@ -69,8 +70,8 @@ class QueueGrowthTest {
                 }),
                 constant("a duplicate put, by items", 400, (crowd, items) -> {
                     WorkQueue<String> queue = withDedupKeys(crowd, items);
-                    return () -> assertTrue(
-                            queue.put("again", dedupKey(items / 2)).duplicate());
+                    return () ->
+                            assertTrue(queue.put("again", dedupKey(items / 2)).duplicate());
                 }),
                 constant("cancelByDedupKey, by items", 400, (crowd, items) -> {
                     WorkQueue<String> queue = withDedupKeys(crowd, items);
