@@ -75,14 +75,12 @@ class BlockedHandlerLogTest {
     @SimulatedTest(members = 1)
     void outageIsNotLogged(SimulatedEnsemble ensemble) throws Exception {
         PinfoldClient client = ensemble.client("patient", builder -> builder.sessionTimeout(ofSeconds(40)));
-        WorkQueue<String> queue = WorkQueue.at(client, "/pages", Codec.TEXT);
-        queue.put("page");
-        consume(ensemble, client, queue, page -> {
-            ensemble.faults().isolate(client);
-            queue.put("link");
-        });
+        WorkQueue<String> queue = full(builder(client, "/pages"));
+        consume(ensemble, client, queue, page -> queue.put("link"));
+        ensemble.advance(ofSeconds(20));
 
-        ensemble.advance(ofSeconds(35));
+        ensemble.faults().isolate(client); // so late that the handlers keep their claims
+        ensemble.advance(ofSeconds(15));
 
         assertEquals(List.of(), log.all());
     }
