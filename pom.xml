@@ -533,6 +533,10 @@
           <trimStackTrace>false</trimStackTrace>
           <argLine>-XX:+UseSerialGC -XX:MetaspaceSize=128m ${test.netty} ${test.jit} ${test.jvm} ${test.agent}</argLine>
           <forkCount>${test.forks}</forkCount>
+          <environmentVariables>
+            <!-- Tests use non-ASCII paths, and the JVM takes the encoding of paths from the locale. -->
+            <LC_ALL>C.UTF-8</LC_ALL>
+          </environmentVariables>
           <systemPropertyVariables>
             <!-- With more than two CPUs, as in production, a server has separate I/O threads. core-server also tests the other mode. -->
             <io.netty.availableProcessors>4</io.netty.availableProcessors>

@@ -16,12 +16,12 @@ jobs:
       options: --init --privileged # tests create namespaces and mount small disks
       volumes: [/tmp] # Podman cannot store its layers on an overlay file system
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # tests build earlier releases from the history
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
-        if: inputs.part == 'newest-jdk' || inputs.part == 'containers'
+      - uses: mamba-org/setup-micromamba@v3
+        if: inputs.part == 'long' || inputs.part == 'newest-jdk' || inputs.part == 'containers'
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none

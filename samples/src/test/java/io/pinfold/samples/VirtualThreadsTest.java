@@ -29,7 +29,8 @@ class VirtualThreadsTest {
     void waitingVirtualThreadsAreNotPinned() throws Exception {
         Optional<Path> java = findJava21();
         Assumptions.assumeTrue(
-                java.isPresent(), "There is no JDK 21 or newer beside " + System.getProperty("java.home"));
+                java.isPresent(),
+                "There is no JDK 21 or newer in NEWER_JDK or beside " + System.getProperty("java.home"));
         Path output = Files.createTempFile("virtual-threads", ".txt");
         try (PinfoldServer server = PinfoldServer.start(ServerConfig.standalone())) {
             Process program = new ProcessBuilder(
@@ -57,11 +58,12 @@ class VirtualThreadsTest {
                 lines.stream().filter(line -> !line.startsWith("WARNING")).toList());
     }
 
-    /** {@return the newest one that is installed beside the JDK of this build} */
+    /** {@return the newest one among {@code NEWER_JDK} and those beside the JDK of this build} */
     private static Optional<Path> findJava21() throws IOException {
         try (Stream<Path> jdks =
                 Files.list(Path.of(System.getProperty("java.home")).getParent())) {
-            return jdks.filter(jdk -> version(jdk) >= 21)
+            return Stream.concat(Stream.ofNullable(System.getenv("NEWER_JDK")).map(Path::of), jdks)
+                    .filter(jdk -> version(jdk) >= 21)
                     .max(Comparator.comparing(VirtualThreadsTest::version))
                     .map(jdk -> jdk.resolve("bin/java"));
         }

@@ -1,8 +1,11 @@
 package io.pinfold.testing;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,8 +18,20 @@ import java.util.Objects;
  * directory for what it compiles and for output.
  */
 record OtherLanguages(Path dir) {
-    /** The folder of Node.js's global packages, as {@code npm root -g} prints it. */
-    static final String NODE_PACKAGES = System.getenv().getOrDefault("NODE_PATH", "/usr/lib/node_modules");
+    /** The folder of Node.js's global packages. The name is empty if there is no npm. */
+    static final String NODE_PACKAGES =
+            Objects.requireNonNullElseGet(System.getenv("NODE_PATH"), OtherLanguages::askNpmForItsRoot);
+
+    private static String askNpmForItsRoot() {
+        try (InputStream output = new ProcessBuilder("npm", "root", "-g")
+                .redirectError(Redirect.DISCARD)
+                .start()
+                .getInputStream()) {
+            return new String(output.readAllBytes(), UTF_8).strip();
+        } catch (IOException e) {
+            return ""; // it is not installed
+        }
+    }
 
     /** {@return the command for a Python script that uses kazoo} */
     List<String> python(Path script) throws Exception {
