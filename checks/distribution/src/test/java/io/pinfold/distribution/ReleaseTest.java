@@ -45,11 +45,11 @@ class ReleaseTest {
     private static final Map<String, String> CHECKSUMS =
             Map.of(".md5", "MD5", ".sha1", "SHA-1", ".sha256", "SHA-256", ".sha512", "SHA-512");
 
+    private final String version = "1.2.3";
     private final Set<String> libraries = new TreeSet<>();
     private Workstation workstation;
     private Path sources;
     private String command;
-    private String version;
     private Path release;
 
     @BeforeAll
@@ -64,12 +64,12 @@ class ReleaseTest {
 
         Page page = new Page("tools/release/README.md");
         command = page.find("(tools/release/run .*)")
+                .replace("VERSION", version)
                 .replace("HOME_PAGE", HOME_PAGE)
                 .replace("GIT_URL", GIT_URL)
                 .replace("NAME", "'" + DEVELOPER + "'")
                 .replace("ADDRESS", EMAIL)
                 .replace("KEY_ID", EMAIL);
-        version = page.find("--version (\\S+)");
         release = sources.resolve(page.find("--output (\\S+)"));
         findLibraries();
         workstation.run(sources, command);
