@@ -78,6 +78,7 @@ class DocsTest {
     private static final List<String> OUTSIDE_THE_MANUAL = List.of(
             "README.md",
             "CHANGELOG.md",
+            "SECURITY.md",
             "checks/README.md",
             "checks/defects.md",
             "checks/simulator/README.md",
