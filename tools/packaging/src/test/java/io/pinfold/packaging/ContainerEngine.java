@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** Sets up Podman and Docker Compose in a sandbox, with storage of their own, and builds the image. It needs no image registry. */
 final class ContainerEngine {
-    static final String BASE = "docker.io/library/debian:trixie-slim";
+    static final String BASE = "docker.io/library/debian:13-slim";
 
     private ContainerEngine() {}
 
