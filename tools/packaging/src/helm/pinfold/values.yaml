@@ -40,8 +40,9 @@ extraSecretMounts: []
 # Further environment variables, as in a pod. The value of PINFOLD_JAVA_OPTS is appended to the chart's own.
 extraEnv: []
 
-# With OnDelete, an upgrade restarts no pod, and you delete the pods yourself; see "Upgrades" in docs/operations/containers.md.
-updateStrategy: RollingUpdate
+# RollingUpdate or OnDelete. With OnDelete, an upgrade restarts no pod, and you delete the pods yourself. The default is RollingUpdate,
+# unless you have patched another strategy into the StatefulSet; see "Upgrades" in docs/operations/containers.md.
+updateStrategy: ""
 
 nodeSelector: {}
 tolerations: []

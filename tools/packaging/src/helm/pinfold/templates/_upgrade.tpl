@@ -11,11 +11,12 @@
     {{- fail (printf "Members with and without TLS cannot talk to each other. To turn TLS on or off, first stop all members with: kubectl scale statefulset %s --replicas=0" $name) }}
   {{- end }}
 {{- end }}
-{{- if and $set (ne (toString .Values.updateStrategy) "OnDelete") }}
+{{- $strategy := include "pinfold.updateStrategies" . | fromYamlArray | last }}
+{{- if and $set (ne (get $strategy "type") "OnDelete") }}
   {{- /* A healthy ensemble needs no permission to read pods. Unlike the StatefulSet, the budget does not count a terminating pod. */}}
   {{- $budget := lookup "policy/v1" "PodDisruptionBudget" .Release.Namespace $name }}
   {{- if lt (dig "status" "currentHealthy" 0 $budget | int64) (max .Values.members $set.spec.replicas) }}
-    {{- include "pinfold.checkMajority" (list . $set) }}
+    {{- include "pinfold.checkMajority" (list . $set $strategy) }}
   {{- end }}
 {{- end }}
 {{- end }}
@@ -24,22 +25,35 @@
 The update strategies with which the StatefulSet is applied, one after the other. There is normally only one.
 
 OnDelete does not allow the field rollingUpdate, which Kubernetes adds by default, and server-side apply clears only fields that it has
-set before. An upgrade therefore sets the default explicitly, unless a client-side update owns it. If no upgrade has done that yet, the
-switch to OnDelete first sets the field, to a partition that restarts no pod.
+set before. The chart therefore sets the defaults explicitly. If an older chart has left one of them without an owner, the switch to
+OnDelete first sets them, with a partition that restarts no pod.
+
+A strategy that the operator has patched in is repeated, because Helm would otherwise reset it. A field manager has made such a patch if it
+owns a part of the strategy but not the selector, which belongs to the tool that installs the chart.
+
+Without a cluster, as in "helm template", the chart cannot see a patch, and so sets only OnDelete. Every lookup is then empty, whereas
+a cluster answers with a list even if it has no items.
 */}}
 {{- define "pinfold.updateStrategies" -}}
 {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "pinfold.name" .) }}
-{{- $setBy := list }}
+{{- $live := dig "spec" "updateStrategy" dict $set }}
+{{- $unowned := keys (dig "rollingUpdate" dict $live) }}
+{{- $isPatched := false }}
 {{- range dig "metadata" "managedFields" list $set }}
-  {{- if contains "f:partition" (toJson .) }}{{ $setBy = append $setBy .operation }}{{ end }}
+  {{- $owned := dig "fieldsV1" "f:spec" dict . }}
+  {{- range keys (dig "f:updateStrategy" "f:rollingUpdate" dict $owned) }}{{ $unowned = without $unowned (trimPrefix "f:" .) }}{{ end }}
+  {{- if and (hasKey $owned "f:updateStrategy") (not (hasKey $owned "f:selector")) }}{{ $isPatched = true }}{{ end }}
 {{- end }}
-{{- if eq (toString .Values.updateStrategy) "OnDelete" }}
-  {{- if and (dig "spec" "updateStrategy" "rollingUpdate" "" $set) (not $setBy) }}
-- {type: RollingUpdate, rollingUpdate: {partition: {{ .Values.members }}}}
+{{- $wanted := .Values.updateStrategy | default "" }}
+{{- if eq $wanted "OnDelete" }}
+  {{- if $unowned }}
+- {type: RollingUpdate, rollingUpdate: {partition: {{ .Values.members }}, maxUnavailable: 1}}
   {{- end }}
 - {type: OnDelete, rollingUpdate: null}
-{{- else if and $set (not (has "Update" $setBy)) }}
-- {type: RollingUpdate, rollingUpdate: {partition: 0}}
+{{- else if and $isPatched (has $wanted (list "" $live.type)) }}
+- {{ toJson $live }}
+{{- else if or $set (lookup "apps/v1" "StatefulSet" .Release.Namespace "") }}
+- {type: RollingUpdate, rollingUpdate: {partition: 0, maxUnavailable: 1}}
 {{- else }}
 - {}
 {{- end }}
@@ -51,12 +65,11 @@ each outdated one, and waits at each unready one. Once that pod is ready, the en
 above the highest unready one are at risk, and only if the ready pods are a bare majority.
 */}}
 {{- define "pinfold.checkMajority" -}}
-{{- $root := first . }}
-{{- $set := last . }}
+{{- $root := index . 0 }}
+{{- $set := index . 1 }}
 {{- $members := int $root.Values.members }}
-{{- /* A partition spares the pods below it, unless this upgrade resets it. */}}
-{{- $strategy := include "pinfold.updateStrategies" $root | fromYamlArray | last }}
-{{- $partition := dig "rollingUpdate" "partition" 0 ($strategy | default $set.spec.updateStrategy) | int }}
+{{- /* A partition spares the pods below it. */}}
+{{- $partition := dig "rollingUpdate" "partition" 0 (index . 2) | int }}
 {{- $unready := list }}
 {{- $atRisk := list }}
 {{- range until $members }}
@@ -76,7 +89,7 @@ above the highest unready one are at risk, and only if the ready pods are a bare
 {{- if eq (len $unready) (div $members 2) }}
   {{- range $atRisk }}
     {{- if include "pinfold.isOutdated" (list $root $set .) }}
-      {{- fail (printf "This upgrade would restart %s, and the ensemble would lose its majority, because these pods are not ready: %s. Wait until they are ready, or repair them. If the upgrade is the repair, run it with updateStrategy=OnDelete, and delete the unready pods first; see \"Upgrades\" in docs/operations/containers.md." .metadata.name (join ", " $unready)) }}
+      {{- fail (printf "This upgrade would restart %s, and the ensemble would lose its majority, because these pods are not ready: %s. Wait until they are ready, or repair them. If the upgrade is the repair, run it with updateStrategy=OnDelete, and delete the unready pods first. If the upgrade does not change the pods, another tool has changed their template; then run it with updateStrategy=OnDelete, and delete no pod. See \"Upgrades\" in docs/operations/containers.md." .metadata.name (join ", " $unready)) }}
     {{- end }}
   {{- end }}
 {{- end }}

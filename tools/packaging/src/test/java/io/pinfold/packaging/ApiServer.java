@@ -15,7 +15,7 @@ final class ApiServer {
     private ApiServer() {}
 
     /** {@return a sandbox in which kubectl and Helm use the server} */
-    static Sandbox start(Path home) throws IOException, InterruptedException {
+    static Sandbox start(Path home, String... serverOptions) throws IOException, InterruptedException {
         Sandbox sandbox = new Sandbox(
                 home,
                 Map.of(
@@ -40,8 +40,8 @@ final class ApiServer {
                     --service-account-key-file=accounts.key --service-account-signing-key-file=accounts.key \
                     --service-account-issuer=https://localhost --service-cluster-ip-range=10.96.0.0/24 \
                     --bind-address=127.0.0.1 --advertise-address=127.0.0.1 --endpoint-reconciler-type=none \
-                    --authorization-mode=RBAC
-                """);
+                    --authorization-mode=RBAC %s
+                """.formatted(String.join(" ", serverOptions)));
         sandbox.retry("""
                 kubectl config set-cluster test --server=https://127.0.0.1:6443 \
                     --certificate-authority="$HOME/certificates/apiserver.crt"
@@ -65,7 +65,13 @@ final class ApiServer {
 
     /** {@return the directory of the chart of 0.5.0} */
     static String releasedChart(Sandbox sandbox) throws IOException, InterruptedException {
+        return chartOf(sandbox, "c1de3bed");
+    }
+
+    /** {@return the directory of the chart of a commit} */
+    static String chartOf(Sandbox sandbox, String commit) throws IOException, InterruptedException {
         Sandbox.assumeHistory();
-        return sandbox.run("dir=$(mktemp -d -p ~); git archive c1de3bed:" + CHART + " | tar -x -C $dir; echo $dir");
+        return sandbox.run(
+                "dir=$(mktemp -d -p ~); git archive " + commit + ":" + CHART + " | tar -x -C $dir; echo $dir");
     }
 }

@@ -264,6 +264,35 @@ class ChartUpgradeTest {
     }
 
     @Test
+    void patchedOnDeleteSkipsTheGuard() throws Exception {
+        install("", "12");
+        sandbox.run(Manual.block("kubectl patch"));
+
+        sandbox.run(UPGRADE + "--set image=pinfold:2");
+
+        assertEquals("12", readyAfterTheController());
+    }
+
+    @Test
+    void refusalSaysHowToUpgradeDespiteTheAnnotationOfAnotherTool() throws Exception {
+        install("", "012");
+        sandbox.run("""
+                kubectl patch statefulset pinfold -p '{"spec":{"template":{"metadata":{"annotations":{"renewed":"1"}}}}}'
+                """);
+        completeRollingUpdate();
+        setReady("0", false);
+        assertContains("another tool", sandbox.fail(UPGRADE + "--set prometheus.namespace=other"));
+
+        sandbox.run(UPGRADE + "--set prometheus.namespace=other,updateStrategy=OnDelete");
+        assertEquals("12", readyAfterTheController());
+
+        setReady("0", true);
+        sandbox.run(UPGRADE + "--set updateStrategy=");
+        assertEquals(ROLLING_UPDATE, strategy());
+        assertEquals("012", readyAfterTheController());
+    }
+
+    @Test
     void changeThatOnlyAnUnreadyPodHasIsTakenBack() throws Exception {
         install("", "12");
         sandbox.run(UPGRADE + "--set image=pinfold:bad,updateStrategy=OnDelete");
