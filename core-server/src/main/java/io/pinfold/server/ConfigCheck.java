@@ -119,8 +119,9 @@ final class ConfigCheck {
             return;
         }
         String problem = "the data belongs to an ensemble with the voters " + agreed.voters()
-                + ", but a majority of them is not listed in the configuration. Deleting server.N lines does not remove members."
-                + " To shrink the ensemble, restore the lines, start the members with reconfigEnabled=true, and run"
+                + ", but a majority of them is not listed in the configuration. Deleting server.N lines removes members"
+                + " only if a majority of the voters remains, and at least three. To shrink the ensemble further, restore the"
+                + " lines, start the members with reconfigEnabled=true, and run"
                 + " reconfig -remove N for each. If they are gone for good, use pinfold export DATA_DIR --to COPY and pinfold"
                 + " import COPY --data NEW_DIR; this member may lack the latest writes";
         if (config.members().isEmpty() && !config.policy().readOnlyMode()) {

@@ -129,8 +129,8 @@ final class BootstrapState extends RoleState {
                         + " belongs to an ensemble that knows this member, but is not in its configuration: list all members there, and start"
                         + " this one again"
                 : "member " + otherEnsemble
-                        + " belongs to an ensemble that does not know this member: add it there with reconfig -add. If the data of member "
-                        + otherEnsemble + " are not needed, stop it, and start this one again";
+                        + " belongs to an ensemble that does not know this member: it joins when the configuration files"
+                        + " of the members list it and they have been restarted one at a time, or when reconfig -add adds it";
     }
 
     private void joinOrFound() {

@@ -21,10 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param members all members, by ascending id
  * @param voters ids of those whose majority decides, ascending
  * @param outgoing ids of the former voters, whose majority is needed, too, until the change is complete; else empty
- * @param removed ids of those that were members once, ascending: no configuration file brings them back
+ * @param removed ids of those that reconfig has removed, ascending: no configuration file brings them back
+ * @param followsFiles whether the configuration files have listed exactly the members since the last reconfig, so that they may remove some
  */
 public record ClusterMembership(
-        List<ClusterMember> members, List<Integer> voters, List<Integer> outgoing, List<Integer> removed) {
+        List<ClusterMember> members,
+        List<Integer> voters,
+        List<Integer> outgoing,
+        List<Integer> removed,
+        boolean followsFiles) {
     /** First byte of the payload of an entry that changes the membership. */
     public static final int PAYLOAD_TYPE = 2;
 
@@ -39,6 +44,12 @@ public record ClusterMembership(
         voters = List.copyOf(voters);
         outgoing = List.copyOf(outgoing);
         removed = List.copyOf(removed);
+    }
+
+    /** Creates a membership that does not follow the configuration files. */
+    public ClusterMembership(
+            List<ClusterMember> members, List<Integer> voters, List<Integer> outgoing, List<Integer> removed) {
+        this(members, voters, outgoing, removed, false);
     }
 
     /** {@return a membership in which every member that is not an observer votes} */
@@ -59,6 +70,11 @@ public record ClusterMembership(
     /** {@return whether the first members took over from ZooKeeper servers} */
     public boolean isAfterZooKeeper() {
         return removed.contains(ZOOKEEPER);
+    }
+
+    /** {@return this membership with another value of {@link #followsFiles}} */
+    ClusterMembership followingFiles(boolean follows) {
+        return new ClusterMembership(members, voters, outgoing, removed, follows);
     }
 
     /** {@return whether a change is under way} */
@@ -181,7 +197,7 @@ public record ClusterMembership(
         List<ClusterMember> changed = members.stream()
                 .map(m -> m.withIncarnation(incarnations.applyAsLong(m.id())))
                 .toList();
-        return new ClusterMembership(changed, voters, outgoing, removed);
+        return new ClusterMembership(changed, voters, outgoing, removed, followsFiles);
     }
 
     /** {@return this membership with each wildcard host replaced by the member's real one, unless that is empty or a wildcard too} */
@@ -191,7 +207,7 @@ public record ClusterMembership(
             String host = ClusterMember.isWildcard(member.host()) ? hosts.apply(member.id()) : "";
             changed.add(host.isEmpty() || ClusterMember.isWildcard(host) ? member : member.withHost(host));
         }
-        return new ClusterMembership(changed, voters, outgoing, removed);
+        return new ClusterMembership(changed, voters, outgoing, removed, followsFiles);
     }
 
     /** {@return the joint membership that begins the change to another one, without learners that are to leave} */
@@ -202,7 +218,8 @@ public record ClusterMembership(
                 all.add(member);
             }
         }
-        return new ClusterMembership(all, target.voters, voters, removedWith(target.members));
+        return new ClusterMembership(
+                all, target.voters, voters, removedWith(target.members, target.followsFiles), target.followsFiles);
     }
 
     /** {@return the membership that completes a change: only the new voters and the observers} */
@@ -210,20 +227,22 @@ public record ClusterMembership(
         List<ClusterMember> left = members.stream()
                 .filter(m -> voters.contains(m.id()) || m.observer())
                 .toList();
-        return new ClusterMembership(left, voters, List.of(), removedWith(left));
+        return new ClusterMembership(left, voters, List.of(), removedWith(left, followsFiles), followsFiles);
     }
 
     /** {@return this membership with additional learners} */
     ClusterMembership withLearners(List<ClusterMember> learners) {
         List<ClusterMember> all = new ArrayList<>(members);
         all.addAll(learners);
-        return new ClusterMembership(all, voters, outgoing, removed);
+        return new ClusterMembership(all, voters, outgoing, removed, followsFiles);
     }
 
-    /** {@return the members that have left when the next membership takes effect} */
-    private List<Integer> removedWith(List<ClusterMember> next) {
+    /** {@return the members that have left when the next membership takes effect} The files may list again what they have removed. */
+    private List<Integer> removedWith(List<ClusterMember> next, boolean isByFiles) {
         TreeSet<Integer> ids = new TreeSet<>(removed);
-        members.stream().map(ClusterMember::id).filter(this::isMember).forEach(ids::add);
+        if (!isByFiles) {
+            members.stream().map(ClusterMember::id).filter(this::isMember).forEach(ids::add);
+        }
         next.forEach(member -> ids.remove(member.id()));
         return List.copyOf(ids);
     }
@@ -244,8 +263,12 @@ public record ClusterMembership(
         }
         writeIds(out, voters);
         writeIds(out, outgoing);
-        if (!removed.isEmpty()) {
+        if (!removed.isEmpty() || followsFiles) {
             writeIds(out, removed); // earlier versions ignore this field
+        }
+        if (followsFiles) {
+            out.writeBool(
+                    true); // versions before 0.7.0 ignore it, and their leaders drop it, which only prevents removals
         }
         return out.toByteArray();
     }
@@ -272,7 +295,10 @@ public record ClusterMembership(
             members.add(new ClusterMember(
                     in.readInt(), in.readLong(), in.readBool(), text(in), in.readInt(), in.readInt(), text(in)));
         }
-        return new ClusterMembership(members, readIds(in), readIds(in), in.remaining() == 0 ? List.of() : readIds(in));
+        List<Integer> voters = readIds(in);
+        List<Integer> outgoing = readIds(in);
+        List<Integer> removed = in.remaining() == 0 ? List.of() : readIds(in);
+        return new ClusterMembership(members, voters, outgoing, removed, in.remaining() > 0 && in.readBool());
     }
 
     private static int readCount(JuteReader in) throws MalformedFrameException {

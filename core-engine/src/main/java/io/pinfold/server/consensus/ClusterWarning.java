@@ -15,5 +15,7 @@ public enum ClusterWarning {
     /** There has been no leader for some time, and why. */
     NOBODY_LEADS,
     /** The configuration file of this member lists other members than those that are agreed on. */
-    CONFIGURATION_DIFFERS
+    CONFIGURATION_DIFFERS,
+    /** This leader begins to change the members, because the configuration files list others. */
+    MEMBERS_CHANGING
 }

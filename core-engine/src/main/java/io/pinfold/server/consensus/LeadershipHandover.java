@@ -1,14 +1,16 @@
 package io.pinfold.server.consensus;
 
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /**
  * Hands the leadership over to another voter: chooses it, and tells it to stand for election once it has the whole log.
  * Confined to its {@link LeaderState}.
  */
 final class LeadershipHandover {
-    /** Election timeouts between two attempts to hand over because this disk is nearly full. */
-    private static final int DISK_SPACE_PAUSE = 20;
+    /** Election timeouts between two {@linkplain #offerTo offers}. */
+    private static final int OFFER_PAUSE = 20;
 
     private final Replica replica;
     private final TreeMap<Integer, LogReplicator> peers;
@@ -17,8 +19,8 @@ final class LeadershipHandover {
 
     private boolean successorNotified;
     private long endsNanos;
-    /** From then on this leader may hand over again because its disk is nearly full. */
-    private long diskSpaceNanos = Long.MIN_VALUE;
+    /** From then on this leader may make the next {@linkplain #offerTo offer}. */
+    private long nextOfferNanos = Long.MIN_VALUE;
 
     LeadershipHandover(Replica replica, TreeMap<Integer, LogReplicator> peers) {
         this.replica = replica;
@@ -31,20 +33,19 @@ final class LeadershipHandover {
 
     /** Begins to hand over if there is a suitable voter. {@return whether a handover is under way} */
     boolean begin() {
-        return begin(false);
+        return begin(peer -> peer.mode != LogReplicator.Mode.DOWN);
     }
 
-    /** @param needsDiskSpace whether only a voter with enough disk space is suitable; such voters are preferred in any case */
-    private boolean begin(boolean needsDiskSpace) {
+    /** Of the suitable voters, those with enough disk space are preferred. */
+    private boolean begin(Predicate<LogReplicator> isSuitable) {
         if (successor != 0 || !replica.serving()) {
             return successor != 0;
         }
         LogReplicator best = null;
         for (LogReplicator peer : peers.values()) {
-            boolean able =
-                    (needsDiskSpace ? peer.isSynced() && !peer.diskSpaceLow : peer.mode != LogReplicator.Mode.DOWN)
-                            && replica.membership().voters().contains(peer.id)
-                            && replica.eligibility.hasRecordedDirectory(peer.id);
+            boolean able = isSuitable.test(peer)
+                    && replica.membership().voters().contains(peer.id)
+                    && replica.eligibility.hasRecordedDirectory(peer.id);
             if (able && (best == null || isBetter(peer, best))) {
                 best = peer;
             }
@@ -71,8 +72,16 @@ final class LeadershipHandover {
 
     /** Tries now and then to hand over while this disk is nearly full: another member may accept what this one refuses. */
     void advanceDiskSpace() {
-        if (replica.diskSpaceLow && diskSpaceNanos <= replica.now && begin(true)) {
-            diskSpaceNanos = replica.now + DISK_SPACE_PAUSE * replica.options.electionNanos();
+        if (replica.diskSpaceLow) {
+            offerTo(id -> true);
+        }
+    }
+
+    /** Tries now and then to hand over to one of these voters. One without disk space would hand the leadership back at once. */
+    void offerTo(IntPredicate voters) {
+        if (nextOfferNanos <= replica.now
+                && begin(peer -> voters.test(peer.id) && peer.isSynced() && !peer.diskSpaceLow)) {
+            nextOfferNanos = replica.now + OFFER_PAUSE * replica.options.electionNanos();
         }
     }
 

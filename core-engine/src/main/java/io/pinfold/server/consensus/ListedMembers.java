@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Compares the members in the configuration files with the agreed ones. The files can only add members, and only if those of all
- * voters list the same new ones. So an outdated file cannot undo a change, and a removed member does not return. Confined to its
- * {@link Replica}.
+ * Compares the members in the configuration files with the agreed ones. The files add members if those of all voters that are up list
+ * the same new ones, but never one that reconfig has removed. Every other change needs a {@link FileAgreement}. Confined to its {@link
+ * Replica}.
  */
 final class ListedMembers {
 
@@ -15,15 +15,21 @@ final class ListedMembers {
     private final ClusterMembership configured;
     private final MembershipHistory memberships;
     private final Map<Integer, PeerHello> links;
+    private final FileAgreement files;
     /** The host under which a peer knows this member; empty until one has said so. */
     String ownHost = "";
 
     ListedMembers(
-            int self, ClusterMembership configured, MembershipHistory memberships, Map<Integer, PeerHello> links) {
+            int self,
+            ClusterMembership configured,
+            MembershipHistory memberships,
+            Map<Integer, PeerHello> links,
+            FileAgreement files) {
         this.self = self;
         this.configured = configured;
         this.memberships = memberships;
         this.links = links;
+        this.files = files;
     }
 
     /** {@return the members that are new in the files of all voters; none while a voter that is up lists others} */
@@ -83,6 +89,11 @@ final class ListedMembers {
         if (configured.members().isEmpty() || !memberships.isLogged()) {
             return "";
         }
+        boolean followsFiles = files.own().hasLines();
+        boolean isReducing = followsFiles && files.isReducing(files.own());
+        String otherwise = followsFiles
+                ? "put the same line into the files of all members and restart them one at a time"
+                : "change the member with reconfig -add";
         List<String> parts = new ArrayList<>();
         for (ClusterMember member : configured.members()) {
             ClusterMember known = agreed.find(member.id());
@@ -91,25 +102,31 @@ final class ListedMembers {
                         + " is listed, but was removed from the ensemble: delete the line, or add the"
                         + " member again with reconfig -add");
             } else if (known == null || !agreed.isMember(member.id())) {
-                parts.add("server." + member.id() + " is listed, but is no member yet: " + obstacle(member));
+                parts.add("server." + member.id() + " is listed, but is no member yet"
+                        + (isReducing ? "" : ": " + obstacle(member)));
             } else if (known.observer() != member.observer()
                     || !isSameHost(known.host(), member.host())
                     || known.peerPort() != member.peerPort()) {
                 parts.add("server." + member.id() + " is listed as " + value(member) + ", but agreed on as "
-                        + value(known) + ": correct the line, or change the member with reconfig -add");
+                        + value(known) + ": correct the line, or " + otherwise);
             } else if (member.id() == self
                     && !known.clients().isEmpty()
                     && !known.clientHost().equals(member.clientHost())) {
                 parts.add("server." + member.id() + " is listed as " + value(member) + ", but agreed on as "
                         + value(known) + ": this member serves clients at the address in its file until you correct the"
-                        + " line and restart it; or change the member with reconfig -add");
+                        + " line and restart it; or " + otherwise);
             }
         }
         for (ClusterMember member : agreed.members()) {
             if (configured.find(member.id()) == null && agreed.isMember(member.id())) {
                 parts.add("server." + member.id() + " is a member, but is not listed: add the line " + member.line()
-                        + ", or remove the member with reconfig -remove " + member.id());
+                        + (followsFiles
+                                ? ", or delete it from the files of all members"
+                                : ", or remove the member with reconfig -remove " + member.id()));
             }
+        }
+        if (isReducing) {
+            parts.add("the members do not change to this list yet: " + files.obstacle(files.own()));
         }
         return String.join("; ", parts);
     }

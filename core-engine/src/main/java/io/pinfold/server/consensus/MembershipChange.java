@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,8 @@ final class MembershipChange {
     private long outcome = UNDER_WAY;
     /** The last membership that this member's file would not change; compared by identity, because it is asked in each turn. */
     private @Nullable ClusterMembership complete;
+    /** Likewise, the last membership for which {@link #followFiles} had nothing to do with the present links. */
+    private @Nullable ClusterMembership followed;
 
     MembershipChange(Replica replica, LeaderState leader, TreeMap<Integer, LogReplicator> peers) {
         this.replica = replica;
@@ -66,7 +69,10 @@ final class MembershipChange {
                 .filter(member -> current.find(member.id()) == null)
                 .toList();
         if (!learners.isEmpty()) {
-            leader.propose(current.withLearners(learners).toPayload());
+            // This entry already makes a new observer a member, so a reconfig has to clear the flag here.
+            leader.propose(current.withLearners(learners)
+                    .followingFiles(wanted.followsFiles())
+                    .toPayload());
         } else {
             goOn();
         }
@@ -98,6 +104,11 @@ final class MembershipChange {
         return outcome;
     }
 
+    /** A link was opened or closed, so the configuration files may agree now. */
+    void onLinksChanged() {
+        followed = null;
+    }
+
     /** Time went on. */
     void advance() {
         if (replica.serving() && replica.now - markedNanos >= markIntervalNanos()) {
@@ -106,7 +117,9 @@ final class MembershipChange {
             markedCommitZxid = replica.commitZxid();
         }
         if (target == null) {
-            admitListed();
+            if (leader.isAccepting() && replica.memberships.isSettled() && !followFiles()) {
+                admitListed();
+            }
         } else if (copied(target) != copied) {
             extend();
         } else if (timeoutNanos + slownessNanos() < replica.now && !replica.memberships.isChanging()) {
@@ -151,10 +164,70 @@ final class MembershipChange {
         return sum;
     }
 
+    /** Takes the next step towards the list on which the configuration files agree. {@return whether {@link #admitListed} has to wait} */
+    private boolean followFiles() {
+        ClusterMembership current = replica.membership();
+        FileAgreement files = replica.files;
+        if (current == followed || !files.own().hasLines()) {
+            return false;
+        }
+        if (!current.followsFiles() && files.confirmsMembers()) {
+            boolean hasQuorum = current.isQuorum(leader::isHeard, replica.eligibility::hasRecordedDirectory);
+            if (hasQuorum) {
+                leader.propose(current.followingFiles(true).toPayload());
+            }
+            return hasQuorum;
+        }
+        ConfiguredMembers list = files.agreedList();
+        if (list == null) {
+            followed = current;
+            return false;
+        }
+        if (!list.voters().contains(replica.self)) {
+            leader.handover.offerTo(list.voters()::contains); // this member's file may lack the new members
+            return true;
+        }
+        return changeTo(list);
+    }
+
+    private boolean changeTo(ConfiguredMembers list) {
+        ClusterMembership current = replica.membership();
+        ClusterMembership wanted = replica.listed.published(replica.files.target(list));
+        if (wanted.members().equals(current.completed().members())) {
+            if (replica.files.lacksOwnLine(wanted, list)) {
+                leader.handover.offerTo(id -> true);
+            } else {
+                followed = current;
+            }
+            return leader.handover.isUnderWay();
+        }
+        if (list.voters().stream().allMatch(this::hasAllData)) {
+            beginListed(wanted);
+            return true;
+        }
+        // Adding the new member of a replacement alone would raise the quorum while the old one may be gone.
+        return replica.files.isReducing(list);
+    }
+
+    private boolean hasAllData(int id) {
+        return hasLearned(id)
+                && leader.isHeard(id)
+                && (!replica.membership().isVoter(id) || replica.eligibility.hasRecordedDirectory(id));
+    }
+
+    private void beginListed(ClusterMembership wanted) {
+        replica.effects.notice(
+                ClusterWarning.MEMBERS_CHANGING,
+                wanted.members().stream()
+                        .map(ClusterMember::line)
+                        .collect(Collectors.joining(" ", "the configuration files change the members to ", "")));
+        begin(wanted);
+    }
+
     /** Members that all configuration files list since the last restarts join when they have learned everything. */
     private void admitListed() {
         ClusterMembership current = replica.membership();
-        if (current == complete || !leader.isAccepting() || !replica.memberships.isSettled()) {
+        if (current == complete) {
             return;
         }
         List<ClusterMember> joining = replica.listed.joining();
@@ -163,11 +236,12 @@ final class MembershipChange {
         for (ClusterMember member : current.completed().members()) {
             members.add(member.id() == replica.self ? replica.listed.withAddress(member) : member);
         }
-        ClusterMembership wanted = replica.listed.published(ClusterMembership.of(members));
+        ClusterMembership wanted =
+                replica.listed.published(ClusterMembership.of(members)).followingFiles(current.followsFiles());
         if (wanted.members().equals(current.completed().members())) {
             complete = replica.listed.added().isEmpty() ? current : null;
         } else if (wanted.isQuorum(leader::isHeard)) {
-            begin(wanted);
+            beginListed(wanted);
         }
     }
 
@@ -239,7 +313,10 @@ final class MembershipChange {
                     current.withIncarnations(id -> id == replica.self || founders.contains(id) || !current.isVoter(id)
                             ? replica.eligibility.currentIncarnation(id)
                             : ClusterMember.NO_DIRECTORY);
-            leader.propose(replica.listed.published(first).toPayload());
+            leader.propose(replica.listed
+                    .published(first)
+                    .followingFiles(replica.files.confirmsMembers())
+                    .toPayload());
         }
     }
 

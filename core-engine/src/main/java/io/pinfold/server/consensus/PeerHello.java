@@ -33,6 +33,11 @@ public record PeerHello(
         return new PeerHello(cluster, incarnation, joined, history, configured, declaredNew, wasReady, clients);
     }
 
+    /** {@return the same of a peer with another configuration file} */
+    public PeerHello withConfigured(ConfiguredMembers file) {
+        return new PeerHello(cluster, incarnation, joined, history, file, declaredNew, ready, clients);
+    }
+
     /** {@return the same of a peer that serves clients there} */
     public PeerHello withClients(ClientAddresses addresses) {
         return new PeerHello(cluster, incarnation, joined, history, configured, declaredNew, ready, addresses);

@@ -2,6 +2,7 @@ package io.pinfold.server.consensus;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,6 +153,11 @@ public final class ReplicaStatus {
         return replica.listed.difference();
     }
 
+    /** {@return the members that a configuration file lacks although reconfig is disabled, each with the rest of a sentence about it} */
+    public Map<Integer, String> unlistedMembers() {
+        return replica.files.unlisted();
+    }
+
     /** {@return whether there is no leader, and cannot be one before more members are up} */
     public boolean lacksMembers() {
         List<Integer> missing = missing();
@@ -233,6 +239,10 @@ public final class ReplicaStatus {
                     + membership.voters() + " are up: the members " + missing
                     + " are missing. If the ensemble has data already, start a member that has them; if it is new, a majority is"
                     + " enough when each of its members has a file named initialize in its data directory";
+        }
+        if (replica.eligibility.mayVote() && replica.memberships.isLogged() && membership.find(replica.self) == null) {
+            return "this member was removed from the ensemble, which then had the voters " + membership.voters()
+                    + ": stop it, or add it again";
         }
         List<Integer> emptied = emptied();
         if (emptied.size() > membership.voters().size() / 2) {

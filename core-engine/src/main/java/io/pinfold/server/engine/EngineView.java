@@ -13,6 +13,7 @@ import io.pinfold.server.tree.Znode;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -91,6 +92,11 @@ public final class EngineView {
      */
     public String configurationDifference() {
         return replica.status().configurationDifference();
+    }
+
+    /** {@return the members that a configuration file lacks although reconfig is disabled, each with the rest of a sentence about it} */
+    public Map<Integer, String> unlistedMembers() {
+        return replica.status().unlistedMembers();
     }
 
     /** {@return whether this member is connected to another one} */

@@ -118,8 +118,9 @@ public final class KnownMembers {
         }
         return caller.state().history()
                 ? "member " + id
-                        + " has data, but is not known here; unless this member is still catching up, add it with"
-                        + " reconfig -add, or list it in the configuration files of the members and restart them"
+                        + " has data, but is not known here; if it was removed, stop it. Otherwise, unless this member is"
+                        + " still catching up, add it with reconfig -add, or list it in the configuration files of the members"
+                        + " and restart them"
                 : "the ensemble has no member " + id + " yet, so it waits without data; add it with reconfig -add, or"
                         + " list it in the configuration files of the members and restart them";
     }

@@ -20,7 +20,7 @@ final class Fingerprint {
     /** Longer than every timeout of a replica, so all points in time before this have the same effect. */
     static final long HORIZON_MILLIS = 10_000;
 
-    /** Constants, the clock itself, diagnostics, and the log's index, which follows from its entries. */
+    /** Constants, the clock itself, diagnostics, a cache, and the log's index, which follows from its entries. */
     private static final Set<String> SKIPPED = Set.of(
             "effects",
             "options",
@@ -29,6 +29,7 @@ final class Fingerprint {
             "diskProgressNanos",
             "sharedStallNanos",
             "lag",
+            "followed",
             "bytesSinceMark",
             "zxids",
             "chains");

@@ -62,6 +62,25 @@ class KnownBugsTest {
         }
     }
 
+    /** {@link ModelCheckerTest} shows that the code without the edits passes these bounds. */
+    @Test
+    @Tag("slow")
+    void modelCheckerNeedsEachConditionForFollowingTheFiles() {
+        List<KnownBug> bugs = KnownBug.all().stream()
+                .filter(bug -> bug.name().startsWith("files-"))
+                .toList();
+        assertFalse(bugs.isEmpty());
+        for (KnownBug bug : bugs) {
+            Supplier<SmallCluster> faulty = SmallCluster.silent(ReplicaBuilds.compile(bug.sources()));
+
+            assertTrue(
+                    Bounds.IGNORED_FILES.stream()
+                            .anyMatch(
+                                    bounds -> ModelChecker.check(faulty, bounds).counterexample() != null),
+                    bug.name());
+        }
+    }
+
     /** {@code -Dbugs=all} runs the benchmark; {@code -Dbugs=NAME,NAME} runs a part of it. */
     @Test
     @EnabledIfSystemProperty(named = "bugs", matches = ".+")

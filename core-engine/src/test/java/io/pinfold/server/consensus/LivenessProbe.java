@@ -35,6 +35,9 @@ final class LivenessProbe {
         cluster.briefly(() -> {
             heal(ids);
             await("elect a leader and catch up", () -> hasCaughtUp(ids));
+            if (isEverybody && !cluster.oracle.isIntentReached()) {
+                await("follow the files", () -> cluster.oracle.isIntentReached() && hasCaughtUp(ids));
+            }
             SmallMember leader = cluster.leader();
             leader.read(-1);
             leader.propose(List.of("probe"));

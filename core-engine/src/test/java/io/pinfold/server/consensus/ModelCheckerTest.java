@@ -22,6 +22,19 @@ class ModelCheckerTest {
     }
 
     @Test
+    @Tag("slow")
+    void membersChangeOnlyAsTheirFilesAgree() {
+        Bounds.FILES.forEach(ModelCheckerTest::check);
+        Bounds.IGNORED_FILES.forEach(ModelCheckerTest::check);
+    }
+
+    @Test
+    @Tag("extended")
+    void membersFollowTheirFilesDespiteFaults() {
+        Bounds.LARGE_FILES.forEach(ModelCheckerTest::check);
+    }
+
+    @Test
     @EnabledIfSystemProperty(named = "bounds", matches = "large")
     void everyStateWithinTheLargeBoundsIsSafeAndRecovers() {
         Bounds.LARGE.forEach(ModelCheckerTest::check);

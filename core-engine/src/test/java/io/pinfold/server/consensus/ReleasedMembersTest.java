@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Scenarios with members of an earlier release, which {@link ReplicaBuilds} compiles from the history of the repository. */
 @Tag("long")
@@ -58,6 +61,28 @@ class ReleasedMembersTest {
 
         assertFalse(script.cluster.member(2).setup.isReleased(), "member 2 had to be upgraded");
         assertEquals(2, script.cluster.member(1).api.leader());
+    }
+
+    static List<String> releases() {
+        return ReplicaBuilds.RELEASES;
+    }
+
+    /** The released member replays the flag from the log, leads with it, and drops it with its first change. */
+    @ParameterizedTest
+    @MethodSource("releases")
+    void releasedMemberReadsTheFlagAndKeepsAllMembers(String release) {
+        Script mixed =
+                new Script(new SmallCluster(ReplicaVersion.current(), () -> ReplicaBuilds.released(release), true));
+        Consumer<String> play = commands -> Bounds.commands(commands).forEach(mixed::command);
+        play.accept(Bounds.following("voters 1 2 3 4") + "; intend voters 1 2 3 4");
+        assertTrue(mixed.cluster.oracle.agreed().followsFiles());
+
+        play.accept("released 3" + Bounds.restart("1 2 3", "voters 1 2 3") + "; recover; run 1000");
+        play.accept("crash 1 2 3 4; released 1 2 4; recover; crash 4; wipe 4; recover");
+        assertFalse(mixed.cluster.oracle.agreed().followsFiles());
+
+        play.accept("crash 1 2 3 4; upgrade 1 2 3 4; recover; run 1000");
+        assertEquals(List.of(1, 2, 3, 4), mixed.cluster.oracle.agreed().voters());
     }
 
     private void play(String... commands) {

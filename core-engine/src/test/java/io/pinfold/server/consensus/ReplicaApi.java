@@ -26,6 +26,8 @@ interface ReplicaApi {
 
     long nextDeadlineNanos();
 
+    void followFiles();
+
     PeerHello hello();
 
     void onPeerUp(int peer, PeerHello hello);

@@ -131,7 +131,10 @@ final class ReplicaVersion {
     private Object copyRecord(Object value, ClassLoader to) throws ReflectiveOperationException {
         RecordCopier copier = copiers.get(value.getClass());
         if (copier == null) {
-            RecordComponent[] components = value.getClass().getRecordComponents();
+            // Later versions only append components, and keep a constructor without them.
+            RecordComponent[] all = value.getClass().getRecordComponents();
+            int known = in(to, value.getClass()).getRecordComponents().length;
+            RecordComponent[] components = Arrays.copyOf(all, Math.min(all.length, known));
             Class<?>[] types = Arrays.stream(components)
                     .map(component -> in(to, component.getType()))
                     .toArray(Class<?>[]::new);

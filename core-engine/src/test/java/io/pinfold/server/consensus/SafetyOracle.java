@@ -55,6 +55,7 @@ final class SafetyOracle {
     private final TreeMap<Long, ClusterMembership> proposed = new TreeMap<>();
 
     private @Nullable ClusterMembership agreed;
+    private @Nullable Intent intent;
 
     SafetyOracle copy() {
         SafetyOracle copy = new SafetyOracle();
@@ -63,6 +64,7 @@ final class SafetyOracle {
         copy.reads.putAll(reads);
         copy.proposed.putAll(proposed);
         copy.agreed = agreed;
+        copy.intent = intent;
         return copy;
     }
 
@@ -93,6 +95,9 @@ final class SafetyOracle {
             }
         } else if (event instanceof Proposed proposal && proposal.zxid > lastCommitted()) {
             proposed.put(proposal.zxid, proposal.membership);
+            if (intent != null) {
+                intent.requirePermitted(proposal.membership);
+            }
         } else if (event instanceof Committed commit) {
             onCommitted(commit, disks);
         } else if (event instanceof ReadRequested read) {
@@ -144,6 +149,15 @@ final class SafetyOracle {
                     Property.LEADER_COMPLETENESS,
                     "member " + id + " leads epoch " + epoch + " without " + Told.zxid(last.getKey()));
         }
+    }
+
+    /** From now on, the members may only change to these. */
+    void intend(ClusterMembership members) {
+        intent = Intent.of(agreed, members);
+    }
+
+    boolean isIntentReached() {
+        return intent == null || intent.isReachedBy(agreed);
     }
 
     // ---- the history ----

@@ -50,6 +50,9 @@ final class Script {
             case "released" -> cluster.released.addAll(ids(rest));
             case "upgrade" -> ids(rest).forEach(cluster.released::remove);
             case "list" -> cluster.list(ids(rest));
+            case "follow-files" -> cluster.followFiles();
+            case "edit" -> ids(named(words, "edit")).forEach(id -> cluster.edit(id, members(rest)));
+            case "intend" -> cluster.oracle.intend(members(rest));
             case "memory" -> cluster.keepInMemory(Long.parseLong(words.get(1)));
             case "blocks" -> cluster.splitSnapshotsInto(Integer.parseInt(words.get(1)));
             case "chance" ->
@@ -137,9 +140,15 @@ final class Script {
         }
     }
 
-    /** {@return the membership that words such as {@code voters 1 2 observers 3} describe} */
+    /** {@return the membership that words such as {@code voters 1 2 observers 3 moved 2 wildcard 1} describe} */
     static ClusterMembership members(List<String> words) {
-        return SmallCluster.membership(ids(named(words, "voters")), ids(named(words, "observers")));
+        List<Integer> moved = ids(named(words, "moved"));
+        List<Integer> wildcard = ids(named(words, "wildcard"));
+        return ClusterMembership.of(
+                SmallCluster.membership(ids(named(words, "voters")), ids(named(words, "observers"))).members().stream()
+                        .map(member -> moved.contains(member.id()) ? member.withHost("new-" + member.host()) : member)
+                        .map(member -> wildcard.contains(member.id()) ? member.withHost("0.0.0.0") : member)
+                        .toList());
     }
 
     static List<String> words(String line) {

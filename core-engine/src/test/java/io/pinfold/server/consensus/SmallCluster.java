@@ -43,6 +43,8 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
     private final TreeMap<Integer, Long> wallMillis = new TreeMap<>();
     /** The configuration files that differ from {@link #configured}. */
     private final TreeMap<Integer, ClusterMembership> files = new TreeMap<>();
+    /** The configuration files that an operator has edited. They replace all others. */
+    private final TreeMap<Integer, ClusterMembership> edited = new TreeMap<>();
     /** Links that a member wants to open again, and members that stop, when the present turn is over. */
     private final List<Runnable> afterTurn = new ArrayList<>();
 
@@ -52,6 +54,7 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
     private boolean isBrief;
 
     private boolean hasTransportRules;
+    private boolean followsFiles;
     private ClusterMembership configured = ClusterMembership.of(List.of());
     /** The members in the configuration files of those that start. */
     private ClusterMembership listed = ClusterMembership.of(List.of());
@@ -100,6 +103,15 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
         listed = membership(voters, List.of());
     }
 
+    /** Members that start from now on have reconfig disabled, and compare their own files with the agreed members. */
+    void followFiles() {
+        followsFiles = true;
+    }
+
+    void edit(int id, ClusterMembership file) {
+        edited.put(id, file);
+    }
+
     static ClusterMembership membership(List<Integer> voters, List<Integer> observers) {
         List<ClusterMember> all = new ArrayList<>();
         voters.forEach(id -> all.add(new ClusterMember(id, 0, false, "m" + id, 1, 2, "")));
@@ -133,7 +145,8 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
         hasTransportRules = true;
     }
 
-    SmallMember.Setup setup(int id, long incarnation, ClusterMembership file) {
+    SmallMember.Setup setup(int id, long incarnation, ClusterMembership unedited) {
+        ClusterMembership file = edited.getOrDefault(id, unedited);
         ReplicaOptions options = new ReplicaOptions(
                 id,
                 incarnation,
@@ -151,7 +164,8 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
                 released.contains(id),
                 options,
                 file,
-                listed,
+                followsFiles ? file : listed,
+                followsFiles && !released.contains(id),
                 wallMillis.getOrDefault(id, 0L),
                 hasTransportRules ? recentBytes : Long.MAX_VALUE,
                 snapshotBlocks);

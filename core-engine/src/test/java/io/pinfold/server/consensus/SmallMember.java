@@ -46,6 +46,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
      *
      * @param file the members that it knows while its log names none
      * @param listed the members that its replica compares with the agreed ones
+     * @param followsFiles whether it has reconfig disabled, and is of a version whose file can then remove and move members
      * @param recoveredBytes the payloads of the log that stay in memory at the start
      */
     record Setup(
@@ -54,6 +55,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
             ReplicaOptions options,
             ClusterMembership file,
             ClusterMembership listed,
+            boolean followsFiles,
             long wallMillis,
             long recoveredBytes,
             int snapshotBlocks) {}
@@ -130,6 +132,9 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
         ReplicaVersion.Instance instance = setup.version.start(setup, this, disk, applied);
         this.replica = instance.replica();
         this.api = instance.api();
+        if (setup.followsFiles) {
+            api.followFiles();
+        }
         this.log = instance.log();
         this.membership = api.membership();
         this.shown = host.isListening() ? Told.role(api) : "";

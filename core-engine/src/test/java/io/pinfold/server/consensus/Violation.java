@@ -20,6 +20,8 @@ final class Violation extends AssertionError {
         COUNTER_LIMIT,
         /** A step of the safety argument holds; see {@link RuleMonitor}. */
         RULE,
+        /** The members change only as the operator intends; see {@link Intent}. */
+        INTENDED_MEMBERS,
         /** No member throws, or stops because of a broken invariant. */
         NO_STOP,
         /** A healed majority elects a leader, catches up and commits; a leader without one steps down. */

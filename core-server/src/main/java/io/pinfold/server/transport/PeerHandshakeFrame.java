@@ -94,6 +94,7 @@ sealed interface PeerHandshakeFrame {
                     view.write(out);
                     out.writeBool(hasFlowControl);
                     out.writeBool(readsLoans);
+                    writeLines(out, state.configured().lines());
                 }
             }
         }
@@ -189,8 +190,35 @@ sealed interface PeerHandshakeFrame {
         PeerView view = in.remaining() > 0 ? PeerView.read(in) : PeerView.UNKNOWN;
         boolean hasFlowControl = in.remaining() > 0 && in.readBool();
         boolean readsLoans = in.remaining() > 0 && in.readBool();
+        PeerHello withLines =
+                in.remaining() == 0 ? reachable : reachable.withConfigured(readLines(reachable.configured(), in));
         return new Hello(
-                from, to, reachable, readsMembers, process, ageNanos, reportsHealth, view, hasFlowControl, readsLoans);
+                from, to, withLines, readsMembers, process, ageNanos, reportsHealth, view, hasFlowControl, readsLoans);
+    }
+
+    /** Writes nothing if there are no lines. A later version that appends a field has to write a count of 0 then. */
+    private static void writeLines(JuteWriter out, List<ConfiguredMembers.Line> lines) {
+        if (!lines.isEmpty()) {
+            out.writeByte(lines.size());
+        }
+        for (ConfiguredMembers.Line line : lines) {
+            out.writeInt(line.host());
+            out.writeByte(line.ports() >> Byte.SIZE);
+            out.writeByte(line.ports());
+        }
+    }
+
+    private static ConfiguredMembers readLines(ConfiguredMembers list, JuteReader in) throws MalformedFrameException {
+        int count = in.readByte() & 0xff;
+        if (count != 0 && count != list.voters().size() + list.observers().size()) {
+            throw new MalformedFrameException("a greeting with " + count + " lines for another number of members");
+        }
+        List<ConfiguredMembers.Line> lines = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            lines.add(new ConfiguredMembers.Line(
+                    in.readInt(), (short) (in.readByte() << Byte.SIZE | in.readByte() & 0xff)));
+        }
+        return new ConfiguredMembers(list.voters(), list.observers(), lines);
     }
 
     private static PeerHello readConfigured(PeerHello state, JuteReader in) throws MalformedFrameException {

@@ -3,20 +3,24 @@ package io.pinfold.server.transport;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.server.consensus.ClientAddresses;
 import io.pinfold.server.consensus.ConfiguredMembers;
 import io.pinfold.server.consensus.PeerHello;
 import io.pinfold.server.engine.PeerAddresses;
 import io.pinfold.server.transport.PeerHandshakeFrame.Hello;
+import io.pinfold.wire.FrameLimits;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +98,34 @@ class PeerHandshakeFrameTest {
         PeerHandshakeFrame.Key key =
                 (PeerHandshakeFrame.Key) read(bytes(new PeerHandshakeFrame.Key(new byte[] {1, 2})));
         assertArrayEquals(new byte[] {1, 2}, key.sessionKey());
+    }
+
+    @Test
+    void linesOfTheLargestEnsembleFitIntoAHello() throws MalformedFrameException {
+        List<Integer> ids = IntStream.rangeClosed(1, 254).boxed().toList();
+        List<ConfiguredMembers.Line> lines = ids.stream()
+                .map(id -> new ConfiguredMembers.Line(-id, (short) (id * 257)))
+                .toList();
+        String host = "h".repeat(253);
+        PeerHello state = HELLO.state()
+                .withConfigured(new ConfiguredMembers(ids.subList(0, 7), ids.subList(7, 254), lines))
+                .withClients(new ClientAddresses(host + ":65535", host + ":65535"));
+        PeerAddresses addresses = new PeerAddresses(Collections.nCopies(255, new PeerAddresses.Address(1, 1)));
+        Hello hello = new Hello(
+                3, 1, state, true, 5, 6, true, new PeerView(9, addresses, host, "0".repeat(64), 1), true, true);
+
+        assertEquals(hello, read(bytes(hello)));
+        assertTrue(bytes(hello).length <= FrameLimits.MAX_HANDSHAKE, bytes(hello).length + " bytes");
+    }
+
+    @Test
+    void linesForAnotherNumberOfMembersAreMalformed() {
+        PeerHello state = HELLO.state()
+                .withConfigured(new ConfiguredMembers(
+                        List.of(1, 3), List.of(), List.of(new ConfiguredMembers.Line(1, (short) 2))));
+        byte[] hello = bytes(new Hello(3, 1, state, true, 5, 6, true, PeerView.UNKNOWN, true, true));
+
+        assertThrows(MalformedFrameException.class, () -> read(hello));
     }
 
     @Test
