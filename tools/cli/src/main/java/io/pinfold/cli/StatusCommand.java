@@ -134,9 +134,12 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private static String text(Health health) {
-        // The lines of the members say more recently what is pending about them, except for their speed.
+        // The lines of the members say more recently what is pending about them, except for their speed and their
+        // files.
         List<Alarm> pending = health.pending().stream()
-                .filter(alarm -> !alarm.kind().concernsMembers() || alarm.kind() == AlarmKind.MEMBER_SLOW)
+                .filter(alarm -> !alarm.kind().concernsMembers()
+                        || alarm.kind() == AlarmKind.MEMBER_SLOW
+                        || alarm.kind() == AlarmKind.MEMBER_UNLISTED)
                 .toList();
         return HealthText.lines("!", health.alarms())
                 + HealthText.lines("~ not an alarm yet:", pending)

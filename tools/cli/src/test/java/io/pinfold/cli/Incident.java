@@ -15,6 +15,10 @@ enum Incident {
     MEMBER_BEHIND(
             "member 3", "Member 3 is falling behind", "Check whether the volume of the data directory is throttled"),
     MEMBER_SLOW("member 3", "Member 3 has a slow disk; an fsync on member 3 takes ", "is throttled, full or shared"),
+    MEMBER_UNLISTED(
+            "member 3",
+            "Member 3 is not in the configuration file of member 2, but is still a member: the list has fewer than 3 voters",
+            "To keep it, restore its line"),
     DISK_NEARLY_FULL("member 3", " MB of free disk space", "Delete other files on the volume of its data directory"),
     DATA_NEARLY_FULL("ensemble", " of the data limit of 16.0 MB", "Delete znodes, or give every voter a larger heap"),
     LIMIT_REACHED(

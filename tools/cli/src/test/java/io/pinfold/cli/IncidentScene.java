@@ -148,6 +148,7 @@ final class IncidentScene {
             }
             case MEMBER_DOWN -> kill(3);
             case MEMBER_BEHIND, MEMBER_SLOW -> stopTheDisk(incident);
+            case MEMBER_UNLISTED -> omitThirdMember();
             case DISK_NEARLY_FULL -> shrinkTheDisk(200);
             case DATA_NEARLY_FULL -> fillTheData();
             case LIMIT_REACHED -> leakConnections();
@@ -197,6 +198,17 @@ final class IncidentScene {
     private void restart(int member, Map<String, String> environment) {
         members.get(member - 1).stop();
         members.set(member - 1, launch(member, environment));
+    }
+
+    private void omitThirdMember() throws IOException {
+        Path file = home(2).resolve("zoo.cfg");
+        String complete = Files.readString(file);
+        Files.writeString(file, complete.replaceAll("server\\.3=.*\n", ""));
+        restart(2, Map.of());
+        remedies.push(() -> {
+            Files.writeString(file, complete);
+            restart(2, Map.of());
+        });
     }
 
     private SmallDisk shrinkTheDisk(int megabytes) throws IOException, InterruptedException {

@@ -8,6 +8,7 @@ public enum AlarmKind {
     MEMBER_DOWN,
     MEMBER_BEHIND,
     MEMBER_SLOW,
+    MEMBER_UNLISTED,
     DISK_NEARLY_FULL,
     DATA_NEARLY_FULL,
     LIMIT_REACHED,

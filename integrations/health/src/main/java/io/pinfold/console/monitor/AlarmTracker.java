@@ -55,8 +55,14 @@ final class AlarmTracker {
     private Duration delay(AlarmKind kind) {
         return switch (kind) {
             case NO_QUORUM -> delay.dividedBy(4); // an election takes much less than a restart
-            case MEMBER_DOWN, MEMBER_BEHIND, MEMBER_SLOW, CLOCK_OFF, DEADLOCK, HOLDER_SILENT, QUOTA_NEARLY_USED ->
-                delay;
+            case MEMBER_DOWN,
+                    MEMBER_BEHIND,
+                    MEMBER_SLOW,
+                    MEMBER_UNLISTED,
+                    CLOCK_OFF,
+                    DEADLOCK,
+                    HOLDER_SILENT,
+                    QUOTA_NEARLY_USED -> delay;
             case DISK_NEARLY_FULL, DATA_NEARLY_FULL, CERTIFICATE_EXPIRES, DEAD_LETTERS ->
                 Duration.ZERO; // they do not pass
             case LIMIT_REACHED -> Duration.ZERO; // clients are affected, or can be within seconds

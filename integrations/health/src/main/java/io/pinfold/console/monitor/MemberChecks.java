@@ -39,6 +39,7 @@ final class MemberChecks {
      * @param speeds how fast the disks and links are
      * @param nowNanos the time on the engine's clock
      * @param figures see {@link MemberReport#figures}
+     * @param unlisted the members that a configuration file lacks, each with the rest of a sentence about it
      */
     record Local(
             int leader,
@@ -52,7 +53,8 @@ final class MemberChecks {
             MemoryConsumers memory,
             Speeds speeds,
             long nowNanos,
-            Map<String, String> figures) {
+            Map<String, String> figures,
+            Map<Integer, String> unlisted) {
         /** Reads it on the node loop. */
         static Local of(EngineView view, long nowNanos) {
             Runtime runtime = Runtime.getRuntime();
@@ -83,7 +85,8 @@ final class MemberChecks {
                                             "%.1f",
                                             view.latencies().forceMillis(99)),
                             "heapUsed", Long.toString((runtime.totalMemory() - runtime.freeMemory()) >> MEGABYTE_BITS),
-                            "heapMost", Long.toString(runtime.maxMemory() >> MEGABYTE_BITS)));
+                            "heapMost", Long.toString(runtime.maxMemory() >> MEGABYTE_BITS)),
+                    view.unlistedMembers());
         }
     }
 
@@ -136,6 +139,12 @@ final class MemberChecks {
         if (own.isPresent()) {
             add(AlarmKind.MEMBER_SLOW, self, own.explain("has " + own.what()), own.advice());
         }
+        local.unlisted.forEach((member, cause) -> add(
+                AlarmKind.MEMBER_UNLISTED,
+                member,
+                cause,
+                "to keep it, restore its line; to remove it, follow \"Changing the members\" in docs/operations/upgrade.md,"
+                        + " or enable reconfig and run reconfig -remove " + member));
         List<ClusterMember> missing = local.members.stream()
                 .filter(member -> member.id() != self && !local.linked.contains(member.id()))
                 .toList();

@@ -37,6 +37,7 @@ class MemberChecksTest {
                         NO_MEMORY,
                         speeds,
                         0,
+                        Map.of(),
                         Map.of()),
                 0);
         return checks.conditions;
@@ -54,7 +55,7 @@ class MemberChecksTest {
         Speeds speeds = new Speeds(2, Map.of(), Map.of());
         checks.checkLimits(
                 new MemberChecks.Local(
-                        1, true, "", false, 0, List.of(), List.of(), limits, memory, speeds, 0, Map.of()),
+                        1, true, "", false, 0, List.of(), List.of(), limits, memory, speeds, 0, Map.of(), Map.of()),
                 Duration.ZERO,
                 false);
         return causes(checks.conditions);
