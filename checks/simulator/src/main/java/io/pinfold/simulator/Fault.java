@@ -93,10 +93,24 @@ public record Fault(long atMillis, Kind kind, int member, int other, long forMil
         /** A member gets a copy of the directory of another one. */
         COPIED_DISK,
         /** Two members get empty disks, the second one before the first one is ready. */
-        HASTY_DISK;
+        HASTY_DISK,
+
+        // Tasks and a mistake that only edit the configuration files.
+        /** Two members, or one, are deleted from all files, if three remain. */
+        REMOVE_LISTED,
+        /** All files list a machine that is no member instead of a member. */
+        REPLACE_LISTED,
+        /** All files list a member with another host. */
+        MOVE_LISTED,
+        /** The file of one member lacks another member. */
+        FILE_TYPO;
 
         boolean isTask() {
             return compareTo(ROLLING_RESTART) >= 0;
+        }
+
+        boolean isEdit() {
+            return compareTo(REMOVE_LISTED) >= 0;
         }
     }
 

@@ -21,8 +21,12 @@ public final class FaultPlanner {
     private static final Set<Kind> APART =
             EnumSet.of(Kind.DISASTER, Kind.RECONFIGURE, Kind.BAD_SECTOR, Kind.FORMER_DISK);
 
-    private static final List<Kind> TASKS =
-            Arrays.stream(Kind.values()).filter(Kind::isTask).toList();
+    private static final List<Kind> TASKS = Arrays.stream(Kind.values())
+            .filter(kind -> kind.isTask() && !kind.isEdit())
+            .toList();
+
+    private static final List<Kind> EDITS =
+            Arrays.stream(Kind.values()).filter(Kind::isEdit).toList();
     /** Faults that do not happen by chance while operators replace disks and members, or too many disks could be lost at once. */
     private static final Set<Kind> OPERATED =
             EnumSet.of(Kind.DISASTER, Kind.RECONFIGURE, Kind.BAD_SECTOR, Kind.FORMER_DISK, Kind.WIPE, Kind.ROT);
@@ -205,12 +209,20 @@ public final class FaultPlanner {
         setup = setup.withSpares(setup.voters() == 5 ? 0 : 2);
         int number = 2;
         for (long at = FIRST_MILLIS; at < LAST_MILLIS - 1000; at += 200 + fromOperators(number++, 1500)) {
-            Kind kind = TASKS.get(fromOperators(number++, TASKS.size()));
+            Kind kind = task(number++);
             int member = 1 + fromOperators(number++, setup.members());
             int other = 1 + fromOperators(number++, setup.members());
             long down = 1L << fromOperators(number++, 11);
             faults.add(new Fault(at, kind, member, other, down, fromOperators(number++, 1000)));
         }
+    }
+
+    /** In half of the seeds with operators, a third of the tasks edit the files; drawn independently of the rest. */
+    private Kind task(int number) {
+        boolean isEdit = fromOperators(-1, 2) == 0 && fromOperators(-2 * number, 3) == 0;
+        return isEdit
+                ? EDITS.get(fromOperators(-2 * number - 1, EDITS.size()))
+                : TASKS.get(fromOperators(number, TASKS.size()));
     }
 
     private int fromOperators(int number, int bound) {

@@ -27,6 +27,9 @@ final class Operators {
     /** When they see that a member does not come back after a mistake. */
     private static final long SUSPICION_NANOS = 4000 * MILLI;
 
+    /** How long a typo stays in a file. */
+    private static final long TYPO_NANOS = 1500 * MILLI;
+
     private static final long RESTART_NANOS = 100 * MILLI;
 
     private final SimCluster cluster;
@@ -37,8 +40,10 @@ final class Operators {
     private final ArrayDeque<Fault> tasks = new ArrayDeque<>();
     /** The rest of the present task; each step is tried again until it is done. */
     private final ArrayDeque<BooleanSupplier> steps = new ArrayDeque<>();
-    /** Members that were removed: no configuration file brings them back. */
+    /** Members that reconfig has removed: no configuration file brings them back. */
     private final TreeSet<Integer> removed = new TreeSet<>();
+    /** Members that were voters at some time. Outdated files may have removed them without an order. */
+    private final TreeSet<Integer> everVoters = new TreeSet<>();
 
     /** Which members the configuration file of a member lists, if not the founders. */
     private final TreeMap<Integer, List<Integer>> files = new TreeMap<>();
@@ -76,7 +81,12 @@ final class Operators {
         correct();
     }
 
+    boolean isBusy() {
+        return looking;
+    }
+
     private void look() {
+        everVoters.addAll(view.voters());
         while (!steps.isEmpty() && steps.peek().getAsBoolean()) {
             steps.poll();
         }
@@ -108,6 +118,10 @@ final class Operators {
             case WRONG_NUMBER -> whenReady(() -> mistakeNumbers(member, task.other()));
             case COPIED_DISK -> whenReady(() -> copyFrom(member, task.other()));
             case HASTY_DISK -> whenReady(() -> replaceTwoDisks(member, task.other()));
+            case REMOVE_LISTED -> whenReady(() -> removeListed(member, task.other()));
+            case REPLACE_LISTED -> whenReady(() -> replaceListed(member));
+            case MOVE_LISTED -> whenReady(() -> moveListed(member));
+            case FILE_TYPO -> whenReady(() -> omitLine(member, task.other()));
             default -> throw new IllegalArgumentException("This is no task of operators: " + task.line());
         }
     }
@@ -147,7 +161,15 @@ final class Operators {
         return List.copyOf(all);
     }
 
+    private static List<Integer> without(List<Integer> members, int less) {
+        return members.stream().filter(id -> id != less).toList();
+    }
+
     // ---- restarts ----
+
+    private List<Integer> fileOf(int member) {
+        return files.getOrDefault(member, founders);
+    }
 
     private void configure(int member, List<Integer> listed) {
         commands.configure(member, listed);
@@ -156,7 +178,7 @@ final class Operators {
 
     /** {@return whether the file of a member lists none of the others that vote by now} Without its data, it would not find them. */
     private boolean isUnlisted(int member) {
-        List<Integer> listed = files.getOrDefault(member, founders);
+        List<Integer> listed = fileOf(member);
         return view.voters().stream().allMatch(voter -> voter == member || !listed.contains(voter));
     }
 
@@ -195,11 +217,60 @@ final class Operators {
                 startEmpty(member, all);
             }
         }
+        restartWith(all, old);
+        steps.add(() -> view.voters().containsAll(all));
+    }
+
+    private void removeListed(int one, int other) {
+        List<Integer> left = without(without(view.voters(), one), other);
+        if (left.size() >= 3 && left.size() < view.voters().size()) {
+            changeListed(left);
+        }
+    }
+
+    private void replaceListed(int member) {
+        List<Integer> voters = view.voters();
+        if (voters.size() >= 3 && isVoter(member)) {
+            cluster.members().stream()
+                    .filter(id -> !voters.contains(id) && !removed.contains(id))
+                    .findFirst()
+                    .ifPresent(spare -> changeListed(with(without(voters, member), spare)));
+        }
+    }
+
+    /** The old members stop last, when {@code /zookeeper/config} no longer lists them. */
+    private void changeListed(List<Integer> listed) {
+        List<Integer> old = leaderLast();
+        // The files can remove members only after they have listed all of them.
+        restartWith(
+                view.voters(),
+                old.stream().filter(id -> !fileOf(id).equals(view.voters())).toList());
+        listed.stream().filter(id -> !old.contains(id)).forEach(id -> act(() -> startEmpty(id, listed)));
+        restartWith(listed, old.stream().filter(listed::contains).toList());
         for (int member : old) {
-            act(() -> restart(member, all));
+            if (!listed.contains(member)) {
+                steps.add(() -> !view.config().isEmpty() && !view.config().contains("server." + member + "="));
+                act(() -> faults.kill(member));
+            }
+        }
+    }
+
+    /** The member itself restarts last, on its new host. */
+    private void moveListed(int member) {
+        List<Integer> voters = view.voters();
+        if (voters.size() >= 3 && isVoter(member)) {
+            String host = commands.move(member);
+            restartWith(voters, without(voters, member));
+            restartWith(voters, List.of(member));
+            steps.add(() -> view.config().contains("server." + member + "=" + host + ":"));
+        }
+    }
+
+    private void restartWith(List<Integer> listed, List<Integer> members) {
+        for (int member : members) {
+            act(() -> restart(member, listed));
             steps.add(() -> view.isReady(member));
         }
-        steps.add(() -> view.voters().containsAll(all));
     }
 
     private void startEmpty(int member, List<Integer> listed) {
@@ -237,10 +308,7 @@ final class Operators {
             }
             if (!voters.isEmpty() && cluster.nowNanos() >= nextNanos[0]) {
                 nextNanos[0] = cluster.nowNanos() + ANSWER_NANOS;
-                commands.changeVoters(
-                        isAdded
-                                ? with(voters, member)
-                                : voters.stream().filter(id -> id != member).toList());
+                commands.changeVoters(isAdded ? with(voters, member) : without(voters, member));
             }
             return false;
         });
@@ -279,7 +347,7 @@ final class Operators {
                 // With data and a file from the time when it was alone, nothing could tell the member of the others.
                 configure(member, view.voters());
             }
-            removed.stream().filter(id -> !isVoter(id)).forEach(this::deleteDirectory);
+            everVoters.stream().filter(id -> !isVoter(id)).forEach(this::deleteDirectory);
             faults.crash(member, PowerLossMode.ALL, true, RESTART_NANOS);
             commands.restoreDirectory(member);
         }
@@ -328,6 +396,23 @@ final class Operators {
         if (!refusal.contains("belongs to member")) {
             throw new Violation(
                     "Refusal", "member " + member + " starts with the directory of another number: " + refusal);
+        }
+    }
+
+    private void omitLine(int member, int omitted) {
+        List<Integer> voters = view.voters();
+        boolean isOnlyTypo = voters.stream().allMatch(id -> fileOf(id).equals(voters));
+        if (member != omitted && isVoter(member) && isVoter(omitted) && isOnlyTypo) {
+            correction = () -> restart(member, voters);
+            restart(member, without(voters, omitted));
+            await(() -> !view.voters().isEmpty() && !isVoter(omitted), TYPO_NANOS);
+            act(() -> {
+                if (!view.voters().isEmpty() && !isVoter(omitted)) {
+                    throw new Violation(
+                            "Membership", "the file of member " + member + " alone removed member " + omitted);
+                }
+                correct();
+            });
         }
     }
 

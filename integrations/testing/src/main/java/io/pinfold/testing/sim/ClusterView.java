@@ -3,7 +3,9 @@ package io.pinfold.testing.sim;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.engine.MemberStatus;
 import io.pinfold.server.tree.Znode;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -191,6 +193,19 @@ public final class ClusterView {
         SimMember leader = cluster.leader();
         ClusterMembership membership = leader == null ? null : leader.engine().membership();
         return membership == null || membership.isJoint() ? List.of() : membership.voters();
+    }
+
+    /** {@return the latest membership of the leader, committed or not; empty without a leader} */
+    public Optional<ClusterMembership> membership() {
+        return Optional.ofNullable(cluster.leader())
+                .map(leader -> leader.engine().membership());
+    }
+
+    /** {@return the lines of {@code /zookeeper/config}; empty while no member runs} */
+    public String config() {
+        SimMember mostAdvanced = mostAdvanced();
+        byte[] text = mostAdvanced == null ? null : mostAdvanced.tree().config();
+        return text == null ? "" : new String(text, StandardCharsets.UTF_8);
     }
 
     private @Nullable SimMember mostAdvanced() {

@@ -4,10 +4,14 @@ import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Administers a simulated ensemble as an operator does: changes its voters, files and leader. Confined to the simulation thread. */
 public final class SimOperator {
     private final SimCluster cluster;
+    /** The lines of the members that have moved. */
+    private final Map<Integer, ClusterMember> moved = new TreeMap<>();
 
     /**
      * Creates an operator.
@@ -31,7 +35,7 @@ public final class SimOperator {
         List<ClusterMember> wanted = new ArrayList<>();
         for (int id : voters) {
             ClusterMember known = leader.engine().membership().find(id);
-            wanted.add(known == null ? SimCluster.member(id) : known);
+            wanted.add(known == null ? line(id) : known);
         }
         leader.turn(() -> leader.engine().changeMembership(ClusterMembership.of(wanted)));
     }
@@ -53,8 +57,22 @@ public final class SimOperator {
      */
     public void configure(int member, List<Integer> voters) {
         cluster.host(member)
-                .configure(ClusterMembership.of(
-                        voters.stream().map(SimCluster::member).toList()));
+                .configure(ClusterMembership.of(voters.stream().map(this::line).toList()));
+    }
+
+    /**
+     * Gives a member another host in the configuration files that are written from now on.
+     *
+     * @param member its number
+     * @return the new host
+     */
+    public String move(int member) {
+        moved.put(member, line(member).withHost("moved-" + line(member).host()));
+        return line(member).host();
+    }
+
+    private ClusterMember line(int member) {
+        return moved.getOrDefault(member, SimCluster.member(member));
     }
 
     /**
