@@ -248,9 +248,9 @@ public final class EmbeddedEnsemble implements AutoCloseable {
          * directory, first link {@code member-4} and {@code member-5} to the addresses of two other instances:
          * {@code ln -s app-4:2181:2888 member-4}.
          *
-         * <p>To change from 5 to 3, first remove the members 5 and 4 with {@code reconfig}, which {@code config(...)}
-         * has to enable. Then deploy the new number. An instance that the ensemble still counts as a voter is not
-         * ready without its member. Removed members can join again only with {@code reconfig}.
+         * <p>To change from 5 to 3, also begin with the first three instances. An instance that the ensemble still
+         * counts as a voter is not ready without its member. If {@code config(...)} enables {@code reconfig}, first
+         * remove the members 5 and 4 with it; then they can join again only with {@code reconfig}.
          *
          * @param count 3, which tolerate the loss of one, or 5, which tolerate the loss of two; 1 for development. 3 unless set
          * @return this

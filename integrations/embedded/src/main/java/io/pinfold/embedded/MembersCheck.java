@@ -84,7 +84,8 @@ final class MembersCheck implements AutoCloseable {
             checklist.bad(
                     SPARE,
                     "the ensemble counts this instance as voting member " + stored.own() + ", but it does not run"
-                            + " that member: remove the member with reconfig -remove " + stored.own()
+                            + " that member: deploy the remaining members first while reconfig is disabled, remove the member with"
+                            + " reconfig -remove " + stored.own()
                             + ", or deploy the previous settings again");
         } else if (voters.size() - silent.size() < Math.min(voters.size(), voters.size() / 2 + 2)) {
             checklist.unknown(

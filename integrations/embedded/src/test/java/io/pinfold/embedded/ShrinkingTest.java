@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class ShrinkingTest {
     private final AtomicInteger writes = new AtomicInteger();
     private volatile boolean isWriting = true;
 
+    private boolean isReconfigEnabled;
     private Instances instances;
     private Path password;
     private PinfoldClient client;
@@ -51,7 +53,8 @@ class ShrinkingTest {
     }
 
     @BeforeEach
-    void startFiveMembersAndAWriter(@TempDir Path directory) throws Exception {
+    void startFiveMembersAndAWriter(@TempDir Path directory, TestInfo test) throws Exception {
+        isReconfigEnabled = !test.getTestMethod().orElseThrow().getName().startsWith("withoutReconfig");
         password = Files.writeString(directory.resolve("password"), "0123456789abcdef");
         Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("r--------"));
         instances = new Instances(directory, 6);
@@ -120,6 +123,20 @@ class ShrinkingTest {
     }
 
     @Test
+    void withoutReconfigDeploymentStopsUntilTheFirstThreeAreDeployed() throws Exception {
+        deployInTurn(List.of(6));
+        assertUnready(deploy(5, 3), "counts this instance as voting member 5");
+        awaitWrite();
+
+        deployInTurn(List.of(1, 2, 3));
+        Instances.awaitReady(instances.get(5));
+        deployInTurn(List.of(4));
+
+        assertFalse(new String(client.get(MEMBERSHIP).data(), UTF_8).contains("server.4"));
+        instances.stop(1); // two of five would not be a majority
+    }
+
+    @Test
     void otherInstanceCountsTheStoredVoters() throws Exception {
         instances.stop(5);
         Instances.awaitReady(deploy(6, 3));
@@ -155,7 +172,7 @@ class ShrinkingTest {
                 number,
                 builder -> builder.members(members)
                         .config(config -> config.withPolicy(config.policy()
-                                        .withReconfigEnabled(true)
+                                        .withReconfigEnabled(isReconfigEnabled)
                                         .withSuperPasswordFile(password))
                                 .withFourLetterWords(Set.of("wchp"))));
     }
