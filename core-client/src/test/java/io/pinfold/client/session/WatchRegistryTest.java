@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pinfold.WatchEvent.Type;
 import io.pinfold.client.session.WatchRequest.Kind;
+import io.pinfold.testlog.NotQuadratic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,7 +24,7 @@ class WatchRegistryTest {
     }
 
     @Test
-    @Timeout(10)
+    @NotQuadratic
     void eventWithAVeryLongPathIsDispatchedQuickly() {
         watch(Kind.RECURSIVE, "/", 0);
         watch(Kind.RECURSIVE, "/a/a", 0);

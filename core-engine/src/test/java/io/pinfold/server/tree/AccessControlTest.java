@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
 import io.pinfold.AuthId;
+import io.pinfold.testlog.NotQuadratic;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -95,7 +95,7 @@ class AccessControlTest {
     }
 
     @Test
-    @Timeout(10)
+    @NotQuadratic
     @Tag("slow")
     void timeOfACheckDoesNotDependOnTheLengthOfTheList() {
         DataTree tree = new DataTree();

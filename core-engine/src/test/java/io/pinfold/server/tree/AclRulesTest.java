@@ -6,16 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.pinfold.Acl;
 import io.pinfold.AuthId;
+import io.pinfold.testlog.NotQuadratic;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AclRulesTest {
     @Test
-    @Timeout(10)
+    @NotQuadratic
     void entriesWithEqualHashCodesAreCheckedAsFast() {
         List<String> names = List.of("");
         for (int i = 0; i < 15; i++) {

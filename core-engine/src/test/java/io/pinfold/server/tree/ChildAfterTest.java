@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.pinfold.Acl;
+import io.pinfold.testlog.NotQuadratic;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 class ChildAfterTest {
     private final Znode parent = new Znode("/", null, Acl.OPEN, NodeKind.PERSISTENT, 0, 0, 0);
@@ -46,7 +46,7 @@ class ChildAfterTest {
 
     /** A search from the oldest child would take ten billion steps. */
     @Test
-    @Timeout(10)
+    @NotQuadratic
     void deletingEachChildThatIsReadTakesLinearTime() {
         for (int i = 0; i < 200_000; i++) {
             child(1, i);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.pinfold.Acl;
 import io.pinfold.ErrorCode;
+import io.pinfold.testlog.NotQuadratic;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
 import io.pinfold.wire.OpCode;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -238,7 +238,7 @@ class QuotasTest {
     }
 
     @Test
-    @Timeout(10)
+    @NotQuadratic
     @Tag("slow")
     void usageOfASubtreeIsKnownWithoutASearch() {
         create("/a", 1);

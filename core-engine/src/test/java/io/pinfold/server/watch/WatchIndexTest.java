@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.testlog.NotQuadratic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -236,7 +236,7 @@ class WatchIndexTest {
     }
 
     @Test
-    @Timeout(10)
+    @NotQuadratic
     void changeOfAVeryLongPathIsToldAtOnce() {
         index.add("/", "root", Watch.RECURSIVE);
         index.add("/a/a", "near", Watch.RECURSIVE);
@@ -253,7 +253,7 @@ class WatchIndexTest {
     }
 
     @Test
-    @Timeout(10)
+    @NotQuadratic
     @Tag("slow")
     void pathsWithEqualHashCodesCostNoMoreThanOthers() {
         List<String> paths = new ArrayList<>(List.of("/"));

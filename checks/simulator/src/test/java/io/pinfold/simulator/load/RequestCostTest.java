@@ -34,12 +34,13 @@ class RequestCostTest {
     @TestFactory
     Stream<DynamicTest> tenTimesTheSizeCostsAtMostTwiceTheRequests() {
         return Stream.of(
-                row("lock", LeaseLoads::lock, 5, 7),
-                row("read-write lock", LeaseLoads::readWriteLock, 5, 7),
+                row("lock with a single waiter", LeaseLoads::lock, 2, 5.5),
+                row("lock", LeaseLoads::lock, 5, 6.5),
+                row("read-write lock", LeaseLoads::readWriteLock, 5, 5.5),
                 row("idle queue", QueueLoads::idleConsumers, 5, 13),
                 row("lock set", LeaseLoads::lockSet, 5, 12),
-                row("full semaphore", LeaseLoads::fullSemaphore, 20, 22),
-                row("election", LeaseLoads::election, 5, 7),
+                row("full semaphore", LeaseLoads::fullSemaphore, 20, 20.5),
+                row("election", LeaseLoads::election, 5, 6.5),
                 row("job", LeaseLoads::job, 5, 7),
                 row("counter", ValueLoads::counter, 5, 11),
                 row("setting", ValueLoads::setting, 5, 4),
@@ -52,7 +53,7 @@ class RequestCostTest {
                 row("rebalancing", GroupLoads::rebalancing, 3, 20));
     }
 
-    private static DynamicTest row(String name, Load load, int usualSize, int maxUsualRequests) {
+    private static DynamicTest row(String name, Load load, int usualSize, double maxUsualRequests) {
         return dynamicTest(name, () -> {
             Cost usual = measure(load, usualSize);
             Cost large = measure(load, 10 * usualSize);
