@@ -379,6 +379,107 @@ class ContenderTest {
         assertEquals(List.of(call("enlist", "g2", "_c_g2-lock-", 3)), after(() -> contender.pauseOver(2)));
     }
 
+    @Test
+    void newcomerThatTheYoungestChildrenOmitListsUpToItsOwnZnode() {
+        contender.enter();
+        contender.created("g1", MINE, 50, SESSION);
+
+        assertEquals(
+                List.of(call("listPlacesUpTo", MINE, 2)),
+                after(() -> contender.listed(1, new PlaceListing(List.of("younger"), 1, 3))));
+    }
+
+    @Test
+    void windowThatHasAllChildrenGrantsThePlace() {
+        contender.enter();
+        contender.created("g1", MINE, 50, SESSION);
+
+        contender.listed(1, new PlaceListing(List.of("notes", MINE), 2, 2));
+
+        assertEquals(Contender.Phase.HELD, contender.phase());
+    }
+
+    @Test
+    void contenderListsAgainIfTheListingFailedOrWasRefusedBeforeTheCreationSucceeded() {
+        contender.enter();
+        contender.readRefused(1, lost());
+
+        assertEquals(List.of(call("listPlacesUpTo", MINE, 2)), after(() -> contender.created("g1", MINE, 50, SESSION)));
+    }
+
+    @Test
+    void contenderQueuesAgainIfAListingLacksItsZnode() {
+        waitBehind(A);
+        contender.sessionResumed();
+
+        assertEquals(
+                List.of(call("unwatchPredecessor", A), call("pause", 3, 1)),
+                after(() -> contender.listed(2, new PlaceListing(List.of(), 8, 5))));
+    }
+
+    @Test
+    void contenderQueuesAgainIfItsZnodeIsDeletedWhileItIsIdentified() {
+        contender.enter();
+        contender.createUnknown("g1");
+        contender.listed(2, List.of(MINE));
+
+        assertEquals(List.of(call("pause", 4, 1)), after(() -> contender.identified(3, 0, 0)));
+    }
+
+    @Test
+    void refusedSearchFailsTheCallerButGoesOnUntilTheZnodeIsDeleted() {
+        PinfoldException refusal = lost();
+        contender.enter();
+        contender.createUnknown("g1");
+
+        assertEquals(List.of(), after(() -> contender.readRefused(1, refusal)));
+        assertEquals(
+                List.of(call("fail", refusal), call("pause", 3, 1)), after(() -> contender.readRefused(2, refusal)));
+        contender.pauseOver(3);
+        assertEquals(List.of(call("delete", MINE), call("done")), after(() -> contender.listed(4, List.of(MINE))));
+    }
+
+    @Test
+    void waiterFailsIfItMayNotReadItsPredecessor() {
+        PinfoldException refusal = lost();
+        waitBehind(A);
+
+        assertEquals(
+                List.of(call("fail", refusal), call("unwatchPredecessor", A), call("delete", MINE), call("done")),
+                after(() -> contender.predecessorHidden(A, refusal)));
+    }
+
+    @Test
+    void holderReadsItsZnodeAgainAfterAReconnection() {
+        waitBehind(A);
+        contender.predecessorGone(A, false);
+
+        assertEquals(List.of(call("watchOwn", MINE)), after(() -> contender.sessionResumed()));
+    }
+
+    @Test
+    void searchOfAWithdrawnContenderEndsWithTheSession() {
+        contender.enter();
+        contender.createUnknown("g1");
+        contender.withdraw();
+
+        assertEquals(List.of(call("done")), after(() -> contender.sessionExpired(SESSION)));
+    }
+
+    @Test
+    void watchOnAFormerPredecessorIsRemoved() {
+        waitBehind(A, B);
+        contender.sessionResumed();
+        assertEquals(
+                List.of(call("unwatchPredecessor", B), call("watchPredecessor", A)),
+                after(() -> contender.listed(2, List.of(A, MINE))));
+
+        contender.sessionResumed();
+        assertEquals(
+                List.of(call("unwatchPredecessor", A), call("grant", MINE, 50, SESSION)),
+                after(() -> contender.listed(3, List.of(MINE))));
+    }
+
     private void waitBehind(String... others) {
         contender.enter();
         contender.created("g1", MINE, 50, SESSION);

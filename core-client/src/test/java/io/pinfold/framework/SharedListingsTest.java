@@ -11,8 +11,10 @@ import io.pinfold.ZnodePath;
 import io.pinfold.internal.core.PartialListingCalls;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SharedListingsTest {
@@ -105,6 +107,16 @@ class SharedListingsTest {
 
         assertSame(answers.get(1).join(), answers.get(20).join());
         assertEquals(queue.subList(73, 100), List.copyOf(answers.get(1).join()));
+    }
+
+    @Test
+    void znodeIsFoundByItsGuidInAListingOfAnyOrder() {
+        PlaceListing listing = new PlaceListing(List.of("c-1", "b-2", "a-3"));
+
+        assertEquals(
+                List.of(Optional.of("a-3"), Optional.of("c-1"), Optional.of("a-3"), Optional.empty()),
+                Stream.of("a-", "c-", "a-3", "d-").map(listing::find).toList());
+        assertFalse(listing.contains("a-"));
     }
 
     private List<String> queue(int places) {
