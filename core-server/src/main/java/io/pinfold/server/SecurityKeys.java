@@ -26,7 +26,7 @@ final class SecurityKeys {
     }
 
     ServicePolicy policy() {
-        ServicePolicy policy = new ServicePolicy(values, Policy.Login.DEFAULT);
+        ServicePolicy policy = new ServicePolicy(values, Policy.Login.DEFAULT.withAnyEnsembleAccepted(hasEnsembleProvider()));
         if (values.has(Setting.DIGEST_ALGORITHM)) {
             policy = policy.withDigestAlgorithm(values.get(Setting.DIGEST_ALGORITHM));
         }
@@ -41,6 +41,12 @@ final class SecurityKeys {
         }
         return policy.withEnsembleNames(Set.copyOf(values.get(Setting.ENSEMBLE_NAMES)))
                 .withRequiredSchemes(requiredSchemes());
+    }
+
+    private boolean hasEnsembleProvider() {
+        return rest.entrySet().stream()
+                .anyMatch(entry -> entry.getKey().startsWith("authProvider.")
+                        && entry.getValue().equals("org.apache.zookeeper.server.auth.EnsembleAuthenticationProvider"));
     }
 
     private Set<String> requiredSchemes() {

@@ -87,6 +87,13 @@ class LoginRulesTest {
                         visit(servers, "ensemble", "red", client -> client.exists("/", false) != null)));
     }
 
+    @Test
+    void ensembleWithoutANameAcceptsEveryNameIfItHasTheProvider() throws Exception {
+        assertSame(
+                Map.of("authProvider.1", PROVIDERS + "EnsembleAuthenticationProvider"),
+                servers -> List.of(visit(servers, "ensemble", "red", client -> client.exists("/", false) != null)));
+    }
+
     private interface Scenario {
         List<Object> run(String servers) throws Exception;
     }

@@ -63,7 +63,7 @@ final class Authentication {
      */
     private ErrorCode ensemble(Connection connection, byte[] name) {
         if (rules.ensembleNames().isEmpty()) {
-            return ErrorCode.AUTH_FAILED;
+            return rules.acceptsAnyEnsemble() ? ErrorCode.OK : ErrorCode.AUTH_FAILED;
         }
         if (name.length > 0 && !rules.ensembleNames().contains(new String(name, StandardCharsets.UTF_8))) {
             replies.close(connection, "the client wants another ensemble than " + rules.ensembleNames());

@@ -53,27 +53,36 @@ public record Policy(
      * @param digestAlgorithm what Java calls the hash in identities of the scheme {@code digest}; empty if the scheme is off
      * @param superDigest the {@code digest} identity of the super user, {@code user:hash}; empty for none
      * @param requiredSchemes a client needs an identity of one of them before its first request; empty for no such rule
-     * @param ensembleNames what clients may call this ensemble with the scheme {@code ensemble}; empty if the scheme is off
+     * @param ensembleNames what clients may call this ensemble with the scheme {@code ensemble}; empty if it has no name
+     * @param acceptsAnyEnsemble whether an ensemble without a name accepts every name; otherwise, the scheme is off
      */
     public record Login(
-            String digestAlgorithm, String superDigest, Set<String> requiredSchemes, Set<String> ensembleNames) {
+            String digestAlgorithm,
+            String superDigest,
+            Set<String> requiredSchemes,
+            Set<String> ensembleNames,
+            boolean acceptsAnyEnsemble) {
         /** The default of Apache ZooKeeper. */
-        public static final Login DEFAULT = new Login("SHA-1", "", Set.of(), Set.of());
+        public static final Login DEFAULT = new Login("SHA-1", "", Set.of(), Set.of(), false);
 
         public Login withDigestAlgorithm(String algorithm) {
-            return new Login(algorithm, superDigest, requiredSchemes, ensembleNames);
+            return new Login(algorithm, superDigest, requiredSchemes, ensembleNames, acceptsAnyEnsemble);
         }
 
         public Login withSuperDigest(String digest) {
-            return new Login(digestAlgorithm, digest, requiredSchemes, ensembleNames);
+            return new Login(digestAlgorithm, digest, requiredSchemes, ensembleNames, acceptsAnyEnsemble);
         }
 
         public Login withRequiredSchemes(Set<String> schemes) {
-            return new Login(digestAlgorithm, superDigest, Set.copyOf(schemes), ensembleNames);
+            return new Login(digestAlgorithm, superDigest, Set.copyOf(schemes), ensembleNames, acceptsAnyEnsemble);
         }
 
         public Login withEnsembleNames(Set<String> names) {
-            return new Login(digestAlgorithm, superDigest, requiredSchemes, Set.copyOf(names));
+            return new Login(digestAlgorithm, superDigest, requiredSchemes, Set.copyOf(names), acceptsAnyEnsemble);
+        }
+
+        public Login withAnyEnsembleAccepted(boolean accepted) {
+            return new Login(digestAlgorithm, superDigest, requiredSchemes, ensembleNames, accepted);
         }
 
         boolean acceptsDigest() {
