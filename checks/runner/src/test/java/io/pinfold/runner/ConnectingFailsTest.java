@@ -11,6 +11,8 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.SessionState;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.server.PinfoldServer;
+import io.pinfold.server.ServerConfig;
+import io.pinfold.server.TransportSecurity;
 import io.pinfold.tls.TlsConfig;
 import io.pinfold.tls.internal.TlsManagers;
 import java.io.IOException;
@@ -113,6 +115,34 @@ class ConnectingFailsTest {
                         .sessionTimeout(Duration.ofSeconds(3))
                         .build()) {
             awaitTrouble(client, "the TLS handshake did not finish in time");
+        }
+    }
+
+    @Test
+    void connectionLimitIsNamedAsAPossibleCause() throws IOException {
+        TlsConfig alice = SecureServers.identity("alice");
+        TransportSecurity bothPorts = TransportSecurity.defaults()
+                .withSecureClients(SecureServers.identity("server"), 0)
+                .withPlainPort(true);
+        try (PinfoldServer limited = PinfoldServer.start(
+                        ServerConfig.standalone().withMaxClientCnxns(1).withSecurity(bothPorts));
+                PinfoldClient first = PinfoldClient.connect(limited.connectString())) {
+            first.awaitConnected(Duration.ofMinutes(1));
+            try (PinfoldClient plain = PinfoldClient.connect(limited.connectString());
+                    PinfoldClient secure = SecureServers.clientOf(limited, alice).build()) {
+                awaitTrouble(plain, "maxClientCnxns");
+                awaitTrouble(secure, "maxClientCnxns");
+            }
+        }
+    }
+
+    @Test
+    void connectionLimitIsNotBlamedForACertificate() {
+        try (PinfoldClient client =
+                SecureServers.clientOf(server, TlsConfig.defaults()).build()) {
+            awaitTrouble(client, "TLS failed");
+
+            assertThatThrownBy(() -> client.awaitConnected(Duration.ZERO)).hasMessageNotContaining("maxClientCnxns");
         }
     }
 

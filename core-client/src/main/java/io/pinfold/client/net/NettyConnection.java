@@ -24,6 +24,7 @@ final class NettyConnection implements ChannelInboundHandler, ServerConnection {
     private byte[] scratch = new byte[0];
     private @Nullable Channel channel;
     private boolean closed;
+    private boolean hasReceived;
     private String reason = "the server closed the connection";
 
     NettyConnection(ServerConnectionListener listener) {
@@ -60,7 +61,8 @@ final class NettyConnection implements ChannelInboundHandler, ServerConnection {
     void failed(String why) {
         if (!closed) {
             closed = true;
-            listener.disconnected(why);
+            boolean wasTurnedAway = channel != null && !hasReceived;
+            listener.disconnected(wasTurnedAway ? why + SystemEnvironment.CLOSED_BEFORE_HANDSHAKE : why);
         }
     }
 
@@ -104,6 +106,7 @@ final class NettyConnection implements ChannelInboundHandler, ServerConnection {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf arrived = (ByteBuf) message;
+        hasReceived = true;
         try {
             if (!closed) {
                 deliver(arrived);
@@ -165,6 +168,18 @@ final class NettyConnection implements ChannelInboundHandler, ServerConnection {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {}
+
+    /** {@return the handler in front of that of TLS, which notices the first bytes of the server's TLS handshake} */
+    ChannelHandler firstBytes() {
+        return new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+                hasReceived = true;
+                context.pipeline().remove(this);
+                context.fireChannelRead(message);
+            }
+        };
+    }
 
     /** {@return the handler behind that of TLS} With TLS 1.3, a server refuses a certificate when the handshake is over on this side. */
     ChannelHandler alerts() {

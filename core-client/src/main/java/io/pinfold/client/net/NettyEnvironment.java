@@ -201,6 +201,7 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
             @Override
             protected void initChannel(Channel channel) {
                 channel.pipeline()
+                        .addLast(connection.firstBytes())
                         .addLast(current.connected(channel.alloc(), host, port))
                         .addLast(connection.alerts())
                         .addLast(current.ready(host, connection::failed))

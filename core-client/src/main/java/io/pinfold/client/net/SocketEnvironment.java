@@ -100,19 +100,22 @@ public final class SocketEnvironment extends SystemEnvironment {
         /** Opens the socket, and reads it until it ends. */
         private void run(String host, int port) {
             String reason = "the server closed the connection";
+            String hint = "";
             try {
                 open(host, port);
+                hint = CLOSED_BEFORE_HANDSHAKE;
                 loop.execute(this::opened);
                 InputStream in = socket.getInputStream();
                 byte[] bytes = new byte[1 << 13];
                 for (int length = in.read(bytes); length >= 0; length = in.read(bytes)) {
+                    hint = "";
                     byte[] arrived = Arrays.copyOf(bytes, length);
                     loop.execute(() -> received(arrived));
                 }
             } catch (IOException e) {
                 reason = describe(e);
             }
-            String why = reason;
+            String why = reason + hint;
             loop.execute(() -> ended(why));
         }
 
