@@ -125,6 +125,7 @@ public final class JobRun implements AutoCloseable {
             if (left.isNegative() || left.isZero() || lease.isOver()) {
                 giveBack.run();
             } else {
+                LeaseRunner.activeWork(client.runtime()).stopCountingAsWork(lease.path());
                 ClientRuntime.Cancellable later = client.runtime().schedule(left, giveBack);
                 SharedFuture.beforeCallers(
                         lease.lost(),

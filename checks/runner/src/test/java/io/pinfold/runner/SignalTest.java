@@ -8,6 +8,7 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.election.LeaderElection;
 import io.pinfold.framework.Codec;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.JobGuard;
 import io.pinfold.queue.Delivery;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.testing.junit.PinfoldTest;
@@ -78,6 +79,18 @@ class SignalTest {
         assertThat(queue.size()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"finished-job", "running-job"})
+    void minimumHoldOfAnAtMostOnceJobDoesNotDelayTheExit(String style) throws Exception {
+        start(style);
+        await().until(() -> operator.exists(path + "-ready").isPresent());
+
+        process.destroy();
+
+        assertThat(exitCode()).isEqualTo(143);
+        assertThat(operator.exists(path + "-done")).isPresent();
+    }
+
     @Test
     void leaderThatResignsAtShutdownExitsAtOnce() throws Exception {
         start("leader");
@@ -142,6 +155,8 @@ class SignalTest {
                 case "batches" -> service.acknowledgeInBatches();
                 case "flag" -> service.endOnAFlag();
                 case "hooks" -> service.closeInOwnHooks();
+                case "finished-job" -> service.runAJob(false);
+                case "running-job" -> service.runAJob(true);
                 case "leader" -> service.lead();
                 default -> service.exitInAHandler();
             }
@@ -197,6 +212,29 @@ class SignalTest {
                 LockSupport.parkNanos(1_000_000);
             }
             flush(batch);
+        }
+
+        private void runAJob(boolean spansSignal) throws InterruptedException {
+            Thread hook = new Thread(client::close);
+            Runtime.getRuntime().addShutdownHook(hook);
+            JobGuard job = JobGuard.builder(client, rows.path() + "-job")
+                    .period(Duration.ofDays(1))
+                    .holdAtLeast(Duration.ofHours(1))
+                    .atMostOnce()
+                    .build();
+            job.runIfDue(run -> {
+                if (spansSignal) {
+                    client.create(rows.path() + "-ready", new byte[0]);
+                    while (hook.getState() != Thread.State.TIMED_WAITING) {
+                        LockSupport.parkNanos(1_000_000);
+                    }
+                }
+                client.create(rows.path() + "-done", new byte[0]);
+            });
+            if (!spansSignal) {
+                client.create(rows.path() + "-ready", new byte[0]);
+            }
+            new CountDownLatch(1).await();
         }
 
         private void lead() throws InterruptedException {

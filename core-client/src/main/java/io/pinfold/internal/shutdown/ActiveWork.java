@@ -184,6 +184,15 @@ public final class ActiveWork {
         leases.countAsWork(path);
     }
 
+    /**
+     * Reverses {@link #countAsWork} for a lease that is kept after its task has finished.
+     *
+     * @param path the znode of the lease
+     */
+    public void stopCountingAsWork(String path) {
+        leases.stopCountingAsWork(path);
+    }
+
     /** Ends all waiting for the selected work and for its leases. */
     void remove(Predicate<Work> which) {
         for (Entry entry : select(which)) {

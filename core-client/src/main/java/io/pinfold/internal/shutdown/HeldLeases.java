@@ -17,7 +17,10 @@ final class HeldLeases<W> {
     /** A lease, from its grant until its end. */
     static final class Held {
         private final String path;
-        /** Completes first, so that recipes release their znodes before a closing client ends the session. */
+        /**
+         * Completes when the lease ends or no longer counts as work. It completes first, so that recipes release their
+         * znodes before a closing client ends the session.
+         */
         private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
         private final CompletableFuture<Void> removed = new CompletableFuture<>();
@@ -38,6 +41,11 @@ final class HeldLeases<W> {
 
         CompletableFuture<Void> finished() {
             return finished;
+        }
+
+        /** {@return a future that completes when the lease has ended, or is not selected once its work has finished} */
+        private CompletableFuture<Void> deselected(Predicate<Held> which) {
+            return finished.thenCompose(done -> which.test(this) ? removed : finished);
         }
     }
 
@@ -71,6 +79,15 @@ final class HeldLeases<W> {
         }
     }
 
+    /** Has no effect if the lease is not held. */
+    void stopCountingAsWork(String path) {
+        Counted<W> held = byPath.get(path);
+        if (held != null) {
+            held.lease().countsAsWork = false;
+            held.lease().finished.complete(null);
+        }
+    }
+
     /** {@return the modifiable set of the work under a lease; changes have no effect if the lease is not held} */
     Set<W> workUnder(String path) {
         Counted<W> held = byPath.get(path);
@@ -85,9 +102,9 @@ final class HeldLeases<W> {
         return byPath.values().stream().map(Counted::lease).anyMatch(which);
     }
 
-    /** {@return a future that completes when the selected leases that are held now have ended} */
+    /** {@return a future that completes when the selected leases that are held now have ended or are no longer selected} */
     CompletableFuture<Void> ended(Predicate<Held> which) {
         return CompletableFuture.allOf(
-                select(which).stream().map(held -> held.removed).toArray(CompletableFuture<?>[]::new));
+                select(which).stream().map(held -> held.deselected(which)).toArray(CompletableFuture<?>[]::new));
     }
 }
