@@ -9,6 +9,7 @@ import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.LeaseLost.Reason;
 import io.pinfold.internal.LostLeaseLog;
+import io.pinfold.internal.core.ClockStepSource;
 import io.pinfold.internal.shutdown.Shutdown;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A lease on an ephemeral znode. Each call computes the state from the session, so a process that was suspended never
- * sees an outdated answer. A timer for the session's remaining time completes {@link #lost()} without a call.
+ * sees an outdated answer. A timer for the session's remaining time completes {@link #lost()} without a call. That
+ * timer is late if the machine was suspended, so the session also reports steps of the wall clock.
  *
  * <p>A lease whose time ran out may still have its znode, in a session that is still alive. Deleting the znode hands
  * the place to the next contender at once, so the holder is notified first. The znode is deleted when the holder closes
@@ -42,6 +44,7 @@ final class HeldLease implements Lease {
     /** Deletes the znode; called once, see {@link #giveBack}. */
     private final Runnable release;
 
+    private final Runnable clockStepListener;
     private volatile boolean reportsRelease;
 
     private final AtomicBoolean givenBack = new AtomicBoolean();
@@ -81,7 +84,11 @@ final class HeldLease implements Lease {
         this.release = release;
         this.gone = gone;
         this.begunNanos = runtime.nanoTime();
+        this.clockStepListener = () -> callbacks.execute(this::watchClock);
         observer.leaseBegan(path, czxid);
+        if (session instanceof ClockStepSource source) {
+            source.addClockStepListener(clockStepListener);
+        }
     }
 
     /** Checks the remaining time, and schedules the next check for its end. */
@@ -293,6 +300,9 @@ final class HeldLease implements Lease {
         Duration took = Duration.ofNanos(runtime.nanoTime() - begunNanos);
         observer.leaseEnded(new ClientObserver.Hold(path, czxid, took, ending));
         timer.cancel();
+        if (session instanceof ClockStepSource source) {
+            source.removeClockStepListener(clockStepListener);
+        }
         return true;
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.LeaseLostException;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.ClientObserver;
 import io.pinfold.client.PinfoldClient;
@@ -181,6 +182,37 @@ class LocksInSimulationTest {
 
         assertEquals(LeaseState.HELD, lease.state());
         assertFalse(lease.lost().isDone());
+    }
+
+    @SimulatedTest
+    void workIsInterruptedSoonAfterItsMachineResumesWithoutANetwork(SimulatedEnsemble ensemble) {
+        PinfoldClient client = ensemble.client("laptop", settings -> settings.sessionTimeout(Duration.ofSeconds(30)));
+
+        assertThrows(
+                LeaseLostException.class,
+                () -> DistributedLock.at(client, "/lock").withLock(lease -> {
+                    ensemble.faults().isolate(client);
+                    ensemble.advance(Duration.ofMillis(100));
+                    assertFalse(lease.isOver());
+                    ensemble.faults().setWallClockForward(client, Duration.ofMinutes(1));
+                    ensemble.advance(Duration.ofMillis(2100));
+                    throw new AssertionError("The work was not interrupted");
+                }));
+    }
+
+    @SimulatedTest
+    void workIsNotDisturbedByStepsOfTheWallClockThatTheServerConfirms(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        boolean isHeld = DistributedLock.at(client, "/lock").callWithLock(lease -> {
+            for (int step = 0; step < 20; step++) {
+                ensemble.faults().setWallClockForward(client, Duration.ofMinutes(1));
+                ensemble.advance(Duration.ofMillis(700));
+            }
+            ensemble.advance(Duration.ofSeconds(2));
+            return lease.isHeld();
+        });
+
+        assertTrue(isHeld);
     }
 
     @SimulatedTest
