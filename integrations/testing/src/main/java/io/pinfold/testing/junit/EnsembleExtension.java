@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
+import org.junit.jupiter.api.extension.TestWatcher;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
@@ -33,8 +34,8 @@ import org.junit.platform.commons.support.AnnotationSupport;
  *         EnsembleExtension.of(3, config -> config.withMaxSessionTimeout(Duration.ofSeconds(2)));
  * }</pre>
  *
- * <p>A static field creates one ensemble for the class, an instance field one for each test. Thread-safe: all state is
- * in JUnit's stores.
+ * <p>A static field creates one ensemble for the class, an instance field one for each test. Tests that share an
+ * ensemble run one at a time, even if JUnit runs methods concurrently. Thread-safe: all state is in JUnit's stores.
  */
 public final class EnsembleExtension
         implements TestInstancePreConstructCallback,
@@ -42,7 +43,8 @@ public final class EnsembleExtension
                 BeforeEachCallback,
                 AfterEachCallback,
                 AfterAllCallback,
-                ParameterResolver {
+                ParameterResolver,
+                TestWatcher {
     private static final ExtensionContext.Namespace SPACE = ExtensionContext.Namespace.create(EnsembleExtension.class);
     private static final String KEY = "ensemble";
     /** Marks a test that has an ensemble of its own. */
@@ -99,6 +101,11 @@ public final class EnsembleExtension
         LazyEnsemble existing = find(context);
         if (existing != null) {
             CURRENT.set(existing);
+            if (hasOneInstance(context)) {
+                existing.turn().end(); // the instance of an enclosing class has taken it, but no test follows yet
+            } else {
+                existing.turn().take(); // the constructor may create the test's clients
+            }
         } else if (members == 0 || hasOneInstance(context)) {
             CURRENT.set(isShared(context) ? share(context) : upcoming(context));
         }
@@ -123,15 +130,17 @@ public final class EnsembleExtension
             outermostStore(context).remove(Thread.currentThread());
             context.getStore(SPACE).put(KEY, ensemble);
             context.getStore(SPACE).put(OWN, true);
+        } else if (context.getStore(SPACE).get(OWN) == null) {
+            ensemble.turn().take();
         }
         start(ensemble);
     }
 
     @Override
     public void afterEach(ExtensionContext context) throws InterruptedException {
-        LiveEnsemble ensemble =
-                Optional.ofNullable(find(context)).flatMap(LazyEnsemble::get).orElse(null);
-        if (ensemble == null) {
+        LazyEnsemble found = find(context);
+        LiveEnsemble ensemble = found == null ? null : found.get().orElse(null);
+        if (found == null || ensemble == null) {
             return;
         }
         if (context.getStore(SPACE).get(OWN) != null) {
@@ -140,10 +149,42 @@ public final class EnsembleExtension
             }
             return;
         }
+        found.turn().take(); // the test does not have it yet if an earlier extension has failed
+        try {
+            cleanUp(ensemble);
+        } finally {
+            found.turn().end();
+        }
+    }
+
+    private static void cleanUp(LiveEnsemble ensemble) throws InterruptedException {
         try {
             ensemble.faults().heal();
         } finally {
             ensemble.closeClients();
+        }
+    }
+
+    @Override
+    public void testDisabled(ExtensionContext context, Optional<String> reason) {
+        endTurn();
+    }
+
+    @Override
+    public void testAborted(ExtensionContext context, @Nullable Throwable cause) {
+        endTurn();
+    }
+
+    @Override
+    public void testFailed(ExtensionContext context, @Nullable Throwable cause) {
+        endTurn();
+    }
+
+    /** JUnit does not call {@link #afterEach} for a test that is disabled, or whose instance cannot be created. */
+    private static void endTurn() {
+        LazyEnsemble current = CURRENT.get();
+        if (current != null) {
+            current.turn().end();
         }
     }
 

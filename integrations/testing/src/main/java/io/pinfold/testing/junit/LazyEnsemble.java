@@ -17,12 +17,17 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class LazyEnsemble implements AutoCloseable, ExtensionContext.Store.CloseableResource {
     private final int members;
     private final UnaryOperator<ServerConfig> settings;
+    private final Turn turn = new Turn();
     private @Nullable LiveEnsemble ensemble;
     private boolean closed;
 
     LazyEnsemble(int members, UnaryOperator<ServerConfig> settings) {
         this.members = members;
         this.settings = settings;
+    }
+
+    Turn turn() {
+        return turn;
     }
 
     /** {@return the running ensemble; empty after {@link #close}} */
