@@ -133,7 +133,7 @@ final class KeyExpression {
             return;
         }
         Class<?> type = value.getClass();
-        Method toString = Objects.requireNonNull(ReflectionUtils.findMethod(type, "toString"));
+        Method toString = toStringOf(type);
         if (value instanceof List<?> list) {
             list.forEach(this::checkText);
         } else if (value instanceof Optional<?> optional) {
@@ -150,6 +150,11 @@ final class KeyExpression {
                 }
             }
         }
+    }
+
+    /** {@return the method that computes the text of a key} */
+    static Method toStringOf(Class<?> type) {
+        return Objects.requireNonNull(ReflectionUtils.findMethod(type, "toString"));
     }
 
     private IllegalArgumentException unusable(String reason) {

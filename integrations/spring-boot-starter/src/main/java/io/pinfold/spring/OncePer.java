@@ -63,7 +63,10 @@ public @interface OncePer {
      */
     String key() default "";
 
-    /** {@return the time zone in which days begin} */
+    /**
+     * {@return the time zone in which days begin} Use the zone of the method's cron expression. Otherwise, a change to or from
+     * summer time can put two calls into one period, and the starter warns about that at startup.
+     */
     String zone() default "UTC";
 
     /** {@return how many missed periods before the present one are made up for, one with each call} */

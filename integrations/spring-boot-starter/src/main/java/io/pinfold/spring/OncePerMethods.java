@@ -5,7 +5,6 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.locks.JobGuard;
 import java.lang.reflect.Method;
 import java.time.Duration;
-import java.time.LocalDate;
 import java.time.Period;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
@@ -23,9 +22,6 @@ import org.springframework.util.function.SingletonSupplier;
 /** Runs the methods with {@link OncePer} if they are due. Thread-safe. */
 @SuppressWarnings("serial")
 final class OncePerMethods extends AnnotatedMethods<OncePer> {
-    /** Slot 0 of a period of the calendar begins here: a Monday, the first day of a month and of a year. */
-    private static final LocalDate FIRST_DAY = LocalDate.of(2001, 1, 1);
-
     private static final Logger LOG = LoggerFactory.getLogger(OncePerMethods.class);
 
     private final Map<Target, Job> jobs = new ConcurrentHashMap<>();
@@ -34,7 +30,7 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
     /** A method of the class of a bean, which may inherit it. */
     private record Target(Class<?> type, Method method) {}
 
-    private record Job(String name, KeyExpression key, Slots slots) {}
+    private record Job(String name, KeyExpression key, JobPeriod period) {}
 
     OncePerMethods(BeanFactory beans) {
         super(OncePer.class, beans);
@@ -45,7 +41,9 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
     @Override
     void found(Class<?> type, Method method, OncePer annotation) {
         requireVoid(method);
-        schedule(annotation, method).check();
+        JobPeriod period = schedule(annotation, method);
+        period.check();
+        CronZoneCheck.warnOfSkippedRuns(type, method, period, this::resolved);
         keyOf(annotation, method);
         if (method.getParameterCount() > 0 && annotation.key().isEmpty()) {
             LOG.warn(
@@ -94,7 +92,7 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
         }
         JobGuard.Builder builder =
                 JobGuard.builder(client, path).catchUp(annotation.catchUp()).interruptOnLoss();
-        job.slots().apply(builder);
+        job.period().apply(builder);
         JobCall call = new JobCall(
                 (annotation.atMostOnce() ? builder.atMostOnce() : builder).build(),
                 client.runtime(),
@@ -121,33 +119,17 @@ final class OncePerMethods extends AnnotatedMethods<OncePer> {
                 annotation.key().equals(OncePer.IGNORE_ARGUMENTS) ? "" : annotation.key(), method, beans());
     }
 
-    private Slots schedule(OncePer annotation, Method method) {
+    private JobPeriod schedule(OncePer annotation, Method method) {
         String text = resolved(annotation.value()).toUpperCase(Locale.ROOT);
         try {
             return text.startsWith("PT")
-                    ? new Slots(Duration.parse(text), Period.ZERO, ZoneId.of("UTC"))
-                    : new Slots(Duration.ZERO, Period.parse(text), ZoneId.of(resolved(annotation.zone())));
+                    ? new JobPeriod(Duration.parse(text), Period.ZERO, ZoneId.of("UTC"))
+                    : new JobPeriod(Duration.ZERO, Period.parse(text), ZoneId.of(resolved(annotation.zone())));
         } catch (DateTimeParseException e) {
             throw new IllegalStateException(
                     "@OncePer(\"" + annotation.value() + "\") of " + method
                             + " is not a valid period, such as PT1H, PT15M or P1D",
                     e);
-        }
-    }
-
-    private record Slots(Duration time, Period days, ZoneId zone) {
-        void check() {
-            if (time.isNegative() || days.isNegative() || time.isZero() && days.isZero()) {
-                throw new IllegalStateException("The period of @OncePer must be positive");
-            }
-        }
-
-        void apply(JobGuard.Builder builder) {
-            if (days.isZero()) {
-                builder.period(time);
-            } else {
-                builder.period(days, FIRST_DAY.atStartOfDay(zone));
-            }
         }
     }
 }

@@ -35,8 +35,19 @@ public final class PinfoldLockRegistry implements LockRegistry {
         this.runner = new LeaseRunner(client.runtime());
     }
 
+    /**
+     * {@return the lock of a key} Keys with the same {@code toString()} share a lock.
+     *
+     * @param lockKey an ID, such as a string, a number or a UUID
+     * @throws IllegalArgumentException if the key inherits {@link Object#toString}, as an array does
+     */
     @Override
     public Lock obtain(Object lockKey) {
+        if (KeyExpression.toStringOf(lockKey.getClass()).getDeclaringClass() == Object.class) {
+            throw new IllegalArgumentException("A " + lockKey.getClass().getTypeName()
+                    + " is not a valid lock key: it inherits Object.toString, so two objects for the same entity could get"
+                    + " different locks. Use an ID, such as a string, a number or a UUID");
+        }
         return locks.get(
                 recipePaths.lock(lockKey.toString()),
                 path -> new Held(DistributedLock.at(client, path).asJavaLock()));

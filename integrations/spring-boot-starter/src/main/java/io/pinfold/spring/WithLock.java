@@ -35,7 +35,10 @@ import java.lang.annotation.Target;
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface WithLock {
-    /** {@return the name of the lock; methods with the same name and key exclude each other} May contain placeholders. */
+    /**
+     * {@return the name of the lock; methods with the same name and key exclude each other} May contain placeholders, but
+     * is not an expression: for one lock per entity, use {@link #key()}.
+     */
     String value();
 
     /**

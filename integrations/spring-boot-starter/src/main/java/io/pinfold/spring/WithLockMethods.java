@@ -1,5 +1,7 @@
 package io.pinfold.spring;
 
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
 import io.pinfold.ClientClosedException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Lease;
@@ -9,6 +11,7 @@ import io.pinfold.internal.shutdown.Admission.Operation;
 import io.pinfold.locks.DistributedLock;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -17,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +44,10 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> implements SmartI
     private record LockId(PinfoldClient client, String path) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(WithLockMethods.class);
+    /** Finds a SpEL variable such as {@code #id} or a template, but not the sign in a name such as {@code printer#2}. */
+    private static final Pattern EXPRESSION = Pattern.compile("(?<![\\p{L}\\p{N}])#\\p{L}|#\\{");
+
+    private static final Observation.Event ACQUIRED = Observation.Event.of("acquired");
 
     private final Map<Method, Definition> definitions = new ConcurrentHashMap<>();
     /** The locks that are held until a future is complete, with the calls that return those futures. */
@@ -48,6 +56,8 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> implements SmartI
     private final StaleEntityWarnings warnings = new StaleEntityWarnings();
     /** If not, a method with {@code @Async} is locked in the thread of its caller, who does not expect to wait. */
     private final SingletonSupplier<Boolean> asyncEnabled;
+
+    private volatile ObservationRegistry observations = ObservationRegistry.NOOP;
 
     WithLockMethods(BeanFactory beans) {
         super(WithLock.class, beans);
@@ -80,11 +90,21 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> implements SmartI
                             + " or use DistributedLock.withLockAsync",
                     type.getName() + '.' + method.getName());
         }
-        definitions.put(method, define(method, annotation));
+        Definition definition = define(method, annotation);
+        if (EXPRESSION.matcher(definition.name()).find()) {
+            LOG.warn(
+                    "lock-name-is-literal method={} name={} reason=the name is not evaluated as an expression, so it is the"
+                            + " same for all calls. For one lock per entity, use the attribute key, as in"
+                            + " @WithLock(value = \"orders\", key = \"#id\")",
+                    type.getName() + '.' + method.getName(),
+                    definition.name());
+        }
+        definitions.put(method, definition);
     }
 
     @Override
     public void afterSingletonsInstantiated() {
+        observations = beans().getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP);
         if (isUsed()) {
             warnings.checkApplication((ListableBeanFactory) beans());
         }
@@ -127,17 +147,31 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> implements SmartI
     @Nullable
     Object call(Method method, WithLock annotation, Work work) throws Exception {
         Definition definition = definitions.computeIfAbsent(method, unknown -> define(method, annotation));
+        List<String> key = definition.key().evaluate(work);
         LockId lock = new LockId(
                 beans().getBean(PinfoldClient.class),
-                beans().getBean(RecipePaths.class)
-                        .lock(definition.name(), definition.key().evaluate(work)));
+                beans().getBean(RecipePaths.class).lock(definition.name(), key));
         LeaseScope held = LeaseScope.find(lock);
         if (held != null) {
             return callIn(held, method, work);
         }
         warnings.checkCall(method, work);
+        Observation observation = observation(definition.name(), key);
+        return observation.observeChecked(() -> callUnderLock(lock, definition.timeout(), method, work, observation));
+    }
+
+    /** It covers the wait and the method. The key appears in traces, but never in the tags of a metric. */
+    private Observation observation(String name, List<String> key) {
+        Observation observation = Observation.createNotStarted("pinfold.lock", observations)
+                .contextualName("lock " + name)
+                .lowCardinalityKeyValue("name", name);
+        return key.isEmpty() ? observation : observation.highCardinalityKeyValue("key", String.join(":", key));
+    }
+
+    private @Nullable Object callUnderLock(
+            LockId lock, Duration timeout, Method method, Work work, Observation observation) throws Exception {
         LeaseRunner runner = new LeaseRunner(lock.client().runtime()).interruptOnLoss(true);
-        Lease lease = acquire(lock, definition.timeout());
+        Lease lease = acquire(lock, timeout);
         try {
             runner.admission(Operation.LOCKED_WORK).ensureGranted(lock.path());
         } catch (ClientClosedException e) {
@@ -147,6 +181,7 @@ final class WithLockMethods extends AnnotatedMethods<WithLock> implements SmartI
         LeasedWork leased = runner.begin(lease);
         LeaseScope scope = LeaseScope.open(lock, lease, leased);
         try {
+            observation.event(ACQUIRED);
             if (returnsFuture(method) && asyncEnabled.obtain()) {
                 heldForFutures.put(lock, work);
             }

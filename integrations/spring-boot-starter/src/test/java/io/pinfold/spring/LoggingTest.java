@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
@@ -135,6 +136,54 @@ class LoggingTest {
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(warnings).singleElement().asString().contains("job-ignores-arguments", "WithoutKey.bill", "key =");
+    }
+
+    static class Nightly {
+        @Scheduled(cron = "${nightly}", zone = "Europe/Berlin")
+        @OncePer("P1D")
+        public void inUtc() {}
+
+        @Scheduled(cron = "${nightly}", zone = "Europe/Berlin")
+        @OncePer(value = "P1D", zone = "Europe/Berlin")
+        public void inTheSameZone() {}
+
+        @Scheduled(cron = Scheduled.CRON_DISABLED)
+        @Scheduled(fixedDelay = 60_000)
+        @OncePer("P1D")
+        public void withoutCron() {}
+    }
+
+    @Test
+    void jobThatSummerTimeWouldSkipIsLogged() {
+        Applications.with(Nightly.class)
+                .withPropertyValues("nightly=0 30 1 * * *")
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(warnings).singleElement().asString().contains("job-zones-differ", "Nightly.inUtc", "Europe/Berlin");
+    }
+
+    static class LockNames {
+        @WithLock("#id")
+        public void variable(long id) {}
+
+        @WithLock("'order-' + #p0")
+        public void sum(long id) {}
+
+        @WithLock("order#{#id}")
+        public void template(long id) {}
+
+        @WithLock(value = "printer#2", key = "#id")
+        public void plain(long id) {}
+    }
+
+    @Test
+    void lockNameThatLooksLikeAnExpressionIsLogged() {
+        Applications.with(LockNames.class).run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(warnings)
+                .hasSize(3)
+                .allMatch(line -> line.startsWith("lock-name-is-literal") && line.contains("key ="))
+                .noneMatch(line -> line.contains("LockNames.plain"));
     }
 
     @Test

@@ -3,8 +3,13 @@ package io.pinfold.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.micrometer.common.KeyValue;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
 import io.pinfold.ConnectionLostException;
 import io.pinfold.ZnodePath;
+import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Lease;
 import io.pinfold.spring.Applications.Balance;
 import io.pinfold.spring.Applications.Database;
@@ -14,8 +19,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.annotation.Transactional;
@@ -73,6 +81,59 @@ class WithLockMethodsTest {
 
             assertThat(first.getBean(Balance.class).get()).isEqualTo(400);
         }));
+    }
+
+    @Test
+    void observationCoversTheWaitAndTheMethodAndHasTheKeyOnlyInTraces() {
+        List<String> steps = new ArrayList<>();
+        ObservationRegistry observations = ObservationRegistry.create();
+        observations.observationConfig().observationHandler(new ObservationHandler<>() {
+            @Override
+            public boolean supportsContext(Observation.Context context) {
+                return true;
+            }
+
+            @Override
+            public void onEvent(Observation.Event event, Observation.Context context) {
+                steps.add(event.getName());
+            }
+
+            @Override
+            public void onStop(Observation.Context context) {
+                assertThat(context.getLowCardinalityKeyValues()).containsExactly(KeyValue.of("name", "accounts"));
+                assertThat(context.getHighCardinalityKeyValues()).containsExactly(KeyValue.of("key", "7"));
+                steps.add(context.getName() + (context.getError() == null ? " ended" : " failed"));
+            }
+        });
+        ApplicationContextRunner observed = bank.withBean(ObservationRegistry.class, () -> observations);
+
+        observed.run(first -> observed.run(second -> first.getBean(Accounts.class).now(7, () -> {
+            first.getBean(Accounts.class).now(7, () -> steps.add("reentered"));
+            assertThatThrownBy(() -> second.getBean(Accounts.class).now(7, () -> steps.add("overlapped")))
+                    .isInstanceOf(LockNotAcquiredException.class);
+            return observations.getCurrentObservation() != null && steps.add("in scope");
+        })));
+
+        assertThat(steps)
+                .containsExactly("acquired", "reentered", "pinfold.lock failed", "in scope", "pinfold.lock ended");
+    }
+
+    @Test
+    void lockRegistryRefusesKeysWithoutTextAndKeepsTheZnodesOfOthers(PinfoldClient operator) {
+        bank.withPropertyValues("pinfold.root=/registry").run(context -> {
+            LockRegistry registry = context.getBean(LockRegistry.class);
+            for (Object key : List.of(new Object(), new byte[] {7}, new String[] {"a"}, new Accounts())) {
+                assertThatThrownBy(() -> registry.obtain(key))
+                        .isInstanceOf(IllegalArgumentException.class)
+                        .hasMessageContaining(key.getClass().getTypeName());
+            }
+
+            for (Object key : List.of(7, new UUID(1, 7), TimeUnit.DAYS)) {
+                assertThat(registry.obtain(key).tryLock()).isTrue();
+                assertThat(operator.exists("/registry/locks/" + key)).isPresent();
+                registry.obtain(key).unlock();
+            }
+        });
     }
 
     private static void deposit(ApplicationContext instance, int times, boolean inCallersTransaction) {

@@ -1,0 +1,56 @@
+package io.pinfold.spring;
+
+import io.pinfold.locks.JobGuard;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.Period;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * The period of a method with {@link OncePer}. Immutable.
+ *
+ * @param time its fixed length; zero for a calendar period
+ * @param days its length in the calendar; zero for a fixed length
+ * @param zone the time zone in which periods begin
+ */
+record JobPeriod(Duration time, Period days, ZoneId zone) {
+    /** Slot 0 of a period of the calendar begins here: a Monday, the first day of a month and of a year. */
+    private static final LocalDate FIRST_DAY = LocalDate.of(2001, 1, 1);
+
+    void check() {
+        if (time.isNegative() || days.isNegative() || (time.isZero() && days.isZero())) {
+            throw new IllegalStateException("The period of @OncePer must be positive");
+        }
+    }
+
+    void apply(JobGuard.Builder builder) {
+        if (days.isZero()) {
+            builder.period(time);
+        } else {
+            builder.period(days, FIRST_DAY.atStartOfDay(zone));
+        }
+    }
+
+    /** {@return the beginning of the period that contains a time} */
+    Instant startOf(Instant moment) {
+        if (days.isZero()) {
+            return moment.minusMillis(Math.floorMod(moment.toEpochMilli(), Math.max(1, time.toMillis())));
+        }
+        ZonedDateTime first = FIRST_DAY.atStartOfDay(zone);
+        long maxDays = 31 * days.toTotalMonths() + days.getDays();
+        int slot = (int) (ChronoUnit.DAYS.between(first, moment.atZone(zone)) / maxDays); // a lower bound
+        while (!first.plus(days.multipliedBy(slot + 1)).toInstant().isAfter(moment)) {
+            slot++;
+        }
+        return first.plus(days.multipliedBy(slot)).toInstant();
+    }
+
+    /** {@return whether a clock on the wall advances by at least one period between two times} */
+    boolean fitsBetween(LocalDateTime earlier, LocalDateTime later) {
+        return !earlier.plus(days).plus(time).isAfter(later);
+    }
+}
