@@ -26,7 +26,8 @@ final class SecurityKeys {
     }
 
     ServicePolicy policy() {
-        ServicePolicy policy = new ServicePolicy(values, Policy.Login.DEFAULT.withAnyEnsembleAccepted(hasEnsembleProvider()));
+        ServicePolicy policy =
+                new ServicePolicy(values, Policy.Login.DEFAULT.withAnyEnsembleAccepted(hasEnsembleProvider()));
         if (values.has(Setting.DIGEST_ALGORITHM)) {
             policy = policy.withDigestAlgorithm(values.get(Setting.DIGEST_ALGORITHM));
         }

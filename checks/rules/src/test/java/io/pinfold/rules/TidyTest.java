@@ -121,7 +121,12 @@ class TidyTest {
                     Where.ALL,
                     NOBODY,
                     "do it now, or document what is missing"),
-            new Rule("@Disabled\\b", "@Disabled(\"flaky\")", Where.ALL, NOBODY, "fix the test, or delete it"),
+            new Rule(
+                    "@Disabled\\b",
+                    "@Disabled(\"flaky\")",
+                    Where.ALL,
+                    Set.of("ConcurrentTestsTest.java"), // checks how the extension treats a disabled test
+                    "fix the test, or delete it"),
             new Rule(
                     "\\bSystem\\.(out|err)\\b",
                     "System.out.println(1)",

@@ -129,7 +129,8 @@ class ConnectingFailsTest {
                 PinfoldClient first = PinfoldClient.connect(limited.connectString())) {
             first.awaitConnected(Duration.ofMinutes(1));
             try (PinfoldClient plain = PinfoldClient.connect(limited.connectString());
-                    PinfoldClient secure = SecureServers.clientOf(limited, alice).build()) {
+                    PinfoldClient secure =
+                            SecureServers.clientOf(limited, alice).build()) {
                 awaitTrouble(plain, "maxClientCnxns");
                 awaitTrouble(secure, "maxClientCnxns");
             }

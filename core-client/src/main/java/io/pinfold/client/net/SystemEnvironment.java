@@ -12,8 +12,9 @@ public abstract class SystemEnvironment implements ClientEnvironment {
     static final String UNKNOWN_HOST = "the host name is unknown";
 
     /** Follows the reason if a server has accepted a connection and closed it without sending a byte. */
-    static final String CLOSED_BEFORE_HANDSHAKE = "; it sent no handshake, perhaps because it has no quorum, expects TLS,"
-            + " or already has maxClientCnxns connections from this address";
+    static final String CLOSED_BEFORE_HANDSHAKE =
+            "; it sent no handshake, perhaps because it has no quorum, expects TLS,"
+                    + " or already has maxClientCnxns connections from this address";
 
     /** For subclasses. */
     protected SystemEnvironment() {}

@@ -107,12 +107,13 @@ class WithLockMethodsTest {
         });
         ApplicationContextRunner observed = bank.withBean(ObservationRegistry.class, () -> observations);
 
-        observed.run(first -> observed.run(second -> first.getBean(Accounts.class).now(7, () -> {
-            first.getBean(Accounts.class).now(7, () -> steps.add("reentered"));
-            assertThatThrownBy(() -> second.getBean(Accounts.class).now(7, () -> steps.add("overlapped")))
-                    .isInstanceOf(LockNotAcquiredException.class);
-            return observations.getCurrentObservation() != null && steps.add("in scope");
-        })));
+        observed.run(first ->
+                observed.run(second -> first.getBean(Accounts.class).now(7, () -> {
+                    first.getBean(Accounts.class).now(7, () -> steps.add("reentered"));
+                    assertThatThrownBy(() -> second.getBean(Accounts.class).now(7, () -> steps.add("overlapped")))
+                            .isInstanceOf(LockNotAcquiredException.class);
+                    return observations.getCurrentObservation() != null && steps.add("in scope");
+                })));
 
         assertThat(steps)
                 .containsExactly("acquired", "reentered", "pinfold.lock failed", "in scope", "pinfold.lock ended");
