@@ -752,6 +752,7 @@
       </properties>
       <modules>
         <module>checks/solr</module>
+        <module>checks/quarkus</module>
       </modules>
       <build>
         <plugins>

@@ -258,6 +258,16 @@ class DocsTest {
                                 ROOT.relativize(document) + " names " + artifact.group() + ", which does not exist"))));
     }
 
+    /** The sample has no parent, so that users can copy it. */
+    @Test
+    void quarkusSampleUsesThisVersion() {
+        String version = read(ROOT.resolve("pom.xml")).replaceFirst("(?s).*?<revision>(.*?)</revision>.*", "$1");
+
+        assertTrue(
+                read(ROOT.resolve("samples/quarkus/pom.xml")).contains("<pinfold.version>" + version + "<"),
+                "Set pinfold.version in samples/quarkus/pom.xml to " + version);
+    }
+
     @Test
     @Tag("slow")
     void commandsInTheDocumentsAreKnown() {

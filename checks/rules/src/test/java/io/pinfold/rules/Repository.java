@@ -19,7 +19,7 @@ final class Repository {
     /** {@return the main and test sources of all modules} */
     static List<Path> javaSources() {
         List<Path> sources = new ArrayList<>();
-        for (String parent : List.of("", "checks", "integrations", "tools")) {
+        for (String parent : List.of("", "checks", "integrations", "samples", "tools")) {
             for (Path module : walk(ROOT.resolve(parent), 1)) {
                 if (Files.isDirectory(module.resolve("src"))) {
                     sources.addAll(walk(module.resolve("src"), Integer.MAX_VALUE));
@@ -28,6 +28,7 @@ final class Repository {
         }
         return sources.stream()
                 .filter(file -> file.toString().endsWith(".java"))
+                .distinct()
                 .toList();
     }
 
