@@ -43,10 +43,12 @@ final class BlockedHandlerLog {
         }
     }
 
-    /** {@return whether the calling thread is handling an item of this queue} */
+    /** {@return whether the calling thread is handling an item of this queue, even if it has lost the claim} */
     boolean isCalledByOwnHandler() {
         Layout layout = context.layout();
         String claims = (layout.isFlat() ? layout.claims() : layout.items()) + '/';
-        return new LeaseRunner(context.runtime()).enclosingLeases().stream().anyMatch(path -> path.startsWith(claims));
+        return LeaseRunner.activeWork(context.runtime()).current().stream()
+                .flatMap(work -> work.paths().stream())
+                .anyMatch(path -> path.startsWith(claims));
     }
 }

@@ -61,6 +61,16 @@ class BlockedHandlerLogTest {
     }
 
     @SimulatedTest(members = 1)
+    void handlerThatHasLostItsClaimIsStillBlocked(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = full(builder(client, "/pages").handlingTimeout(ofSeconds(10)));
+        consume(ensemble, client, queue, page -> queue.put("link"));
+
+        ensemble.advance(ofSeconds(31));
+
+        assertEquals(1, log.all().size());
+    }
+
+    @SimulatedTest(members = 1)
     void ordinaryBackpressureIsNotLogged(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         WorkQueue<String> source = full(builder(client, "/pages"));
         WorkQueue<String> target = full(builder(client, "/pages-2"));
@@ -79,7 +89,7 @@ class BlockedHandlerLogTest {
         consume(ensemble, client, queue, page -> queue.put("link"));
         ensemble.advance(ofSeconds(20));
 
-        ensemble.faults().isolate(client); // so late that the handlers keep their claims
+        ensemble.faults().isolate(client);
         ensemble.advance(ofSeconds(15));
 
         assertEquals(List.of(), log.all());
