@@ -28,6 +28,11 @@ final class DataDirectory {
         T read(ReadOnlyStorage storage) throws IOException;
     }
 
+    /** Takes znodes or transactions. */
+    interface Visitor<T> {
+        void accept(T item) throws IOException;
+    }
+
     private DataDirectory() {}
 
     /** Something that fails if the server deletes a file meanwhile. */
@@ -59,7 +64,22 @@ final class DataDirectory {
     }
 
     /** Hands over all znodes of a base, ephemeral ones and the server's own included, in no certain order. */
-    static void forEachZnode(ReadOnlyStorage storage, long base, Consumer<ZnodeState> visitor) throws IOException {
+    static void forEachZnode(ReadOnlyStorage storage, long base, Visitor<ZnodeState> visitor) throws IOException {
+        try {
+            readZnodes(storage, base, node -> {
+                try {
+                    visitor.accept(node);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private static void readZnodes(ReadOnlyStorage storage, long base, Consumer<ZnodeState> visitor)
+            throws IOException {
         if (base == 0) {
             new DataTree().forEach(visitor);
             return;
@@ -85,7 +105,7 @@ final class DataDirectory {
     }
 
     /** Hands over the transactions after a base, up to a zxid. */
-    static void forEachTransaction(ReadOnlyStorage storage, long base, long upTo, Consumer<Txn> visitor)
+    static void forEachTransaction(ReadOnlyStorage storage, long base, long upTo, Visitor<Txn> visitor)
             throws IOException {
         storage.replay(base, upTo, entry -> {
             if (entry.payload().length > 0 && !ClusterMembership.isMembership(entry.payload())) {

@@ -16,43 +16,56 @@ import java.util.List;
  * The first write of a restore, which fails if the ensemble cannot take the backup. A fencing token is the zxid of a creation, so an
  * ensemble that began anew with a wrong clock would grant old ones again. Confined to one thread.
  */
-record EnsembleProbe(PinfoldClient client, RestoreSurvey survey, RequestLimit limit) {
+final class EnsembleProbe {
+    private final PinfoldClient client;
+    private final RestoreSurvey survey;
+    private final RequestLimit limit;
+    private String parent = ZnodePath.ROOT;
+
+    EnsembleProbe(PinfoldClient client, RestoreSurvey survey, RequestLimit limit) {
+        this.client = client;
+        this.survey = survey;
+        this.limit = limit;
+    }
+
     void run(BackupHeader header) throws IOException {
         String path = survey.firstMissing();
         if (path == null) {
             return;
         }
         // Not the znode itself: pinfold undo would take this for its last deletion.
-        String parent = ZnodePath.parent(path);
-        while (!limit.fits(probeBelow(parent))) {
+        parent = ZnodePath.parent(path);
+        while (!limit.fits(probe())) {
             parent = ZnodePath.parent(parent);
         }
-        List<OpResult> results = null;
-        for (int attempt = 1; results == null; attempt++) {
-            try {
-                results = client.multi(probeBelow(parent));
-            } catch (PinfoldException e) {
-                if (e.code() == ErrorCode.UNIMPLEMENTED) {
-                    throw lacksTimeToLive(e);
-                }
-                // Somebody has deleted the parent, or it is unfinished and admits no children yet.
-                boolean goesUp = (SubtreeRestore.RACES.contains(e.code()) || e.code() == ErrorCode.NO_AUTH)
-                        && !parent.equals(ZnodePath.ROOT);
-                if (attempt == SubtreeRestore.ATTEMPTS || !(goesUp || SubtreeRestore.isPassing(e))) {
-                    throw e;
-                }
-                parent = goesUp ? ZnodePath.parent(parent) : parent;
-                client.awaitConnected(SubtreeRestore.LONGEST_OUTAGE);
+        try {
+            Retries.run(client, e -> moveUpAfter(e) || Retries.isTransient(e), attempt -> requireNewTokens(header));
+        } catch (PinfoldException e) {
+            if (e.code() == ErrorCode.UNIMPLEMENTED) {
+                throw lacksTimeToLive(e);
             }
+            throw e;
         }
-        if (results.get(0) instanceof OpResult.Created created
+    }
+
+    /** Moves the probe up if somebody has deleted the parent, or if that is unfinished and admits no children. {@return whether it did} */
+    private boolean moveUpAfter(PinfoldException e) {
+        if (parent.equals(ZnodePath.ROOT) || !(Retries.isRace(e) || e.code() == ErrorCode.NO_AUTH)) {
+            return false;
+        }
+        parent = ZnodePath.parent(parent);
+        return true;
+    }
+
+    private void requireNewTokens(BackupHeader header) throws IOException {
+        if (client.multi(probe()).get(0) instanceof OpResult.Created created
                 && created.stat() != null
                 && created.stat().czxid() <= header.zxid()) {
             throw givesOldTokens(created.stat().czxid(), header);
         }
     }
 
-    private List<Op> probeBelow(String parent) {
+    private List<Op> probe() {
         String probe = ZnodePath.child(parent, SequenceCounter.COUNTED);
         List<Op> ops = new ArrayList<>(SequenceCounter.stepWith(probe));
         if (survey.lacksTimeToLive()) {

@@ -37,8 +37,31 @@ record ExistingZnode(Likeness likeness, @Nullable Stat stat, List<Acl> acl) {
         REPLACEABLE
     }
 
-    boolean isOverwrittenBy(ExistingPolicy policy) {
-        return likeness == Likeness.REPLACEABLE || (likeness == Likeness.DIFFERENT && policy == ExistingPolicy.REPLACE);
+    /** What a restore does with a znode that exists. */
+    enum Action {
+        LEAVE,
+        OVERWRITE,
+        /** The restore may neither keep nor overwrite the content. */
+        CONFLICT
+    }
+
+    /**
+     * {@return what a restore does with this znode, which exists} The dry run asks the same question.
+     *
+     * @param isSelected false if the znode is only an ancestor of the restored subtree
+     * @param wasMissing whether the znode was missing at the beginning, so that its content is another client's
+     */
+    Action action(ExistingPolicy policy, boolean isSelected, boolean wasMissing) {
+        if (likeness == Likeness.EQUAL || !(isSelected || isUnfinished())) {
+            return Action.LEAVE;
+        }
+        if (likeness == Likeness.REPLACEABLE) {
+            return Action.OVERWRITE;
+        }
+        if (wasMissing || policy == ExistingPolicy.REFUSE) {
+            return Action.CONFLICT;
+        }
+        return policy == ExistingPolicy.KEEP ? Action.LEAVE : Action.OVERWRITE;
     }
 
     /** {@return whether a restore broke off before the znode had its value, its sequence counter and its ACL} */

@@ -2,7 +2,6 @@ package io.pinfold.backup;
 
 import io.pinfold.Acl;
 import io.pinfold.Op;
-import io.pinfold.server.tree.ZnodeState;
 import io.pinfold.wire.FrameLimits;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.Request;
@@ -48,14 +47,6 @@ record RequestLimit(int bytes, boolean isKnown) {
 
     boolean fitsAcl(String path, List<Acl> acl) {
         return requestBytes(path, acl) <= bytes;
-    }
-
-    /** Fails if the servers are known to reject the path, the value or the ACL of a new znode, even in a request of its own. */
-    void requireCreatable(ZnodeState node) throws IOException {
-        String path = node.path();
-        require(path, "path", requestBytes(WriteRequests.creation(node, path, null, InterimAcl.SHORTEST)));
-        require(path, "value", requestBytes(Op.set(path, node.data())));
-        require(path, "ACL", requestBytes(path, node.acl()));
     }
 
     /**

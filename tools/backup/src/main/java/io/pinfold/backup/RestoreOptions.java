@@ -60,16 +60,36 @@ final class RestoreOptions {
             PrintWriter out,
             Checklist checks)
             throws IOException, InterruptedException {
-        RestoreSurvey survey = RestoreSurvey.of(file, client, selection);
+        try (RestoreSurvey survey = RestoreSurvey.of(file, client, selection)) {
+            requireNoConflict(survey, selection, out);
+            RestoreBudget budget = budget(connector, client);
+            new RestoreRehearsal(client, selection, policy(), survey, budget)
+                    .run(file)
+                    .forEach(limit -> out.println("not checked in advance: " + limit));
+            if (isDryRun) {
+                return survey.missing() > 0;
+            }
+            SubtreeRestore restore = new SubtreeRestore(
+                    client, selection, policy(), survey, budget.requestLimit(), reports(survey, out));
+            run(restore, file, survey, out, checks);
+        }
+        Verdict verdict = checks.verdict();
+        if (!verdict.isGood()) {
+            throw new IOException(selection.top() + " is only partly restored: " + verdict.reason());
+        }
+        out.println(selection.top() + " is restored");
+        return false;
+    }
+
+    private void requireNoConflict(RestoreSurvey survey, Selection selection, PrintWriter out) throws IOException {
         if (survey.znodes() == 0) {
             throw new IOException("the backup has no znode " + selection.top());
         }
-        ExistingPolicy policy = policy();
         if (isDryRun) {
             print(out, "%,d znodes to create, %,d exist unchanged, %,d exist with different content", survey);
             survey.examples().forEach(path -> out.println("different content: " + path));
         }
-        if (survey.different() > 0 && policy == ExistingPolicy.REFUSE) {
+        if (survey.different() > 0 && policy() == ExistingPolicy.REFUSE) {
             throw new IOException(String.format(
                     Locale.ROOT,
                     "nothing was changed, because %,d znodes exist with different content, such as %s; --keep leaves"
@@ -77,17 +97,12 @@ final class RestoreOptions {
                     survey.different(),
                     survey.examples().get(0)));
         }
-        RestoreBudget budget = budget(connector, client);
-        new RestoreRehearsal(client, selection, policy, survey, budget)
-                .run(file)
-                .forEach(limit -> out.println("not checked in advance: " + limit));
-        if (isDryRun) {
-            return survey.missing() > 0;
-        }
-        String last = policy == ExistingPolicy.REPLACE ? "overwriting %,d" : "keeping %,d";
+    }
+
+    private void run(SubtreeRestore restore, Path file, RestoreSurvey survey, PrintWriter out, Checklist checks)
+            throws IOException, InterruptedException {
+        String last = policy() == ExistingPolicy.REPLACE ? "overwriting %,d" : "keeping %,d";
         print(out, "Creating %,d znodes; %,d exist unchanged; " + last + " with different content", survey);
-        SubtreeRestore restore =
-                new SubtreeRestore(client, selection, policy, survey, budget.requestLimit(), reports(survey, out));
         restore.reportTo(out::println);
         long placed;
         InterruptOnExit signals = new InterruptOnExit(out::println);
@@ -105,12 +120,6 @@ final class RestoreOptions {
         } else {
             checks.bad(PLACED, String.format(Locale.ROOT, "%,d of %,d znodes are there", placed, survey.compared()));
         }
-        Verdict verdict = checks.verdict();
-        if (!verdict.isGood()) {
-            throw new IOException(selection.top() + " is only partly restored: " + verdict.reason());
-        }
-        out.println(selection.top() + " is restored");
-        return false;
     }
 
     private static RestoreBudget budget(Connector connector, PinfoldClient client) {

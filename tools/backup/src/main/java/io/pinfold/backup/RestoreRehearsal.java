@@ -12,10 +12,8 @@ import io.pinfold.server.tree.ZnodeState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -38,9 +36,9 @@ final class RestoreRehearsal {
     private final RequestLimit limit;
     private final TrialWrites trials;
     private final Set<List<Acl>> countedAcls = new HashSet<>();
-    private final Map<String, TrialWrites.Parent> missingParents = new HashMap<>();
+    private final MissingParents missingParents = new MissingParents();
     /** Znodes that get another ACL. A trial would check writes to them and below them against the present one. */
-    private final Set<String> withNewAcl = new HashSet<>();
+    private final PathTable withNewAcl = new PathTable();
 
     private final List<ZnodeState> batch = new ArrayList<>();
     private long batchBytes;
@@ -63,7 +61,9 @@ final class RestoreRehearsal {
 
     /** Fails if something stands in the way at this moment. {@return what could not be checked, each with the reason} */
     List<String> run(Path file) throws IOException, InterruptedException {
-        try (BackupReader reader = new BackupReader(file)) {
+        try (missingParents;
+                withNewAcl;
+                BackupReader reader = new BackupReader(file)) {
             for (ZnodeState node = reader.next(); node != null; node = reader.next()) {
                 if (selection.needs(node.path())) {
                     batch.add(node);
@@ -73,8 +73,8 @@ final class RestoreRehearsal {
                     }
                 }
             }
+            checkBatch();
         }
-        checkBatch();
         trials.submit();
         budget.requireRoom();
         List<String> unchecked = new ArrayList<>(budget.unchecked());
@@ -94,10 +94,11 @@ final class RestoreRehearsal {
             Stat stat = present.stat();
             if (stat == null) {
                 create(node);
-            } else if (present.isUnfinished() || (selection.contains(node.path()) && present.isOverwrittenBy(policy))) {
+            } else if (present.action(policy, selection.contains(node.path()), false)
+                    == ExistingZnode.Action.OVERWRITE) {
                 overwrite(node, stat, present.acl(), aclChanges);
             }
-            if (selection.contains(node.path()) && survey.childrenToCount(node) > present.childrenCreated()) {
+            if (survey.childrenToCount(node) > present.childrenCreated()) {
                 advanceCounter(node.path());
             }
         }
@@ -107,13 +108,13 @@ final class RestoreRehearsal {
     }
 
     private void create(ZnodeState node) throws IOException {
-        budget.add(node.path(), 1, length(node), size(node) + (survey.hasChildren(node) ? DataSize.CHILD_LIST : 0));
+        boolean hasChildren = survey.hasChildren(node);
+        budget.add(node.path(), 1, length(node), size(node) + (hasChildren ? DataSize.CHILD_LIST : 0));
         String path = node.path();
-        boolean isWhole = limit.fits(List.of(WriteRequests.creation(node)));
-        if (!isWhole) {
-            limit.requireCreatable(node);
-        }
-        if (!isWhole || !tryChild(path, at -> List.of(WriteRequests.creation(node, at, node.data(), node.acl())))) {
+        Creation creation = Creation.of(node, List.of(), limit);
+        creation.requireFit(limit);
+        if (!creation.isWhole()
+                || !tryChild(path, at -> List.of(WriteRequests.creation(node, at, node.data(), node.acl())))) {
             trials.tryValue(path, node.data(), 0);
             trials.tryAcl(path, node.acl());
             // The trials of its children depend on the ACL, unless that is so long that they use a stand-in.
@@ -121,8 +122,8 @@ final class RestoreRehearsal {
                 tryChildOrNote(path, at -> List.of(WriteRequests.creation(node, at, null, Acl.OPEN)));
             }
         }
-        if (node.childrenCreated() > 0 || survey.hasChildren(node)) {
-            missingParents.put(path, trials.missing(parentOf(path), path, node.acl()));
+        if (node.childrenCreated() > 0 || hasChildren) {
+            missingParents.add(path, trials.missing(parentOf(path), path, node.acl()));
         }
     }
 
@@ -144,7 +145,7 @@ final class RestoreRehearsal {
         } else {
             limit.require(node.path(), "ACL", RequestLimit.requestBytes(node.path(), node.acl()));
             // A transaction cannot change an ACL. The server checks the new ACL and the permission before the version.
-            withNewAcl.add(node.path());
+            withNewAcl.put(node.path(), 1);
             CompletableFuture<Boolean> change = client.async()
                     .setAcl(node.path(), node.acl(), TrialTransaction.otherThan(stat.aversion()))
                     .thenApply(changed -> true);
@@ -171,12 +172,11 @@ final class RestoreRehearsal {
     /** {@return false if the writes do not fit into a trial} */
     private boolean tryChild(String path, Function<String, List<Op>> writes) throws IOException {
         TrialWrites.Parent parent = parentOf(path);
-        return withNewAcl.contains(parent.existing()) || trials.addBelow(parent, path, writes);
+        return withNewAcl.get(parent.existing()) != 0 || trials.addBelow(parent, path, writes);
     }
 
     private TrialWrites.Parent parentOf(String path) {
-        String parent = ZnodePath.parent(path);
-        return missingParents.getOrDefault(parent, TrialWrites.Parent.existing(parent));
+        return missingParents.get(ZnodePath.parent(path));
     }
 
     /** The server stores equal ACLs once, so only the first znode with an ACL pays for it. */

@@ -4,33 +4,36 @@ import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.ZnodeState;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Compares a whole backup with what exists, and changes nothing. It thereby also verifies the backup. Confined to one thread. */
-final class RestoreSurvey {
+/**
+ * Compares a whole backup with what exists, and changes nothing. It thereby also verifies the backup. Confined to one thread; the caller
+ * must close it.
+ */
+final class RestoreSurvey implements Closeable {
     private static final int AT_ONCE = 500;
     private static final int BYTES_AT_ONCE = 1 << 20;
     private static final int EXAMPLES = 10;
     private static final Pattern SEQUENTIAL = Pattern.compile("\\d{10}");
 
+    // The bits of an entry in the findings. The bits above these three count the missing children.
+    private static final long IS_MISSING = 1;
+    private static final long HAS_CHILDREN = 2;
+    private static final long HAS_SEQUENTIAL_CHILDREN = 4;
+    private static final long ONE_MISSING_CHILD = 8;
+
     private final PinfoldClient client;
     private final Selection selection;
-    /** Missing znodes whose parents exist. */
-    private final Set<String> missingTops = new HashSet<>();
-    /** Missing znodes that have children. */
-    private final Set<String> missingParents = new HashSet<>();
+    /** Has an entry for each parent, and for each missing znode whose parent exists. The leaves below a missing znode need none. */
+    private final PathTable findings = new PathTable();
 
-    private final Map<String, Children> children = new HashMap<>();
     private final List<ZnodeState> batch = new ArrayList<>();
     private @Nullable String firstMissing;
     private long batchBytes;
@@ -42,11 +45,6 @@ final class RestoreSurvey {
     private final List<String> examples = new ArrayList<>();
     private long different;
 
-    private static final class Children {
-        private int missing;
-        private boolean areSequential;
-    }
-
     private RestoreSurvey(PinfoldClient client, Selection selection) {
         this.client = client;
         this.selection = selection;
@@ -55,6 +53,7 @@ final class RestoreSurvey {
     static RestoreSurvey of(Path file, PinfoldClient client, Selection selection)
             throws IOException, InterruptedException {
         RestoreSurvey survey = new RestoreSurvey(client, selection);
+        boolean isComplete = false;
         try (BackupReader reader = new BackupReader(file)) {
             for (ZnodeState node = reader.next(); node != null; node = reader.next()) {
                 if (selection.needs(node.path())) {
@@ -62,24 +61,30 @@ final class RestoreSurvey {
                 }
             }
             survey.compare();
+            isComplete = true;
+        } finally {
+            if (!isComplete) {
+                survey.close();
+            }
         }
         return survey;
     }
 
-    private void add(ZnodeState node, int bytes) throws InterruptedException {
+    private void add(ZnodeState node, int bytes) throws IOException, InterruptedException {
         compared++;
-        if (isMissing(ZnodePath.parent(node.path()))) {
-            missingParents.add(ZnodePath.parent(node.path()));
-        }
+        String parent = ZnodePath.parent(node.path());
+        long before = findings.get(parent);
+        long found = before == 0 ? findings.get(ZnodePath.parent(parent)) & IS_MISSING : before;
+        boolean isParentMissing = (found & IS_MISSING) != 0;
         if (selection.contains(node.path())) {
             znodes++;
-            Children siblings = children.computeIfAbsent(ZnodePath.parent(node.path()), parent -> new Children());
-            siblings.missing += isMissing(node.path()) ? 1 : 0;
-            String name = ZnodePath.name(node.path());
-            siblings.areSequential |= name.length() >= 10
-                    && SEQUENTIAL.matcher(name.substring(name.length() - 10)).matches();
+            found |= HAS_CHILDREN | (isSequential(node.path()) ? HAS_SEQUENTIAL_CHILDREN : 0);
+            found += isParentMissing ? ONE_MISSING_CHILD : 0;
         }
-        if (isMissing(node.path())) {
+        if (found != before) {
+            findings.put(parent, found);
+        }
+        if (isParentMissing) {
             countMissing(node);
             return;
         }
@@ -91,16 +96,22 @@ final class RestoreSurvey {
         }
     }
 
-    private void compare() throws InterruptedException {
+    private static boolean isSequential(String path) {
+        String name = ZnodePath.name(path);
+        return name.length() >= 10
+                && SEQUENTIAL.matcher(name.substring(name.length() - 10)).matches();
+    }
+
+    private void compare() throws IOException, InterruptedException {
         List<ExistingZnode> found = ExistingZnode.compare(client, batch);
         for (int i = 0; i < batch.size(); i++) {
             String path = batch.get(i).path();
             ExistingZnode.Likeness likeness = found.get(i).likeness();
             if (likeness == ExistingZnode.Likeness.MISSING) {
-                missingTops.add(path);
-                Children siblings = children.get(ZnodePath.parent(path));
-                if (siblings != null) { // null above the subtree
-                    siblings.missing++;
+                findings.put(path, findings.get(path) | IS_MISSING);
+                if (selection.contains(path)) {
+                    String parent = ZnodePath.parent(path);
+                    findings.put(parent, findings.get(parent) + ONE_MISSING_CHILD);
                 }
                 firstMissing = firstMissing == null ? path : firstMissing;
                 countMissing(batch.get(i));
@@ -142,25 +153,30 @@ final class RestoreSurvey {
 
     /** {@return whether the znode or one above it was missing} */
     boolean isMissing(String path) {
-        return missingTops.contains(path) || missingParents.contains(ZnodePath.parent(path));
+        return (findings.get(ZnodePath.parent(path)) & IS_MISSING) != 0 || (findings.get(path) & IS_MISSING) != 0;
     }
 
     /**
      * {@return how many children must have been created below a znode before its own ones are restored, so that sequential znodes get
-     * no name a second time}
+     * no name a second time} That is 0 above the restored subtree.
      */
     long childrenToCount(ZnodeState node) {
-        Children own = children.get(node.path());
-        if (own == null) {
+        if (node.childrenCreated() <= 0 || !selection.contains(node.path())) {
+            return 0;
+        }
+        long found = findings.get(node.path());
+        if ((found & HAS_CHILDREN) == 0) {
             // The server deletes such znodes when they are empty, so nobody relies on their counters.
             return node.kind() == NodeKind.PERSISTENT ? node.childrenCreated() : 0;
         }
-        return own.areSequential ? node.childrenCreated() : node.childrenCreated() - own.missing;
+        return (found & HAS_SEQUENTIAL_CHILDREN) != 0
+                ? node.childrenCreated()
+                : Math.max(0, node.childrenCreated() - found / ONE_MISSING_CHILD);
     }
 
     /** {@return whether the restored subtree has children of this znode} */
     boolean hasChildren(ZnodeState node) {
-        return children.containsKey(node.path());
+        return (findings.get(node.path()) & HAS_CHILDREN) != 0;
     }
 
     /** {@return the first znode to create, or null if there is none} */
@@ -197,5 +213,10 @@ final class RestoreSurvey {
     /** {@return some of those} */
     List<String> examples() {
         return examples;
+    }
+
+    @Override
+    public void close() throws IOException {
+        findings.close();
     }
 }

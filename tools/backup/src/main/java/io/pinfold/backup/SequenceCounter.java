@@ -3,7 +3,6 @@ package io.pinfold.backup;
 import io.pinfold.Acl;
 import io.pinfold.CreateMode;
 import io.pinfold.Op;
-import io.pinfold.PinfoldException;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.CreateOptions;
@@ -84,39 +83,62 @@ final class SequenceCounter {
             Consumer<String> notices)
             throws InterruptedException {
         long count = Math.min(wanted, Integer.MAX_VALUE); // a Stat shows no more
-        long begin = nanoClock.getAsLong();
-        long nextNotice = begin + FIRST_NOTICE_NANOS;
-        long advanced = 0;
-        int failures = 0;
-        while (true) {
-            try {
-                long rest = client.exists(path).map(stat -> count - of(stat)).orElse(0L);
-                if (rest <= 0) {
-                    return;
-                }
-                long now = nanoClock.getAsLong();
-                if (advanced > 0 && now - nextNotice > 0) {
-                    nextNotice = now + NANOS_BETWEEN_NOTICES;
-                    notices.accept(String.format(
-                            Locale.ROOT,
-                            "the sequence counter of %s has to be advanced step by step: it is at %,d of %,d, and the rest takes about %,.0f s",
-                            path,
-                            count - rest,
-                            count,
-                            (now - begin) / 1e9 * rest / advanced));
-                }
-                long steps = Math.min(rest, mostAtOnce(path, limit));
-                if (steps > 0) {
-                    client.multi(steps(path, steps));
-                } else {
-                    Op.Create step = shortestStep(path);
-                    CreateOptions options = CreateOptions.of(step.mode()).withAcl(step.acl());
-                    String child = client.create(step.path(), null, options).path();
-                    SubtreeRestore.await(List.of(client.async().deleteGuaranteed(child)));
-                }
-                advanced += Math.max(steps, 1);
-            } catch (PinfoldException e) {
-                SubtreeRestore.awaitRetry(client, e, ++failures);
+        Progress progress = new Progress(path, count, nanoClock, notices);
+        Retries.run(client, attempt -> {
+            for (long rest = rest(client, path, count); rest > 0; rest = rest(client, path, count)) {
+                progress.report(rest);
+                progress.advanced += takeSteps(client, path, Math.min(rest, mostAtOnce(path, limit)));
+            }
+        });
+    }
+
+    private static long rest(PinfoldClient client, String path, long count) {
+        return client.exists(path).map(stat -> count - of(stat)).orElse(0L);
+    }
+
+    /** Takes the steps in one transaction, or a single step without one if none fits. {@return how many it took} */
+    private static long takeSteps(PinfoldClient client, String path, long steps) throws InterruptedException {
+        if (steps > 0) {
+            client.multi(steps(path, steps));
+            return steps;
+        }
+        Op.Create step = shortestStep(path);
+        CreateOptions options = CreateOptions.of(step.mode()).withAcl(step.acl());
+        String child = client.create(step.path(), null, options).path();
+        SubtreeRestore.await(List.of(client.async().deleteGuaranteed(child)));
+        return 1;
+    }
+
+    /** Estimates how long the remaining steps of one counter take. */
+    private static final class Progress {
+        private final String path;
+        private final long count;
+        private final LongSupplier nanoClock;
+        private final Consumer<String> notices;
+        private final long begin;
+        private long nextNotice;
+        private long advanced;
+
+        Progress(String path, long count, LongSupplier nanoClock, Consumer<String> notices) {
+            this.path = path;
+            this.count = count;
+            this.nanoClock = nanoClock;
+            this.notices = notices;
+            this.begin = nanoClock.getAsLong();
+            this.nextNotice = begin + FIRST_NOTICE_NANOS;
+        }
+
+        void report(long rest) {
+            long now = nanoClock.getAsLong();
+            if (advanced > 0 && now - nextNotice > 0) {
+                nextNotice = now + NANOS_BETWEEN_NOTICES;
+                notices.accept(String.format(
+                        Locale.ROOT,
+                        "the sequence counter of %s has to be advanced step by step: it is at %,d of %,d, and the rest takes about %,.0f s",
+                        path,
+                        count - rest,
+                        count,
+                        (now - begin) / 1e9 * rest / advanced));
             }
         }
     }

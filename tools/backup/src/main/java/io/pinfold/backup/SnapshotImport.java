@@ -12,6 +12,7 @@ import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.server.tree.ZnodeState;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -43,13 +44,24 @@ final class SnapshotImport {
         this.backup = scratch.resolve("backup");
     }
 
-    /** {@return the zxid of the snapshot} */
+    /** Restores a snapshot, and deletes its file. {@return its zxid} */
     long run(Path snapshot) throws IOException, InterruptedException {
         long zxid = verify(snapshot);
         RequestLimit limit = RequestLimit.of(member.host().maxRequestBytes());
         SystemZnodes system = new SystemZnodes(client, limit, policy, Snapshots.toBackup(snapshot, zxid, backup));
+        Files.delete(snapshot); // makes room for the files of the tables
         long holder = lock();
-        RestoreSurvey survey = RestoreSurvey.of(backup, client, ALL);
+        try (RestoreSurvey survey = RestoreSurvey.of(backup, client, ALL)) {
+            restore(survey, system, limit);
+        }
+        if (client.exists(LOCK).map(Stat::ephemeralOwner).orElse(0L) != holder) {
+            throw new IOException("the session of the restore expired, so another restore may have run beside it");
+        }
+        return zxid;
+    }
+
+    private void restore(RestoreSurvey survey, SystemZnodes system, RequestLimit limit)
+            throws IOException, InterruptedException {
         if (policy == ExistingPolicy.REFUSE) {
             requireNothingElse(survey, system);
         }
@@ -75,10 +87,6 @@ final class SnapshotImport {
             throw new IOException(String.format(Locale.ROOT, "%,d of %,d znodes are there", placed, survey.compared()));
         }
         system.complete();
-        if (client.exists(LOCK).map(Stat::ephemeralOwner).orElse(0L) != holder) {
-            throw new IOException("the session of the restore expired, so another restore may have run beside it");
-        }
-        return zxid;
     }
 
     private static long verify(Path snapshot) throws CommandFailure {

@@ -2,10 +2,8 @@ package io.pinfold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.pinfold.Acl;
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
-import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.Stat;
 import io.pinfold.TransactionFailedException;
@@ -18,9 +16,7 @@ import io.pinfold.server.tree.ZnodeState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -39,11 +35,6 @@ import java.util.function.UnaryOperator;
  */
 final class SubtreeRestore {
     private static final int BATCH_OPS = 1_000;
-
-    static final int ATTEMPTS = 20;
-    static final Duration LONGEST_OUTAGE = Duration.ofSeconds(60);
-    /** Others may create and delete the same znodes meanwhile. */
-    static final Set<ErrorCode> RACES = EnumSet.of(ErrorCode.NODE_EXISTS, ErrorCode.NO_NODE, ErrorCode.BAD_VERSION);
 
     private final PinfoldClient client;
     private final Selection selection;
@@ -131,7 +122,8 @@ final class SubtreeRestore {
     }
 
     private void add(ZnodeState node, int bytes) throws IOException, InterruptedException {
-        long steps = isCountedAlone(node) ? 0 : stepsOf(node);
+        boolean isAlone = isCountedAlone(node);
+        long steps = isAlone ? 0 : survey.childrenToCount(node);
         int ops = 1 + 2 * (int) steps;
         long needed = bytes + RequestLimit.bytesOf(SequenceCounter.steps(node.path(), steps));
         if (batchOps + ops > BATCH_OPS || batchBytes + needed > limit.batchBytes()) {
@@ -140,23 +132,21 @@ final class SubtreeRestore {
         batch.add(node);
         batchOps += ops;
         batchBytes += needed;
-        if (isCountedAlone(node)) {
+        if (isAlone) {
             finishBatch();
         }
     }
 
-    private long stepsOf(ZnodeState node) {
-        return selection.contains(node.path()) ? Math.max(0, survey.childrenToCount(node)) : 0;
-    }
-
     /** {@return whether the counter needs a jump, or else transactions of its own, during which others must not create sequential znodes} */
     private boolean isCountedAlone(ZnodeState node) {
-        return stepsOf(node) > 0 && stepsOf(node) > SequenceCounter.mostAtOnce(node.path(), limit);
+        long steps = survey.childrenToCount(node);
+        return steps > 0 && steps > SequenceCounter.mostAtOnce(node.path(), limit);
     }
 
     /** {@return whether the counter needs transactions of its own} */
     private boolean isCountedLater(ZnodeState node) {
-        return isCountedAlone(node) && (isJumpRefused || !limit.fits(SequenceCounter.jump(node.path(), stepsOf(node))));
+        return isCountedAlone(node)
+                && (isJumpRefused || !limit.fits(SequenceCounter.jump(node.path(), survey.childrenToCount(node))));
     }
 
     private void finishBatch() throws IOException, InterruptedException {
@@ -177,10 +167,15 @@ final class SubtreeRestore {
         boolean isApplied = false;
         Set<String> lost = new HashSet<>();
         try {
-            for (int attempt = 1; !apply(attempt); attempt++) {
-                client.awaitConnected(LONGEST_OUTAGE);
-                createLostContainers(lost);
-            }
+            Retries.<IOException, InterruptedException>run(client, Retries::isRaceOrTransient, attempt -> {
+                if (attempt > 1) {
+                    createLostContainers(lost);
+                }
+                List<ExistingZnode> existing =
+                        attempt == 1 ? survey.existing(batch) : ExistingZnode.compare(client, batch);
+                overwritten += write(batch, existing);
+                created += existing.stream().filter(one -> one.stat() == null).count();
+            });
             isApplied = true;
         } finally {
             if (!isApplied) {
@@ -197,7 +192,8 @@ final class SubtreeRestore {
                 if (SequenceCounter.mostAtOnce(last.path(), limit) == 0) {
                     identify();
                 }
-                SequenceCounter.advance(client, limit, last.path(), stepsOf(last), System::nanoTime, notices);
+                SequenceCounter.advance(
+                        client, limit, last.path(), survey.childrenToCount(last), System::nanoTime, notices);
             }
             setOwnAcls();
         } finally {
@@ -224,14 +220,9 @@ final class SubtreeRestore {
     }
 
     private void setOwnAcls() throws InterruptedException {
-        for (int attempt = 1; !interim.isEmpty(); attempt++) {
-            try {
-                await(interim.stream().map(this::setOwnAcl).toList());
-                interim.clear();
-            } catch (PinfoldException e) {
-                awaitRetry(client, e, attempt);
-            }
-        }
+        Retries.run(
+                client, attempt -> await(interim.stream().map(this::setOwnAcl).toList()));
+        interim.clear();
     }
 
     /**
@@ -266,24 +257,9 @@ final class SubtreeRestore {
                 }
             }
         } catch (PinfoldException e) {
-            if (!(RACES.contains(e.code()) || isPassing(e))) {
+            if (!Retries.isRaceOrTransient(e)) {
                 throw e;
             }
-        }
-    }
-
-    /** {@return whether the batch is done, and not to be compared again} */
-    private boolean apply(int attempt) throws IOException, InterruptedException {
-        try {
-            List<ExistingZnode> existing = attempt == 1 ? survey.existing(batch) : ExistingZnode.compare(client, batch);
-            overwritten += write(batch, existing);
-            created += existing.stream().filter(one -> one.stat() == null).count();
-            return true;
-        } catch (PinfoldException e) {
-            if (attempt == ATTEMPTS || !(RACES.contains(e.code()) || isPassing(e))) {
-                throw e;
-            }
-            return false;
         }
     }
 
@@ -370,70 +346,38 @@ final class SubtreeRestore {
         }
     }
 
-    static boolean isPassing(PinfoldException e) {
-        return e instanceof OutcomeUnknownException || Failures.mayPass(e);
-    }
-
-    /** Rethrows a failure unless it is transient and attempts are left; then waits for a connection. */
-    static void awaitRetry(PinfoldClient client, PinfoldException failure, int attempt) {
-        if (attempt == ATTEMPTS || !isPassing(failure)) {
-            throw failure;
-        }
-        client.awaitConnected(LONGEST_OUTAGE);
-    }
-
-    /** Creates a znode in one request if that fits, so that nobody sees it without its value or its counter. */
     private void create(ZnodeState node, WriteRequests requests) {
-        String path = node.path();
-        List<Op> counting = counting(node, 0);
-        List<Op> whole = new ArrayList<>(counting);
-        whole.add(0, WriteRequests.creation(node));
-        if (!isCountedLater(node) && limit.fits(whole)) {
-            requests.add(whole);
-            return;
+        Creation creation = isCountedLater(node)
+                ? Creation.inSteps(node, List.of(), limit)
+                : Creation.of(node, counting(node, 0), limit);
+        if (!creation.isWhole()) {
+            identify();
+            interim.add(node);
         }
-        identify();
-        interim.add(node);
-        List<Acl> acl = InterimAcl.whileCreated(node.acl());
-        if (!limit.fits(List.of(WriteRequests.creation(node, path, null, acl)))) {
-            acl = InterimAcl.SHORTEST;
-        }
-        List<Op> withValue = List.of(WriteRequests.creation(node, path, node.data(), acl));
-        if (limit.fits(withValue)) {
-            requests.add(withValue);
-        } else {
-            requests.add(List.of(WriteRequests.creation(node, path, null, acl)));
-            requests.add(List.of(new Op.SetData(path, node.data(), 0)));
-        }
-        requests.add(counting);
+        creation.requests().forEach(requests::add);
     }
 
     /** {@return the operations that advance a counter from its present value, unless {@link #complete} does that} */
     private List<Op> counting(ZnodeState node, long present) {
-        if (present >= stepsOf(node) || isCountedLater(node)) {
+        long wanted = survey.childrenToCount(node);
+        if (present >= wanted || isCountedLater(node)) {
             return List.of();
         }
         return isCountedAlone(node)
-                ? SequenceCounter.jump(node.path(), stepsOf(node))
-                : SequenceCounter.steps(node.path(), stepsOf(node) - present);
+                ? SequenceCounter.jump(node.path(), wanted)
+                : SequenceCounter.steps(node.path(), wanted - present);
     }
 
     private boolean isOverwritten(ZnodeState node, ExistingZnode existing, Stat stat) throws IOException {
-        if (existing.likeness() == ExistingZnode.Likeness.EQUAL
-                || (selection.isAbove(node.path()) && !existing.isUnfinished())) {
-            return false;
-        }
-        return existing.likeness() == ExistingZnode.Likeness.REPLACEABLE || isToBeReplaced(node.path(), stat);
-    }
-
-    private boolean isToBeReplaced(String path, Stat stat) throws IOException {
-        if (policy == ExistingPolicy.KEEP && !survey.isMissing(path)) {
+        String path = node.path();
+        ExistingZnode.Action action = existing.action(policy, selection.contains(path), survey.isMissing(path));
+        if (action == ExistingZnode.Action.LEAVE) {
             return false;
         }
         if (stat.isEphemeral()) {
             throw new IOException("there is an ephemeral znode at " + path + "; stop the client that created it");
         }
-        if (policy == ExistingPolicy.REFUSE || survey.isMissing(path)) {
+        if (action == ExistingZnode.Action.CONFLICT) {
             throw new IOException("somebody else created or changed " + path
                     + " during the restore, which is not complete; run it again with --keep or --replace");
         }

@@ -53,7 +53,7 @@ final class SystemZnodes {
     void requireFit() throws IOException {
         for (ZnodeState node : nodes) {
             if (!BUILT_IN.contains(node.path())) {
-                limit.requireCreatable(node);
+                Creation.inSteps(node, List.of(), limit).requireFit(limit);
             }
         }
     }

@@ -1,7 +1,6 @@
 package io.pinfold.backup;
 
 import io.pinfold.Op;
-import io.pinfold.PinfoldException;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
@@ -26,19 +25,19 @@ final class TrialTransaction {
 
     /** @throws TransactionFailedException if the servers would reject one of the operations */
     static void run(PinfoldClient client, List<Op> ops) {
+        if (ops.isEmpty()) {
+            return;
+        }
         List<Op> doomed = new ArrayList<>(ops);
         doomed.addAll(FAILING);
-        for (int attempt = 1; !ops.isEmpty(); attempt++) {
-            try {
-                client.multi(doomed);
-                return;
-            } catch (TransactionFailedException e) {
-                if (e.failedOp() < ops.size()) {
-                    throw e;
-                }
-                return;
-            } catch (PinfoldException e) {
-                SubtreeRestore.awaitRetry(client, e, attempt);
+        try {
+            Retries.run(
+                    client,
+                    e -> !(e instanceof TransactionFailedException) && Retries.isTransient(e),
+                    attempt -> client.multi(doomed));
+        } catch (TransactionFailedException e) {
+            if (e.failedOp() < ops.size()) {
+                throw e;
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.pinfold.backup;
 
 import io.pinfold.Acl;
+import io.pinfold.server.tree.DataSize;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.Txn;
 import io.pinfold.server.tree.ZnodeState;
@@ -9,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What transactions did to one znode; the rest is as in the snapshot before them. Confined to one thread. */
 final class ZnodeChange {
+    /** The approximate size of a change and its map entry, without paths, data and ACLs. */
+    private static final int BASE_BYTES = 400;
+
     /** Whether the snapshot may have a znode with this path. */
     final boolean isInSnapshot;
 
@@ -64,6 +68,19 @@ final class ZnodeChange {
     @Nullable
     ZnodeState created() {
         return created;
+    }
+
+    /** {@return an estimate of the heap that this change takes under its path} */
+    long heapBytes(String path) {
+        long pathBytes = 2L * path.length();
+        long bytes = BASE_BYTES + pathBytes;
+        if (created != null) {
+            bytes += ExistingZnode.bytes(created.data()).length + DataSize.of(created.acl());
+        }
+        if (data != null) {
+            bytes += pathBytes + ExistingZnode.bytes(data.data()).length;
+        }
+        return acl == null ? bytes : bytes + pathBytes + DataSize.of(acl.acl());
     }
 
     ZnodeState applyTo(ZnodeState old) {

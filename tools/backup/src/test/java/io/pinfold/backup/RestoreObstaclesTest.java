@@ -190,6 +190,36 @@ class RestoreObstaclesTest extends BackupScene {
         assertRefused("would reject " + LATE + "/child/grandchild");
     }
 
+    /** The znodes need several trials, and each of these has to create their missing ancestors again. */
+    @Test
+    void restoredParentThatAllowsNoChildrenBelowAMissingAncestor() {
+        client.create(LATE + "/child/grandchild", null);
+        client.setAcl(LATE + "/child", READ_AND_ADMIN);
+        backUpAndLoseData();
+        client.setAcl(LATE + "/child", Acl.OPEN);
+        deleteAll("/app");
+
+        Run restore = run("restore", file().toString());
+
+        assertTrue(restore.err().contains("would reject " + LATE + "/child/grandchild"), restore.err());
+        assertTrue(client.exists("/app").isEmpty());
+    }
+
+    /** The trial of the last znode follows those of another subtree, so it has to look up the ACLs of its ancestors. */
+    @Test
+    void restoredParentThatAllowsNoChildrenAndIsFarFromItsChildInTheBackup() {
+        client.create(LATE + "/child/a", null);
+        client.create(LATE + "/b", null);
+        client.create(LATE + "/b/c", null);
+        client.create(LATE + "/child/a/last", null);
+        client.setAcl(LATE + "/child/a", READ_AND_ADMIN);
+        backUpAndLoseData();
+        client.setAcl(LATE + "/child/a", Acl.OPEN);
+        deleteAll(LATE + "/child");
+        deleteAll(LATE + "/b");
+        assertRefused("would reject " + LATE + "/child/a/last");
+    }
+
     @Test
     void restoredParentThatAllowsNoChildrenAndWhoseValueIsTooLongForATrial() {
         client.create(LATE + "/child/grandchild", null);
