@@ -1,12 +1,11 @@
 package io.pinfold.server.consensus;
 
 import io.pinfold.server.storage.DiskCommand;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Answers vote requests, after the vote is durable. Confined to its {@link Replica}. */
 final class VoteHandler {
-    private static final int FSYNCS_PER_VOTE = 2;
-
     private final Replica replica;
     private Vote vote;
     private long savedEpoch;
@@ -52,18 +51,11 @@ final class VoteHandler {
 
     /** {@return how much sooner this member saves a vote than the fastest quorum; 0 if no quorum is linked} */
     private long headStartNanos() {
-        long quorumFsync = replica.links.keySet().stream()
-                .mapToLong(replica.effects::fsyncNanos)
-                .filter(this::hasQuorumWithin)
-                .min()
-                .orElse(0);
-        return FSYNCS_PER_VOTE * Math.max(0, quorumFsync - replica.effects.fsyncNanos(replica.self));
-    }
-
-    private boolean hasQuorumWithin(long fsyncNanos) {
-        return replica.membership()
-                .isQuorum(
-                        id -> id == replica.self || (replica.isUp(id) && replica.effects.fsyncNanos(id) <= fsyncNanos));
+        // The search finds the highest value that a quorum reaches, so a faster disk must have a higher one.
+        IntToLongFunction speed = id -> replica.isUp(id) ? Long.MAX_VALUE - replica.effects.fsyncNanos(id) : 0;
+        long quorumSpeed = replica.membership().reachedByQuorum(speed, id -> true);
+        long nanosPerFsync = Math.max(0, speed.applyAsLong(replica.self) - quorumSpeed);
+        return quorumSpeed == 0 ? 0 : DiskCommand.METADATA_FSYNCS * nanosPerFsync;
     }
 
     /** {@return whether this member has granted a pre-vote whose election has not begun yet} */

@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
  * a time, so each takes from the previous result until its own. Confined to the node loop.
  */
 final class FsyncTimer {
-    /** Votes and the cluster's identity are stored in two copies. */
-    private static final int METADATA_FSYNCS = 2;
     /** An older measurement says nothing about an idle disk. */
     private static final long VALID_NANOS = 30_000_000_000L;
 
@@ -34,11 +32,11 @@ final class FsyncTimer {
             measured(1, awaited instanceof DiskCommand.Append append && append.lastZxid() <= forced.zxid(), now);
         } else if (result instanceof DiskResult.VoteSaved saved) {
             measured(
-                    METADATA_FSYNCS,
+                    DiskCommand.METADATA_FSYNCS,
                     awaited instanceof DiskCommand.SaveVote vote && vote.epoch() == saved.epoch(),
                     now);
         } else if (result instanceof DiskResult.ClusterJoined) {
-            measured(METADATA_FSYNCS, awaited instanceof DiskCommand.JoinCluster, now);
+            measured(DiskCommand.METADATA_FSYNCS, awaited instanceof DiskCommand.JoinCluster, now);
         } else if (awaited != null) {
             sinceNanos = now;
         }

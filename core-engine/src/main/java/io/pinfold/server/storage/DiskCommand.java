@@ -5,6 +5,9 @@ import java.util.UUID;
 
 /** A command for the disk thread. Commands are processed in their order. Immutable. */
 public sealed interface DiskCommand {
+    /** The fsyncs of {@link SaveVote} and of {@link JoinCluster}, whose metadata is stored in two copies. */
+    int METADATA_FSYNCS = 2;
+
     /**
      * Appends entries to the log, and makes them durable. Commands that follow each other share one fsync and one result.
      *
