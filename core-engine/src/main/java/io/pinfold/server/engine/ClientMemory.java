@@ -95,10 +95,13 @@ final class ClientMemory {
     /**
      * {@return whether this limit would admit this member's share of the connections and watches of a failed member that has as many} Any
      * of the remaining members may get the heaviest connection, and watchers of every long path. Some of them may also reach their limit
-     * for connections with the lightest clients, and leave the heaviest ones to the others.
+     * for connections with the lightest clients, and leave the heaviest ones to the others. The watches must also leave room for the data.
      */
     boolean survivesFailover(Limit limit) {
         MemoryUse use = use();
+        if (peers() > 0 && limit == Limit.WATCHES && watchesWouldBlockWrites(use)) {
+            return false;
+        }
         // Finding the heaviest connection looks at every watcher, so the worst case is tried first.
         if (peers() == 0 || admits(limit, use.afterFailover(peers(), use.watches()))) {
             return true;
@@ -114,6 +117,17 @@ final class ClientMemory {
             }
         }
         return true;
+    }
+
+    /**
+     * {@return whether this member would borrow all the memory that the data leaves free, if it got all watches of a failed member} The
+     * leader would then reject every write that grows the data.
+     */
+    private boolean watchesWouldBlockWrites(MemoryUse use) {
+        Capacity now = capacity().loanOnly();
+        MemoryUse doubled = new MemoryUse(use.dataBytes(), use.sessions(), 2 * use.watches(), use.connections());
+        long loan = Capacity.of(budget, doubled, ensemble(mayBorrow()), now).lentBytes();
+        return loan > now.lentBytes() && loan >= budget.dataBytes() - use.dataBytes();
     }
 
     /** {@return how many more connections fit} It is at least an even share, because less already raises the alarm for connections. */

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sessions, watches and connections borrow memory that the data leaves free, and keep it. The base limit is 100 watches. */
@@ -296,6 +297,23 @@ class SharedMemoryTest {
         member.turn(() -> client.send(new Request.Exists("/another", true)));
 
         assertFalse(member.engine.inspect().use(Limit.WATCHES).survivesFailover());
+    }
+
+    /** Twice 400 watches would borrow 700 times 384 bytes, which is 268,800. Twice 50 would borrow nothing. */
+    @ParameterizedTest
+    @CsvSource({"400, 260000, false", "400, 280000, true", "50, 0, true"})
+    void memberReportsInAdvanceThatTheWatchesOfAFailedOneWouldLeaveTheDataNoRoom(
+            int watches, int freeBytes, boolean survives) {
+        EngineTeam.Mate member = new EngineTeam(3).member(2);
+        EngineClient client = member.session();
+        long dataLimit = member.engine.inspect().dataSize() + freeBytes;
+        member.engine.share(new SharedMemory(dataLimit, LENDABLE, 300, 100, 600, BASE_CONNECTIONS, 300, false));
+
+        member.turn(() -> client.send(-8, restoring(0, watches)));
+
+        assertEquals(watches, member.engine.inspect().use(Limit.WATCHES).used());
+        assertEquals(survives, member.engine.inspect().use(Limit.WATCHES).survivesFailover());
+        assertTrue(member.engine.inspect().use(Limit.CONNECTIONS).survivesFailover());
     }
 
     private void watchAndFire(Client client, int count) {

@@ -42,6 +42,8 @@ class HeapBudgetTest {
             assertTrue(cells[3] < budget.sessions() * 0.8, row);
             assertTrue(cells[4] < budget.connections() * 2 / 3, row);
             assertTrue(cells[5] < budget.watches() * 3 / 4, row);
+            long loanAfterFailover = (2 * cells[5] - budget.watches()) * 384;
+            assertTrue(cells[2] * znodeBytes + loanAfterFailover < budget.dataBytes(), row);
             assertTrue(cells[6] * 120 <= cells[5], row); // a fired watch counts for up to two minutes
         }
     }
