@@ -39,6 +39,17 @@ class LiveSessionTest {
                 session(timeoutSeconds, null).remaining());
     }
 
+    @ParameterizedTest
+    @CsvSource({"6, 4", "60, 40"})
+    void timeoutThatAnotherServerGrantsAtAReconnectionApplies(int grantedSeconds, int remainingSeconds) {
+        LiveSession session = session(30, null);
+
+        session.attached(clock.now, grantedSeconds * SECOND, new byte[16], SessionState.CONNECTED);
+
+        assertEquals(Duration.ofSeconds(grantedSeconds), session.timeout());
+        assertEquals(Duration.ofSeconds(remainingSeconds), session.remaining());
+    }
+
     @Test
     void marginMayBeChosen() {
         assertEquals(Duration.ofSeconds(29), session(30, Duration.ofSeconds(1)).remaining());

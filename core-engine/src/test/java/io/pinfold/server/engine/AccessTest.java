@@ -229,6 +229,14 @@ class AccessTest {
         assertEquals(
                 List.of("event NODE_CHILDREN_CHANGED /shown", "event NODE_CHILDREN_CHANGED /shown"),
                 stranger.received());
+
+        // Each deletion follows a change below the other parent.
+        create(bob, "/shown/child", Acl.OPEN);
+        assertEquals(List.of("event NODE_CHILDREN_CHANGED /shown"), received(stranger));
+        bob.send(new Request.Delete("/mine/child", -1));
+        assertEquals(List.of(), received(stranger));
+        bob.send(new Request.Delete("/shown/child", -1));
+        assertEquals(List.of("event NODE_CHILDREN_CHANGED /shown"), received(stranger));
     }
 
     @Test

@@ -43,6 +43,7 @@ class WatchPropertiesTest {
     void tellsTheSameAsSetsThatAreSearchedFromEndToEnd() {
         for (int seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
+            Set<Entry> firedEarlier = Set.of();
             for (int step = 0; step < 200; step++) {
                 step(random, "seed " + seed + " step " + step);
                 assertTrue(naive.size() <= index.count());
@@ -56,6 +57,11 @@ class WatchPropertiesTest {
                     index.freeUnused();
                     fired.clear();
                     assertEquals(weightOf(naive.stream()), index.weight());
+                } else if (random.nextInt(20) == 0) {
+                    // Only one period passes, so the next watches may use room that is about to be freed.
+                    index.freeUnused();
+                    fired.removeAll(firedEarlier);
+                    firedEarlier = Set.copyOf(fired);
                 }
             }
             for (int watcher = 0; watcher < 40; watcher++) {
