@@ -75,7 +75,7 @@ final class ServerOptions implements Connector {
 
     /** {@return a client that has a session and its identities} */
     PinfoldClient connect(String name) {
-        return connect(PinfoldClient.builder(servers.get()).name(name));
+        return connect(named(name, servers.get()));
     }
 
     @Override
@@ -98,12 +98,14 @@ final class ServerOptions implements Connector {
         return connect(ofCommand(name, servers.get()).maxRequestBytes(Integer.MAX_VALUE));
     }
 
-    /** Is large enough for a million names of children, and leaves no ephemeral znode behind. */
+    /** Leaves no ephemeral znode behind. */
     private static ClientBuilder ofCommand(String name, String servers) {
-        return PinfoldClient.builder(servers)
-                .name(name)
-                .maxReplyBytes(LONGEST_REPLY)
-                .closeAtShutdown();
+        return named(name, servers).closeAtShutdown();
+    }
+
+    /** Accepts replies that are large enough for a million names of children. */
+    private static ClientBuilder named(String name, String servers) {
+        return PinfoldClient.builder(servers).name(name).maxReplyBytes(LONGEST_REPLY);
     }
 
     /** {@return the settings of a client that need no session} */

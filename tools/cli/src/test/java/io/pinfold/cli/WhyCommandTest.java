@@ -22,7 +22,9 @@ import io.pinfold.locks.Permits;
 import io.pinfold.queue.Delivery;
 import io.pinfold.queue.WorkQueue;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,25 @@ class WhyCommandTest extends CommandScene {
             assertSays(0, expected, why(held.path()));
             second.cancel(false);
             third.cancel(false);
+        }
+    }
+
+    /** The names take 18 MB, which is more than a client accepts by default. */
+    @Test
+    void aWideParentIsExamined() {
+        List<String> paths = IntStream.range(0, 1_200)
+                .mapToObj(i -> "/wide/" + i + "x".repeat(15_000))
+                .toList();
+        client.create("/wide", null);
+        paths.forEach(path -> client.create(path, null));
+        client.create("/wide/last", null, CreateMode.EPHEMERAL);
+        try {
+            Invocation run = why("/wide");
+
+            assertTrue(run.out().startsWith("/wide: group, 1 member"), run.err());
+            assertTrue(run.out().contains("1200 znodes here belong to no session"), run.out());
+        } finally {
+            paths.forEach(client::delete); // the deadlock searches of the other tests would read them
         }
     }
 

@@ -2,11 +2,14 @@ package io.pinfold.console.diagnosis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pinfold.NoNodeException;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
+import io.pinfold.client.Blocking;
 import io.pinfold.client.Children;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.console.diagnosis.RecipeLayout.Marker;
+import io.pinfold.framework.Failures;
 import io.pinfold.framework.Place;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.locks.DistributedReadWriteLock;
@@ -23,12 +26,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 
 /** Finds out what a path is used for, who is there, and what is wrong with it. Confined to the thread that asks. */
 public final class PathDiagnoser {
     private static final String KAZOOS_LOCK = "__lock__";
     private static final int STRANGERS_NAMED = 5;
+    private static final int REQUESTS_IN_FLIGHT = 500;
     /** With more znodes, the search for deadlocks would take longer than people wait. */
     private static final int MOST_SEARCHED = 100_000;
 
@@ -168,23 +174,10 @@ public final class PathDiagnoser {
 
     /** Members are there as long as their sessions; everything else is no recipe's. */
     private Diagnosis others(Set<String> names) {
+        List<String> all = List.copyOf(names);
         int orphans = 0;
-        for (String name : names) {
-            var node = client.exists(ZnodePath.child(path, name));
-            if (node.isPresent() && node.get().ephemeralOwner() != 0) {
-                byte[] data = client.get(ZnodePath.child(path, name)).data();
-                String says = data == null ? "" : new String(data, UTF_8);
-                seats.add(new Participant(
-                        "member",
-                        name,
-                        node.get().czxid(),
-                        Instant.ofEpochMilli(node.get().ctime()),
-                        node.get().ephemeralOwner(),
-                        ZnodePath.child(path, name),
-                        says));
-            } else if (node.isPresent()) {
-                orphans++;
-            }
+        for (int from = 0; from < all.size(); from += REQUESTS_IN_FLIGHT) {
+            orphans += addMembers(all.subList(from, Math.min(all.size(), from + REQUESTS_IN_FLIGHT)));
         }
         if (seats.isEmpty() && !names.isEmpty()) {
             gaps.add(
@@ -200,6 +193,44 @@ public final class PathDiagnoser {
                     + " to no session and will never expire");
         }
         return answer("group", counted(seats.size(), "member", "members"));
+    }
+
+    /** Adds the children that belong to a session. {@return how many of these children belong to none} */
+    private int addMembers(List<String> names) {
+        List<CompletableFuture<Optional<Stat>>> stats = names.stream()
+                .map(name -> client.async().exists(ZnodePath.child(path, name), null))
+                .toList();
+        int orphans = 0;
+        for (int i = 0; i < names.size(); i++) {
+            Stat stat = await(stats.get(i)).orElse(null);
+            if (stat != null && stat.isEphemeral()) {
+                addMember(names.get(i), stat);
+            } else if (stat != null) {
+                orphans++;
+            }
+        }
+        return orphans;
+    }
+
+    private void addMember(String name, Stat stat) {
+        String znode = ZnodePath.child(path, name);
+        byte[] data;
+        try {
+            data = client.get(znode).data();
+        } catch (NoNodeException e) {
+            return; // it has left meanwhile
+        }
+        String says = data == null ? "" : new String(data, UTF_8);
+        seats.add(new Participant(
+                "member", name, stat.czxid(), Instant.ofEpochMilli(stat.ctime()), stat.ephemeralOwner(), znode, says));
+    }
+
+    private static <T> T await(CompletableFuture<T> reply) {
+        try {
+            return Blocking.getUninterruptibly(reply);
+        } catch (ExecutionException e) {
+            throw Failures.rethrown(e);
+        }
     }
 
     private void strangers(Set<RecipeKind> kinds, Set<String> names) {
