@@ -171,9 +171,16 @@ public final class SocketEnvironment extends SystemEnvironment {
         }
 
         private void received(byte[] bytes) {
-            if (!closed) {
-                listener.received(bytes, 0, bytes.length);
-                listener.turnEnded();
+            try {
+                if (!closed) {
+                    listener.received(bytes, 0, bytes.length);
+                    listener.turnEnded();
+                }
+            } catch (OutOfMemoryError e) {
+                // The loop's executor would hide the error in a future, and the next attempt would fail in the same
+                // way.
+                Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), e);
+                ended(e.toString());
             }
         }
 

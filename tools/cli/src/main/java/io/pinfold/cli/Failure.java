@@ -32,7 +32,10 @@ record Failure(int exitCode, String sentence) {
     static final int NOT_AUTHORISED = 77;
 
     /** Translates what a command threw; what nobody foresaw goes to the log with its stack. */
-    static Failure of(Exception e) {
+    static Failure of(Throwable e) {
+        if (e instanceof OutOfMemoryError || e.getCause() instanceof OutOfMemoryError) {
+            return new Failure(1, outOfMemorySentence());
+        }
         if (e instanceof InterruptedException || Thread.currentThread().isInterrupted()) {
             return new Failure(130, "the command was interrupted by a signal before it finished");
         }
@@ -55,6 +58,12 @@ record Failure(int exitCode, String sentence) {
         }
         LoggerFactory.getLogger(Main.class).error("Unexpected failure", e);
         return new Failure(INTERNAL, e.toString());
+    }
+
+    static String outOfMemorySentence() {
+        long megabytes = Runtime.getRuntime().maxMemory() >> 20;
+        return "the command ran out of memory with a heap of " + megabytes
+                + " MB; give it a larger one, for example with PINFOLD_JAVA_OPTS=-Xmx" + 4 * megabytes + "m";
     }
 
     private static int exitCode(PinfoldException e) {

@@ -1,5 +1,7 @@
 package io.pinfold.cli;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.pinfold.backup.BackupCommands;
 import io.pinfold.bench.BenchCommand;
 import io.pinfold.client.net.NettyEnvironment;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import jdk.jfr.FlightRecorder;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -61,6 +64,9 @@ public final class Main implements Runnable {
         }
         if (name.equals(SERVER)) {
             Logging.allowBackground();
+        } else {
+            Thread.setDefaultUncaughtExceptionHandler(
+                    new FailedThread((isClient(name) && !name.equals(SHELL)) || name.equals("why")));
         }
         if (isClient(name) || name.equals(SERVER)) {
             System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*"); // no option has such a type
@@ -87,7 +93,13 @@ public final class Main implements Runnable {
         }
         CommandLine pinfold =
                 args.length > 0 && (isClient(args[0]) || args[0].equals(SERVER)) ? only(args[0]) : commandLine();
-        return pinfold.setOut(out).setErr(err).execute(args);
+        try {
+            return pinfold.setOut(out).setErr(err).execute(args);
+        } catch (OutOfMemoryError e) {
+            Failure failure = Failure.of(e);
+            err.println("pinfold: " + failure.sentence());
+            return failure.exitCode();
+        }
     }
 
     /** {@return whether a command does little more than to ask a server} */
@@ -127,7 +139,7 @@ public final class Main implements Runnable {
                 .addSubcommand(new AppCommand());
         ConnectedCommands.add(pinfold, ServerOptions::new, LockCommand::new);
         ConnectedCommands.add(pinfold, ServerOptions::new, ElectCommand::new);
-        ConnectedCommands.add(pinfold, ServerOptions::new, WhyCommand::new);
+        ConnectedCommands.add(pinfold, ServerOptions::ofShortCommand, WhyCommand::new);
         ConnectedCommands.add(pinfold, ServerOptions::new, servers -> new WatchdogCommand(servers).spec());
         pinfold.addSubcommand(new ServerCommand().spec()).addSubcommand(new EnsembleCommand());
         addStatus(pinfold);
@@ -186,6 +198,32 @@ public final class Main implements Runnable {
                 ConnectHint.of(command.getCommandSpec(), result.originalArgs()).ifPresent(command.getErr()::println);
             }
             return failure.exitCode();
+        }
+    }
+
+    /** Says why a thread other than the main one has failed. */
+    private static final class FailedThread implements Thread.UncaughtExceptionHandler {
+        /** Prepared in advance, because the heap may still be full when it is needed. */
+        private final byte[] outOfMemory =
+                ("pinfold: " + Failure.outOfMemorySentence() + System.lineSeparator()).getBytes(US_ASCII);
+
+        private final boolean mayHalt;
+
+        /** @param mayHalt whether the command has nothing to clean up, and would wait in vain for a reply that does not fit */
+        FailedThread(boolean mayHalt) {
+            this.mayHalt = mayHalt;
+        }
+
+        @Override
+        public synchronized void uncaughtException(Thread thread, Throwable e) {
+            if (!(e instanceof OutOfMemoryError)) {
+                LoggerFactory.getLogger(Main.class).error("Unexpected failure in thread {}", thread.getName(), e);
+                return;
+            }
+            System.err.write(outOfMemory, 0, outOfMemory.length);
+            if (mayHalt) {
+                Runtime.getRuntime().halt(1);
+            }
         }
     }
 
