@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.pinfold.Stat;
 import io.pinfold.internal.Futures;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,9 +89,8 @@ final class ItemSearch {
         for (int i = 0; i < pivots.size(); i++) {
             int pivot = pivots.get(i);
             if (read.get(i).isEmpty()) { // it was deleted after the listing
-                List<Integer> remaining = new ArrayList<>(candidates);
-                remaining.remove(pivot);
-                return remaining;
+                int deleted = candidates.get(pivot);
+                return candidates.stream().filter(number -> number != deleted).toList();
             }
             if (read.get(i).orElseThrow().czxid() > zxid) {
                 return candidates.subList(from, pivot);
