@@ -41,7 +41,7 @@ record JobPeriod(Duration time, Period days, ZoneId zone) {
             return moment.minusMillis(Math.floorMod(moment.toEpochMilli(), Math.max(1, time.toMillis())));
         }
         ZonedDateTime first = FIRST_DAY.atStartOfDay(zone);
-        long maxDays = 31 * days.toTotalMonths() + days.getDays();
+        long maxDays = 366L * days.getYears() + 31L * days.getMonths() + days.getDays();
         int slot = (int) (ChronoUnit.DAYS.between(first, moment.atZone(zone)) / maxDays); // a lower bound
         while (!first.plus(days.multipliedBy(slot + 1)).toInstant().isAfter(moment)) {
             slot++;
