@@ -203,6 +203,9 @@ final class CandidateState extends RoleState {
             return;
         }
         goesFirst = false;
+        if (undecided.isEmpty()) {
+            replica.votes.ownElectionLost(); // every member that was asked has answered or is disconnected
+        }
         if (waitsForOwnVote()) {
             restartTimeout();
         } else if (replica.eligibility.isVoting() || !undecided.isEmpty()) {

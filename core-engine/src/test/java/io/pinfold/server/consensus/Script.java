@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.StringTokenizer;
+import java.util.function.IntToLongFunction;
 
 /**
  * A scenario as text. A line that begins with {@code >} is a command; the indented lines behind it are what came of it; all
@@ -79,6 +80,8 @@ final class Script {
             case "disk" -> everybodyOr(rest).forEach(id -> cluster.member(id).work());
             case "slow" -> cluster.slow.addAll(ids(rest));
             case "fast" -> ids(rest).forEach(cluster.slow::remove);
+            case "fsync" -> measureFsync(Integer.parseInt(words.get(1)), Long.parseLong(words.get(2)) * 1_000_000);
+            case "round-trip" -> measureRoundTrips(Long.parseLong(words.get(1)) * 1_000_000);
             case "piece" -> ids(rest).forEach(cluster::workOnce);
             case "time" ->
                 everybodyOr(rest.subList(1, rest.size())).forEach(id -> cluster.pass(Long.parseLong(words.get(1)), id));
@@ -93,6 +96,17 @@ final class Script {
             default -> ask(words.get(0), Integer.parseInt(words.get(1)), rest.subList(1, rest.size()));
         }
         cluster.finishTurns();
+    }
+
+    private void measureFsync(int disk, long nanos) {
+        for (int id : cluster.running()) {
+            IntToLongFunction before = cluster.member(id).measuredFsyncNanos;
+            cluster.member(id).measuredFsyncNanos = member -> member == disk ? nanos : before.applyAsLong(member);
+        }
+    }
+
+    private void measureRoundTrips(long nanos) {
+        cluster.running().forEach(id -> cluster.member(id).measuredRoundTripNanos = nanos);
     }
 
     private void network(String verb, List<String> wires) {
