@@ -2,6 +2,7 @@ package io.pinfold.backup;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,7 +33,8 @@ final class PathTable implements Closeable {
 
     PathTable(Path directory, long maxHeapBytes) {
         this.directory = directory;
-        this.freeHeapBytes = maxHeapBytes;
+        // A container may have a read-only file system. The tool then needs a larger heap, and says so if it runs out.
+        this.freeHeapBytes = Files.isWritable(directory) ? maxHeapBytes : Long.MAX_VALUE;
     }
 
     /** {@return the number of a path; 0 if it has none} */

@@ -49,9 +49,19 @@ class PathTableTest {
     }
 
     @Test
+    void staysInTheHeapWithoutAWritableDirectory() throws IOException {
+        try (PathTable table = new PathTable(directory.resolve("missing"), 0)) {
+            table.put("/a", 1);
+
+            assertEquals(1, table.get("/a"));
+        }
+    }
+
+    @Test
     void needsItsDirectoryOnlyBeyondItsShareOfTheHeap() throws IOException {
-        Path missing = directory.resolve("missing");
+        Path missing = Files.createDirectory(directory.resolve("missing"));
         try (PathTable table = new PathTable(missing, 1_000)) {
+            Files.delete(missing);
             table.put("/" + "x".repeat(1_000), 1);
 
             IOException failure = assertThrows(IOException.class, () -> table.put("/next", 1));
