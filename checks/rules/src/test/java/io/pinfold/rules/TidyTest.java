@@ -68,6 +68,7 @@ class TidyTest {
     /** Run the tests, methods and handlers of users, which may throw any exception. */
     private static final Set<String> HOSTS_OF_USERS = Set.of(
             "Body.java",
+            "NotQuadratic.java",
             "Programs.java",
             "SimulatedEnsemble.java",
             "SimulatedRun.java",
