@@ -131,6 +131,8 @@ public final class SimCommand implements Callable<Integer> {
      * @param args {@code sim} and its options
      */
     public static void main(String[] args) {
+        // Under Logback's default name, the file would silence every program that has this jar on its class path.
+        System.getProperties().putIfAbsent("logback.configurationFile", "io/pinfold/simulator/logback.xml");
         System.exit(run(new PrintWriter(System.out, true), new PrintWriter(System.err, true), args));
     }
 

@@ -1,0 +1,3 @@
+<configuration>
+  <include resource="io/pinfold/simulator/logback.xml"/>
+</configuration>
