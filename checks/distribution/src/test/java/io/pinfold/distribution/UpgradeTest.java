@@ -7,6 +7,7 @@ import io.pinfold.CreateMode;
 import io.pinfold.client.Node;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.ServerProcess;
+import io.pinfold.testing.scene.LockQueue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,7 +103,10 @@ class UpgradeTest {
         for (Member member : members) {
             start(member, jarOf(release));
         }
-        try (PinfoldClient owner = connect(members)) {
+        try (PinfoldClient owner = connect(members);
+                PinfoldClient rival = connect(members)) {
+            new LockQueue("/before", List.of(owner, rival)).assertServedInOrder();
+            LockQueue waiters = new LockQueue("/during", List.of(owner, rival));
             owner.create("/data", new byte[0]);
             owner.create("/data/ephemeral", new byte[0], CreateMode.EPHEMERAL);
             assertAllHave(write(members.get(0)), members);
@@ -116,6 +120,7 @@ class UpgradeTest {
                 assertAllHave(written, members);
             }
 
+            waiters.assertServedInOrder();
             assertOwnsEphemeral(owner);
         }
     }
