@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,10 +38,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UpgradeTest {
     private static final String CURRENT = "HEAD";
+    /** The only release to which a rollback in place is promised. */
+    private static final String ROLLBACK = "e9809aad";
+
     private static final int SNAP_COUNT = 100;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-    private record Member(Path directory, String address) {}
+    private record Member(Path directory, String address, String line) {}
 
     private final Map<Member, Command> running = new HashMap<>();
     private Workstation workstation;
@@ -99,10 +103,7 @@ class UpgradeTest {
     @MethodSource("releases")
     void ensembleServesWritesThroughoutARollingUpgrade(String release) throws Exception {
         Path current = jarOf(CURRENT);
-        List<Member> members = configure(3);
-        for (Member member : members) {
-            start(member, jarOf(release));
-        }
+        List<Member> members = startEnsemble(3, release);
         try (PinfoldClient owner = connect(members);
                 PinfoldClient rival = connect(members)) {
             new LockQueue("/before", List.of(owner, rival)).assertServedInOrder();
@@ -112,9 +113,7 @@ class UpgradeTest {
             assertAllHave(write(members.get(0)), members);
 
             for (int i = 0; i < members.size(); i++) {
-                Process old = running.get(members.get(i)).shell();
-                old.destroy();
-                old.waitFor();
+                stop(members.get(i));
                 Map<String, String> written = write(members.get((i + 1) % members.size()));
                 start(members.get(i), current);
                 assertAllHave(written, members);
@@ -123,6 +122,125 @@ class UpgradeTest {
             waiters.assertServedInOrder();
             assertOwnsEphemeral(owner);
         }
+    }
+
+    /** The fourth member is removed by the files, which shows that the stored membership has the flag that 0.6.0 does not know. */
+    @Test
+    void ensembleRollsBackInPlace() throws Exception {
+        List<Member> four = startEnsemble(4, ROLLBACK);
+        List<Member> three = four.subList(0, 3);
+        try (PinfoldClient owner = connect(three)) {
+            owner.create("/data", new byte[0]);
+            restartInTurn(four, CURRENT);
+            owner.create("/data/ephemeral", new byte[0], CreateMode.EPHEMERAL);
+            list(three, three);
+            restartInTurn(three, CURRENT);
+            awaitVoters(owner, three);
+            stop(four.get(3));
+
+            for (int i = 0; i < three.size(); i++) {
+                stop(three.get(i));
+                Map<String, String> written = write(three.get((i + 1) % three.size()));
+                start(three.get(i), jarOf(ROLLBACK));
+                assertAllHave(written, three);
+            }
+
+            awaitVoters(owner, three);
+            assertOwnsEphemeral(owner);
+        }
+    }
+
+    @Test
+    void killedServerRollsBackInPlace() throws Exception {
+        Member server = configure(1).get(0);
+        start(server, jarOf(CURRENT));
+        try (PinfoldClient owner = connect(List.of(server))) {
+            owner.create("/data", new byte[0]);
+            Map<String, String> written = write(server);
+            Awaitility.await().until(() -> hasSnapshot(server));
+
+            running.get(server).close();
+            start(server, jarOf(ROLLBACK));
+
+            assertEquals(written, read(server));
+        }
+    }
+
+    @Test
+    void voterThatAnEarlierReleaseKeptIsReportedAndCanBeRemoved() throws Exception {
+        List<Member> four = startEnsemble(4, ROLLBACK);
+        List<Member> three = four.subList(0, 3);
+        try (PinfoldClient client = connect(three)) {
+            client.create("/data", new byte[0]);
+            list(three, three);
+            restartInTurn(three, ROLLBACK);
+            stop(four.get(3));
+
+            restartInTurn(three, CURRENT);
+            String status = "\"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -jar '%s' status --connect %s || true"
+                    .formatted(jarOf(CURRENT), three.get(0).address());
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .until(
+                            () -> workstation.run(home, status),
+                            said -> said.contains("member-unlisted member 4") && said.contains("may be outdated"));
+            awaitVoters(client, four);
+
+            list(three, four);
+            restartInTurn(three, CURRENT);
+            list(three, three);
+            restartInTurn(three, CURRENT);
+            awaitVoters(client, three);
+            stop(three.get(0));
+            write(three.get(1));
+        }
+    }
+
+    /** Replaces the {@code server.N} lines in the files of some members. */
+    private static void list(List<Member> edited, List<Member> listed) throws IOException {
+        for (Member member : edited) {
+            Path file = member.directory().resolve("zoo.cfg");
+            Stream<String> others = Files.readAllLines(file).stream().filter(line -> !line.startsWith("server."));
+            Files.write(
+                    file,
+                    Stream.concat(others, listed.stream().map(Member::line)).toList());
+        }
+    }
+
+    private List<Member> startEnsemble(int size, String commit) throws IOException, InterruptedException {
+        List<Member> members = configure(size);
+        for (Member member : members) {
+            start(member, jarOf(commit));
+        }
+        return members;
+    }
+
+    private void restartInTurn(List<Member> members, String commit) throws IOException, InterruptedException {
+        Path jar = jarOf(commit);
+        for (Member member : members) {
+            stop(member);
+            start(member, jar);
+            read(member);
+        }
+    }
+
+    private void stop(Member member) throws InterruptedException {
+        Process process = running.get(member).shell();
+        process.destroy();
+        process.waitFor();
+    }
+
+    private static void awaitVoters(PinfoldClient client, List<Member> voters) {
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(
+                        () -> new String(client.get("/zookeeper/config").data(), UTF_8)
+                                .lines()
+                                .filter(line -> line.startsWith("server."))
+                                .toList(),
+                        voters.stream()
+                                .map(voter -> voter.line() + ":participant")
+                                .toList()::equals);
     }
 
     private Path jarOf(String commit) throws IOException, InterruptedException {
@@ -139,24 +257,23 @@ class UpgradeTest {
     }
 
     private List<Member> configure(int size) throws IOException {
-        StringBuilder peers = new StringBuilder();
-        for (int id = 1; size > 1 && id <= size; id++) {
-            peers.append(
-                    "server.%s=127.0.0.1:%s:%s\n".formatted(id, ServerProcess.freePort(), ServerProcess.freePort()));
-        }
         List<Member> members = new ArrayList<>();
         for (int id = 1; id <= size; id++) {
             Path directory = Files.createTempDirectory(home, "member");
             int port = ServerProcess.freePort();
             Files.writeString(directory.resolve("myid"), id + "\n");
-            Files.writeString(directory.resolve("zoo.cfg"), """
+            Files.writeString(
+                    directory.resolve("zoo.cfg"), """
                     dataDir=%s
                     clientPort=%s
                     snapCount=%s
                     maxSessionTimeout=%s
-                    %s""".formatted(
-                            directory, port, SNAP_COUNT, PATIENCE.toMillis(), peers));
-            members.add(new Member(directory, "127.0.0.1:" + port));
+                    """.formatted(directory, port, SNAP_COUNT, PATIENCE.toMillis()));
+            String line = "server.%s=127.0.0.1:%s:%s".formatted(id, ServerProcess.freePort(), ServerProcess.freePort());
+            members.add(new Member(directory, "127.0.0.1:" + port, line));
+        }
+        if (size > 1) {
+            list(members, members);
         }
         return members;
     }
