@@ -204,7 +204,7 @@ final class FileAgreement {
 
     /**
      * {@return the members that a configuration file lacks, each with the rest of a sentence that names the file and the unmet
-     * condition} The file of another voter counts if it lists this member, so that all remaining members report the same.
+     * condition} The file of another voter counts if it lists this one, so that all remaining voters report the same.
      */
     Map<Integer, String> unlisted() {
         Map<Integer, String> unlisted = new TreeMap<>();
@@ -214,9 +214,8 @@ final class FileAgreement {
         }
         for (ClusterMember lister : present.members()) {
             ConfiguredMembers list = fileOf(lister.id());
-            if (list.hasLines()
-                    && (lister.id() == self
-                            || !lister.observer() && list.voters().contains(self))) {
+            boolean listsThisVoter = !lister.observer() && list.voters().contains(self);
+            if (list.hasLines() && (lister.id() == self || listsThisVoter)) {
                 present.members().stream()
                         .filter(member -> list.ids().noneMatch(id -> id == member.id()))
                         .forEach(member -> unlisted.computeIfAbsent(

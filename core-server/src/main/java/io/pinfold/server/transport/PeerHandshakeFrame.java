@@ -216,7 +216,7 @@ sealed interface PeerHandshakeFrame {
         List<ConfiguredMembers.Line> lines = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             lines.add(new ConfiguredMembers.Line(
-                    in.readInt(), (short) (in.readByte() << Byte.SIZE | in.readByte() & 0xff)));
+                    in.readInt(), (short) ((in.readByte() << Byte.SIZE) | (in.readByte() & 0xff))));
         }
         return new ConfiguredMembers(list.voters(), list.observers(), lines);
     }
