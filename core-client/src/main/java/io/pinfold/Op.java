@@ -68,7 +68,7 @@ public sealed interface Op {
     record Check(String path, int version) implements Op {}
 
     /**
-     * {@return a creation of a persistent znode with full access for every client}
+     * {@return a creation of a persistent znode with the client's default access control list}
      *
      * @param path the znode
      * @param data the data
@@ -78,7 +78,7 @@ public sealed interface Op {
     }
 
     /**
-     * {@return a creation of a znode with full access for every client}
+     * {@return a creation of a znode with the client's default access control list}
      *
      * @param path the znode
      * @param data the data

@@ -21,11 +21,11 @@ import java.util.List;
  *     znode in the background if it exists
  */
 public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, boolean parents, boolean guarded) {
-    /** Persistent, with full access for every client. */
+    /** Persistent, with the client's default access control list. */
     public static final CreateOptions PERSISTENT = of(CreateMode.PERSISTENT);
-    /** Ephemeral, with full access for every client. */
+    /** Ephemeral, with the client's default access control list. */
     public static final CreateOptions EPHEMERAL = of(CreateMode.EPHEMERAL);
-    /** Ephemeral and sequential, with full access for every client. */
+    /** Ephemeral and sequential, with the client's default access control list. */
     public static final CreateOptions EPHEMERAL_SEQUENTIAL = of(CreateMode.EPHEMERAL_SEQUENTIAL);
 
     /**
@@ -44,7 +44,7 @@ public record CreateOptions(CreateMode mode, List<Acl> acl, Duration ttl, boolea
     }
 
     /**
-     * {@return options for a kind of znode, with full access for every client}
+     * {@return options for a kind of znode, with the client's default access control list}
      *
      * @param mode the kind of znode
      */

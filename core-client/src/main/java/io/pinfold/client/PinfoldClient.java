@@ -109,7 +109,7 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
     }
 
     /**
-     * {@return the created znode, which is persistent and gives every client full access}
+     * {@return the created znode, which is persistent and has the client's default access control list}
      *
      * @param path the znode
      * @param data the data, or {@code null} for none
@@ -119,7 +119,7 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
     }
 
     /**
-     * {@return the created znode, which gives every client full access}
+     * {@return the created znode, which has the client's default access control list}
      *
      * @param path the znode, without the counter for sequential modes
      * @param data the data, or {@code null} for none

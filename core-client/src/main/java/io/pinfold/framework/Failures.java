@@ -15,8 +15,8 @@ public final class Failures {
     private Failures() {}
 
     /**
-     * {@return the exception of a failed call, without the wrappers that futures add; any other exception becomes the
-     * cause of a {@link PinfoldException}}
+     * {@return the exception of a failed call, without the wrappers that futures add; any other exception is
+     * attached to a new {@link PinfoldException} as a suppressed exception}
      *
      * @param failure the exception with which a future completed
      */
@@ -58,7 +58,9 @@ public final class Failures {
     }
 
     /**
-     * {@return whether the same call may succeed later} After a {@link LeaseLostException}, it needs a new lease.
+     * {@return whether the same call may succeed later} After a {@link LeaseLostException}, it needs a new lease. The
+     * result is also true for an {@link io.pinfold.OutcomeUnknownException}, after which a repeated write may be applied
+     * twice.
      *
      * @param cause the exception of the call
      */

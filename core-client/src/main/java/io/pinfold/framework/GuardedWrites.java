@@ -50,7 +50,7 @@ public final class GuardedWrites {
     }
 
     /**
-     * Creates a znode with full access for every client. Blocks until a server has answered.
+     * Creates a znode with the client's default access control list. Blocks until a server has answered.
      *
      * @param path the znode, without the counter for sequential modes
      * @param data its data

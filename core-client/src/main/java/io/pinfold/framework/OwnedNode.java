@@ -255,7 +255,7 @@ public final class OwnedNode implements AutoCloseable {
         /**
          * Sets who may access the znode.
          *
-         * @param entries the access control list of the znode; full access for every client by default
+         * @param entries the access control list of the znode; by default, that of the client
          * @return this builder
          */
         public Builder acl(List<Acl> entries) {

@@ -392,7 +392,9 @@ public final class PendingAcquire<T> {
         PinfoldException why = refusal;
         if (why == null) {
             why = new ConnectionLostException(
-                    path, "Cannot acquire " + path + ": no server answered within " + waited.toMillis() + " ms");
+                    path,
+                    "Cannot tell whether " + path + " is available: no server answered within " + waited.toMillis()
+                            + " ms");
         }
         if (outcome.completeExceptionally(why)) {
             withdrawal.run();

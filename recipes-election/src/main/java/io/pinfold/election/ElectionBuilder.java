@@ -77,7 +77,7 @@ public final class ElectionBuilder {
     }
 
     /**
-     * Sets the access control list of the candidates' znodes; open by default.
+     * Sets the access control list of the candidates' znodes; by default, that of the client.
      *
      * @param entries the entries; candidates must be able to read each other's znodes
      * @return this builder

@@ -219,7 +219,8 @@ public final class DistributedReadWriteLock {
         /**
          * Sets who may access the lock.
          *
-         * @param entries the access control list of the lock's znodes; open by default. All users of the lock must be
+         * @param entries the access control list of the lock's znodes; by default, that of the client.
+         *     All users of the lock must be
          *     able to create, read and delete children of its znode
          * @return this builder
          */

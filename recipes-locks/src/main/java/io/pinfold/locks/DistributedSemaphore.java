@@ -310,7 +310,7 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
         /**
          * Sets who may access the semaphore.
          *
-         * @param entries the access control list of the semaphore's znodes; open by default
+         * @param entries the access control list of the semaphore's znodes; by default, that of the client
          * @return this builder
          */
         public Builder acl(List<Acl> entries) {

@@ -329,7 +329,8 @@ public final class JobGuard {
         /**
          * Sets who may access the guard.
          *
-         * @param entries the access control list of the guard's znodes; open by default. All users of the guard must be
+         * @param entries the access control list of the guard's znodes; by default, that of the client.
+         *     All users of the guard must be
          *     able to read and write its znode, and to create and delete its children
          * @return this builder
          */

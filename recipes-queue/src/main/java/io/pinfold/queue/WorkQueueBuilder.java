@@ -140,7 +140,7 @@ public final class WorkQueueBuilder<T> {
     /**
      * Sets who may access the queue.
      *
-     * @param entries the access control list of the queue's znodes; open by default
+     * @param entries the access control list of the queue's znodes; by default, that of the client
      * @return this builder
      */
     public WorkQueueBuilder<T> acl(List<Acl> entries) {
