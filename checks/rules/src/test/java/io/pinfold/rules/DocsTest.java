@@ -296,9 +296,13 @@ class DocsTest {
                     String place = link.group(2);
                     assertTrue(
                             Files.exists(target)
-                                    && (place == null || headings(target).contains(place)),
+                                    && (place == null || hasAnchor(target, place)),
                             ROOT.relativize(document) + " links to " + link.group() + ", which does not exist");
                 })));
+    }
+
+    private static boolean hasAnchor(Path document, String anchor) {
+        return headings(document).contains(anchor) || read(document).contains("<a id=\"" + anchor + "\">");
     }
 
     /** {@return the anchors that GitHub gives to the headings of a page} */

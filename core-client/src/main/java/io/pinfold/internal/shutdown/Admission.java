@@ -7,7 +7,7 @@ import io.pinfold.ClientClosedException;
  * finish, and no new work is handed out. The caller is classified when the admission is created, and any thread may ask
  * for the present verdict later.
  *
- * <p>{@link #decide} is the table in {@code docs/lifecycle.md}. Add no case to it without removing one.
+ * <p>{@link #decide} is the table in {@code core-client/README.md}. Add no case to it without removing one.
  */
 @FunctionalInterface
 public interface Admission {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares every verdict with the table in the manual. */
+/** Compares every verdict with the table in this module's README. */
 class AdmissionTest {
     /** The phases of each column after the first two, which are the operation and the closed recipe. */
     private static final List<List<Phase>> COLUMNS =
@@ -103,10 +103,10 @@ class AdmissionTest {
     }
 
     private static List<String> cellsOf(String row) throws IOException {
-        String line = Files.readAllLines(Path.of("../docs/lifecycle.md")).stream()
+        String line = Files.readAllLines(Path.of("README.md")).stream()
                 .filter(candidate -> candidate.startsWith("| " + row + " |"))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("The manual has no row \"" + row + '"'));
+                .orElseThrow(() -> new AssertionError("The README has no row \"" + row + '"'));
         return Stream.of(line.split("\\|")).skip(2).map(String::strip).toList();
     }
 }
