@@ -18,11 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The pages that list ZooKeeper's keys: the server does with each of them what they say. */
+/** The server does with each of ZooKeeper's keys what the manual says. */
 @Tag("slow")
 class ZooKeeperKeysPageTest {
     private static final Path PAGE = Path.of("../docs/operations/zookeeper-keys.md");
-    private static final Path README = Path.of("README.md");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     /** One of them is a value of each key. */
     private static final List<String> VALUES = List.of(
@@ -50,8 +49,8 @@ class ZooKeeperKeysPageTest {
     private Path directory;
 
     /** A row of a table: its cells. */
-    private static Stream<String[]> rows(Path file, String heading) throws IOException {
-        String page = Files.readString(file);
+    private static Stream<String[]> rows(String heading) throws IOException {
+        String page = Files.readString(PAGE);
         int start = page.indexOf("\n## " + heading + "\n");
         int end = page.indexOf("\n## ", start + 1);
         return page.substring(start, end < 0 ? page.length() : end)
@@ -66,9 +65,8 @@ class ZooKeeperKeysPageTest {
 
     @Test
     void supportedKeysHaveAnEffect() throws IOException {
-        assertAll(
-                rows(README, "Supported keys").flatMap(cells -> keys(cells[1])).map(key ->
-                        (Executable) () -> assertSupported(key)));
+        assertAll(rows("Supported keys").flatMap(cells -> keys(cells[1])).map(key ->
+                (Executable) () -> assertSupported(key)));
     }
 
     private void assertSupported(String key) throws IOException {
@@ -101,7 +99,7 @@ class ZooKeeperKeysPageTest {
     @Test
     void refusedKeysStopTheStartWithThisReason() throws IOException {
         String members = "sslQuorum=true\nssl.quorum.keyStore.location=a.pem\n";
-        assertAll(rows(PAGE, "Refused keys")
+        assertAll(rows("Refused keys")
                 .flatMap(cells -> keys(cells[0]).map(key -> (Executable) () -> {
                     Files.createDirectories(directory.resolve("data"));
                     Files.writeString(directory.resolve("data/myid"), "1");
@@ -114,7 +112,7 @@ class ZooKeeperKeysPageTest {
 
     @Test
     void keysWithoutEffectAreReportedWithThisReason() throws IOException {
-        assertAll(rows(README, "Keys without effect")
+        assertAll(rows("Keys without effect")
                 .flatMap(cells -> keys(cells[1]).map(key -> (Executable) () -> {
                     String expected = key + " has no effect: " + cells[0].replace("`", "");
                     assertEquals(

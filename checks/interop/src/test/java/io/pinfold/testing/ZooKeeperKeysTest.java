@@ -35,8 +35,7 @@ class ZooKeeperKeysTest {
 
     @Test
     void manualHasEverySystemPropertyOfTheServer() throws Exception {
-        String page = Files.readString(Path.of("../../docs/operations/zookeeper-keys.md"))
-                + Files.readString(Path.of("../../core-server/README.md"));
+        String page = Files.readString(Path.of("../../docs/operations/zookeeper-keys.md"));
         Set<String> missing = new TreeSet<>(properties());
         assertTrue(missing.size() > 100, missing.toString());
 

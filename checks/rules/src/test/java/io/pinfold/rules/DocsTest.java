@@ -84,13 +84,11 @@ class DocsTest {
             "checks/simulator/README.md",
             "core-client/README.md",
             "core-engine/README.md",
-            "core-server/README.md",
             "integrations/embedded/README.md",
             "integrations/health/README.md",
             "integrations/watchdog/README.md",
             "samples/README.md",
             "tools/console/README.md",
-            "tools/packaging/README.md",
             "tools/release/README.md");
 
     /** The pages that describe the code by the names of its classes. */

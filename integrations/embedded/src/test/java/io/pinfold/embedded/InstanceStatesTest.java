@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goes through the rows of the table in this module's README with real processes. */
+/** Goes through the rows of the table in {@code docs/embedded.md} with real processes. */
 @Tag("long")
 @Timeout(600)
 class InstanceStatesTest {
@@ -37,7 +37,7 @@ class InstanceStatesTest {
     private final List<ServerProcess> running = new ArrayList<>();
 
     static List<String> states() throws IOException {
-        String manual = Files.readString(Path.of("README.md"));
+        String manual = Files.readString(Path.of("../../docs/embedded.md"));
         List<String> states = manual.substring(manual.indexOf("| State of the instance |"))
                 .lines()
                 .skip(2)

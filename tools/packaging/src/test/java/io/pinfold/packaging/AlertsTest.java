@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(300)
 @Tag("long")
 class AlertsTest {
-    private static final Path MANUAL = Path.of("README.md");
+    private static final Path MANUAL = Path.of("../../docs/operations/monitoring.md");
     private static final Path CERTIFICATE = Path.of("../../checks/interop/src/test/resources/tls/server.pem");
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final Duration PATIENCE = Duration.ofSeconds(90);
