@@ -293,8 +293,7 @@ class DocsTest {
                     Path target = link.group(1).isEmpty() ? document : document.resolveSibling(link.group(1));
                     String place = link.group(2);
                     assertTrue(
-                            Files.exists(target)
-                                    && (place == null || hasAnchor(target, place)),
+                            Files.exists(target) && (place == null || hasAnchor(target, place)),
                             ROOT.relativize(document) + " links to " + link.group() + ", which does not exist");
                 })));
     }
