@@ -247,8 +247,7 @@ public final class DistributedLock implements Acquirable<Lease> {
          * Sets who may access the lock.
          *
          * @param entries the access control list of the lock's znodes; by default, that of the client.
-         *     All users of the lock must be
-         *     able to create, read and delete children of its znode
+         *     All users of the lock must be able to create, read and delete children of its znode
          * @return this builder
          */
         public Builder acl(List<Acl> entries) {

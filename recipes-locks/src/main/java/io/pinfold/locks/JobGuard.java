@@ -330,8 +330,7 @@ public final class JobGuard {
          * Sets who may access the guard.
          *
          * @param entries the access control list of the guard's znodes; by default, that of the client.
-         *     All users of the guard must be
-         *     able to read and write its znode, and to create and delete its children
+         *     All users of the guard must be able to read and write its znode, and to create and delete its children
          * @return this builder
          */
         public Builder acl(List<Acl> entries) {
