@@ -3,8 +3,8 @@ package io.pinfold.queue;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.mistakes.MistakeLog;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Warns of a handler that waits for room in the queue from which its item came. If all handlers do that, nobody makes
@@ -21,7 +21,7 @@ final class BlockedHandlerLog {
 
     private final QueueContext context;
     private final ItemProducer producer;
-    private final AtomicReference<@Nullable Long> warnedNanos = new AtomicReference<>();
+    private final AtomicReference<OptionalLong> warnedNanos = new AtomicReference<>(OptionalLong.empty());
 
     BlockedHandlerLog(QueueContext context, ItemProducer producer) {
         this.context = context;
@@ -30,10 +30,10 @@ final class BlockedHandlerLog {
 
     void warnIfFull(PendingPut put) {
         long now = context.now();
-        Long warned = warnedNanos.get();
-        if ((warned == null || now - warned >= QUIET_NANOS)
+        OptionalLong warned = warnedNanos.get();
+        if ((warned.isEmpty() || now - warned.getAsLong() >= QUIET_NANOS)
                 && producer.wasFullSince(now - RECENT_NANOS)
-                && warnedNanos.compareAndSet(warned, now)) {
+                && warnedNanos.compareAndSet(warned, OptionalLong.of(now))) {
             LOG.warn(
                     "queue-handler-blocked path={} reason=a handler has waited for {} s to put an item into its own queue,"
                             + " which is full. If all handlers wait, the queue is deadlocked. Put follow-up items through"

@@ -156,7 +156,7 @@ class DelayedPutTest {
     }
 
     /** {@return how much later than a second after its creation an item is due} */
-    static long errorMillis(PinfoldClient client, Receipt receipt) {
+    static double errorMillis(PinfoldClient client, Receipt receipt) {
         Item item = find(client, receipt);
         return item.due() - client.get(LAYOUT.item(item)).stat().ctime() - SECOND.toMillis();
     }

@@ -30,7 +30,7 @@ class MisdatedItemTest {
         List<Receipt> misdated = queue.putAll(List.of("a", "b"), DELAYED);
 
         assertEquals(0, errorMillis(client, queue.put("next", DELAYED)), 200);
-        assertEquals(Duration.ofHours(2).toMillis(), errorMillis(client, misdated.get(0)), 200);
+        assertEquals((double) Duration.ofHours(2).toMillis(), errorMillis(client, misdated.get(0)), 200);
         assertLogged(misdated.get(0).id() + ',' + misdated.get(1).id(), "too late");
     }
 

@@ -267,8 +267,8 @@ public record ClusterMembership(
             writeIds(out, removed); // earlier versions ignore this field
         }
         if (followsFiles) {
-            out.writeBool(
-                    true); // versions before 0.7.0 ignore it, and their leaders drop it, which only prevents removals
+            // Versions before 0.7.0 ignore it, and their leaders drop it, which only prevents removals.
+            out.writeBool(true);
         }
         return out.toByteArray();
     }

@@ -139,7 +139,7 @@ final class FileAgreement {
         return dissenting.isEmpty()
                 ? ""
                 : "the members " + dissenting
-                        + " run with another list, with reconfig enabled, or with a release before" + " 0.7.0";
+                        + " run with another list, with reconfig enabled, or with a release before 0.7.0";
     }
 
     // ---- addresses ----

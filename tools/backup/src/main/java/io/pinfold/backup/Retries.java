@@ -15,7 +15,7 @@ final class Retries {
 
     /** A step, which may throw up to two types of checked exceptions. */
     interface Step<A extends Exception, B extends Exception> {
-        /** @param attempt 1 for the first attempt */
+        /** Makes one attempt. They are numbered from 1. */
         void run(int attempt) throws A, B;
     }
 

@@ -26,8 +26,10 @@ final class Crowd implements AutoCloseable {
 
     /** {@return the client with a number, which connects at its first use} */
     PinfoldClient client(int number) {
-        return clients.computeIfAbsent(number, unused -> PinfoldClient.builder(server.connectString())
-                .build(new CountingEnvironment(requests, traffic)));
+        return clients.computeIfAbsent(
+                number,
+                unused -> PinfoldClient.builder(server.connectString())
+                        .build(new CountingEnvironment(requests, traffic)));
     }
 
     /** {@return the average cost of an operation} */

@@ -37,37 +37,47 @@ class LeaseGrowthTest {
     /** Asks for something that is released by closing it. */
     private interface Contend extends Function<PinfoldClient, CompletableFuture<? extends AutoCloseable>> {}
 
-    private static final Contend LOCK =
-            client -> DistributedLock.at(client, PATH).acquireAsync();
-    private static final Contend ELECTION =
-            client -> LeaderElection.at(client, PATH).campaignAsync();
-    private static final Contend SEMAPHORE = client -> semaphore(client, 3).acquireAsync();
-    private static final Contend LOCK_SET =
-            client -> LockSet.of(client, PATH, "/stock").acquireAsync();
-    private static final Contend WRITE_LOCK =
-            client -> DistributedReadWriteLock.at(client, PATH).write().acquireAsync();
+    private enum Recipe implements Contend {
+        LOCK,
+        ELECTION,
+        SEMAPHORE,
+        LOCK_SET,
+        WRITE_LOCK;
+
+        @Override
+        public CompletableFuture<? extends AutoCloseable> apply(PinfoldClient client) {
+            return switch (this) {
+                case LOCK -> DistributedLock.at(client, PATH).acquireAsync();
+                case ELECTION -> LeaderElection.at(client, PATH).campaignAsync();
+                case SEMAPHORE -> semaphore(client, 3).acquireAsync();
+                case LOCK_SET -> LockSet.of(client, PATH, "/stock").acquireAsync();
+                case WRITE_LOCK ->
+                    DistributedReadWriteLock.at(client, PATH).write().acquireAsync();
+            };
+        }
+    }
 
     @TestFactory
     Stream<DynamicTest> tenTimesTheContendersCostAtMostTwiceAsMuch() {
         return Stream.of(
-                constant("hand-over of a lock", WAITERS, handOver(LOCK)),
-                constant("hand-over of an election", WAITERS, handOver(ELECTION)),
-                constant("hand-over of a semaphore", WAITERS, handOver(SEMAPHORE)),
-                constant("hand-over of a lock set", WAITERS, handOver(LOCK_SET)),
+                constant("hand-over of a lock", WAITERS, handOver(Recipe.LOCK)),
+                constant("hand-over of an election", WAITERS, handOver(Recipe.ELECTION)),
+                constant("hand-over of a semaphore", WAITERS, handOver(Recipe.SEMAPHORE)),
+                constant("hand-over of a lock set", WAITERS, handOver(Recipe.LOCK_SET)),
                 constant("refused tryAcquire of a lock", WAITERS, (crowd, size) -> {
-                    queue(crowd, size, LOCK);
+                    queue(crowd, size, Recipe.LOCK);
                     DistributedLock lock = DistributedLock.at(crowd.client(0), PATH);
                     return () -> assertFalse(lock.tryAcquire().isPresent());
                 }),
                 constant("refused tryAcquire of a semaphore", WAITERS, (crowd, size) -> {
-                    queue(crowd, size, SEMAPHORE);
+                    queue(crowd, size, Recipe.SEMAPHORE);
                     DistributedSemaphore semaphore = semaphore(crowd.client(0), 3);
                     return () -> assertFalse(semaphore.tryAcquire().isPresent());
                 }),
                 constant("waiter that gives up", WAITERS, (crowd, size) -> {
-                    queue(crowd, size, LOCK);
+                    queue(crowd, size, Recipe.LOCK);
                     return () -> {
-                        CompletableFuture<?> waiter = LOCK.apply(crowd.client(0));
+                        CompletableFuture<?> waiter = Recipe.LOCK.apply(crowd.client(0));
                         crowd.awaitSilence();
                         assertTrue(waiter.cancel(false));
                     };
@@ -83,7 +93,7 @@ class LeaseGrowthTest {
                         "hand-over of a read-write lock",
                         "a downgraded writer keeps its old position in a new znode",
                         WAITERS,
-                        handOver(WRITE_LOCK)),
+                        handOver(Recipe.WRITE_LOCK)),
                 growing("semaphore with many permits", "a contender counts the holders", WAITERS, (crowd, size) -> {
                     DistributedSemaphore semaphore = semaphore(crowd.client(0), size + 1);
                     semaphore.acquire(size);
