@@ -34,7 +34,7 @@ class DelayedPutTest {
                 var unused = queue.putAsync("shares the transaction");
             }
 
-            long error = errorMillis(client, queue.put("delayed", DELAYED));
+            double error = errorMillis(client, queue.put("delayed", DELAYED));
 
             assertTrue(Math.abs(error) < 200, "round " + round + " is off by " + error + " ms");
         }
