@@ -1,5 +1,7 @@
 package io.pinfold.queue;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.mistakes.MistakeLog;
 import java.time.Duration;
@@ -30,7 +32,7 @@ final class BlockedHandlerLog {
 
     void warnIfFull(PendingPut put) {
         long now = context.now();
-        OptionalLong warned = warnedNanos.get();
+        OptionalLong warned = requireNonNull(warnedNanos.get());
         if ((warned.isEmpty() || now - warned.getAsLong() >= QUIET_NANOS)
                 && producer.wasFullSince(now - RECENT_NANOS)
                 && warnedNanos.compareAndSet(warned, OptionalLong.of(now))) {
