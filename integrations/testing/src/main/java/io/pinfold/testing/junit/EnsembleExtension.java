@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
+import org.junit.jupiter.api.extension.TestInstancePreDestroyCallback;
 import org.junit.jupiter.api.extension.TestWatcher;
 import org.junit.platform.commons.support.AnnotationSupport;
 
@@ -44,6 +45,7 @@ public final class EnsembleExtension
                 AfterEachCallback,
                 AfterAllCallback,
                 ParameterResolver,
+                TestInstancePreDestroyCallback,
                 TestWatcher {
     private static final ExtensionContext.Namespace SPACE = ExtensionContext.Namespace.create(EnsembleExtension.class);
     private static final String KEY = "ensemble";
@@ -165,8 +167,9 @@ public final class EnsembleExtension
         }
     }
 
+    /** Unlike a {@link TestWatcher}, this is also called for a test factory that is disabled. */
     @Override
-    public void testDisabled(ExtensionContext context, Optional<String> reason) {
+    public void preDestroyTestInstance(ExtensionContext context) {
         endTurn();
     }
 

@@ -11,10 +11,12 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -76,6 +78,12 @@ class ConcurrentTestsTest {
         @Test
         @Disabled("JUnit creates an instance, but calls no callback of the test")
         void disabled() {}
+
+        @TestFactory
+        @Disabled("JUnit does not even call a TestWatcher for it")
+        List<DynamicTest> disabledFactory() {
+            return List.of();
+        }
 
         @Nested
         @TestInstance(TestInstance.Lifecycle.PER_CLASS)
