@@ -185,10 +185,13 @@ final class FileAgreement {
                 .distinct()
                 .toList();
         Line line = others.isEmpty() ? itsOwn : others.get(0);
+        // A wildcard confirms no host. Without two other files, a typo in a single one would move the member.
+        boolean hasTwoOtherFiles =
+                list.voters().stream().filter(voter -> voter != id).count() >= 2;
         boolean isAgreed = others.size() <= 1
                 && !line.isWildcard()
                 && line.ports() == itsOwn.ports()
-                && (line.host() == itsOwn.host() || itsOwn.isWildcard());
+                && (line.host() == itsOwn.host() || itsOwn.isWildcard() && hasTwoOtherFiles);
         return isAgreed ? line : null;
     }
 

@@ -181,6 +181,17 @@ class FileAgreementTest {
     }
 
     @Test
+    void typoInTheOnlyOtherFileDoesNotMoveAMemberThatListsItselfWithAWildcard() {
+        String two = "voters 1 2";
+        play(Bounds.following(two) + restart("2", two + " wildcard 2") + "; recover; run 2000");
+        ClusterMembership before = script.cluster.oracle.agreed();
+
+        play("run 1" + restart("1", two + " moved 2") + "; recover; run 2000");
+
+        assertEquals(before.members(), script.cluster.oracle.agreed().members());
+    }
+
+    @Test
     void leaderThatListsItselfWithAWildcardHandsOverToMove() {
         play(THREE + restart("1", "voters 1 2 3 wildcard 1") + "; link all; timeout 1; run 2000");
         assertEquals(1, script.cluster.leader().id);
