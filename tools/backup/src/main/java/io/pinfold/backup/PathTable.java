@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,8 @@ final class PathTable implements Closeable {
     private static final int ENTRY_BYTES = 110;
 
     private final Path directory;
+    private final long shareBytes;
+    private final BooleanSupplier heapHasRoom;
     private final Map<String, Long> inHeap = new HashMap<>();
     private long freeHeapBytes;
     private @Nullable MappedHashTable overflow;
@@ -31,10 +34,16 @@ final class PathTable implements Closeable {
         this(directory, Runtime.getRuntime().maxMemory() / 32);
     }
 
-    PathTable(Path directory, long maxHeapBytes) {
+    PathTable(Path directory, long shareBytes) {
+        this(directory, shareBytes, PathTable::isAQuarterOfTheHeapFree);
+    }
+
+    PathTable(Path directory, long shareBytes, BooleanSupplier heapHasRoom) {
         this.directory = directory;
+        this.shareBytes = shareBytes;
+        this.heapHasRoom = heapHasRoom;
         // A container may have a read-only file system. The tool then needs a larger heap, and says so if it runs out.
-        this.freeHeapBytes = Files.isWritable(directory) ? maxHeapBytes : Long.MAX_VALUE;
+        this.freeHeapBytes = Files.isWritable(directory) ? shareBytes : Long.MAX_VALUE;
     }
 
     /** {@return the number of a path; 0 if it has none} */
@@ -55,10 +64,24 @@ final class PathTable implements Closeable {
             freeHeapBytes -= ENTRY_BYTES + 2L * path.length();
             return;
         }
-        if (overflow == null) {
-            overflow = new MappedHashTable(directory);
+        try {
+            if (overflow == null) {
+                overflow = new MappedHashTable(directory);
+            }
+            overflow.put(path, value);
+        } catch (IOException e) {
+            // The disk may be full. The table takes another share of the heap, unless that could end a server.
+            if (!heapHasRoom.getAsBoolean()) {
+                throw new IOException(e.getMessage() + ". Make room there, or raise the heap with -Xmx", e);
+            }
+            freeHeapBytes = shareBytes;
+            inHeap.put(path, value);
         }
-        overflow.put(path, value);
+    }
+
+    private static boolean isAQuarterOfTheHeapFree() {
+        Runtime runtime = Runtime.getRuntime();
+        return runtime.totalMemory() - runtime.freeMemory() <= runtime.maxMemory() / 4 * 3;
     }
 
     /** Sets the number of a path back to 0. {@return whether it had another one} */

@@ -58,9 +58,21 @@ class PathTableTest {
     }
 
     @Test
+    void continuesInTheHeapIfItsFileCannotBeWrittenAndTheHeapHasRoom() throws IOException {
+        Path missing = Files.createDirectory(directory.resolve("missing"));
+        try (PathTable table = new PathTable(missing, 0, () -> true)) {
+            Files.delete(missing);
+
+            table.put("/a", 1);
+
+            assertEquals(1, table.get("/a"));
+        }
+    }
+
+    @Test
     void needsItsDirectoryOnlyBeyondItsShareOfTheHeap() throws IOException {
         Path missing = Files.createDirectory(directory.resolve("missing"));
-        try (PathTable table = new PathTable(missing, 1_000)) {
+        try (PathTable table = new PathTable(missing, 1_000, () -> false)) {
             Files.delete(missing);
             table.put("/" + "x".repeat(1_000), 1);
 
