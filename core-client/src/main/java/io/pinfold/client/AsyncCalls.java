@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -148,19 +149,19 @@ record AsyncCalls(
 
     @Override
     public CompletableFuture<Children> children(String path, @Nullable Watcher watcher) {
+        Decoder<Children> listing =
+                body -> ReplyBodyCodec.readChildren(body, (names, stat) -> new Children(path, names, stat));
         return send(
                 path,
-                at -> read(path, new Request.GetChildren2(at, watcher != null), listing(path))
+                at -> read(path, new Request.GetChildren2(at, watcher != null), listing)
                         .watching(oneShot(WatchRequest.Kind.CHILDREN, at, watcher)));
     }
 
     @Override
-    public CompletableFuture<Children> childrenUpTo(String path, String last, int limit) {
-        return send(path, at -> read(path, new Request.GetChildren2(at, false, limit, last), listing(path)));
-    }
-
-    private static Decoder<Children> listing(String path) {
-        return body -> ReplyBodyCodec.readChildren(body, (names, stat) -> new Children(path, names, stat));
+    public <T> CompletableFuture<T> childrenUpTo(
+            String path, String last, int limit, BiFunction<List<String>, Stat, T> result) {
+        Decoder<T> listing = body -> ReplyBodyCodec.readChildren(body, result);
+        return send(path, at -> read(path, new Request.GetChildren2(at, false, limit, last), listing));
     }
 
     private @Nullable WatchRequest oneShot(WatchRequest.Kind kind, String serverPath, @Nullable Watcher watcher) {

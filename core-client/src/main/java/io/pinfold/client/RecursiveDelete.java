@@ -149,12 +149,20 @@ final class RecursiveDelete {
                     .isEmpty()) {
                 return Optional.empty(); // a leaf can be deleted without the permission to read it
             }
-            PartialListingCalls partial = PartialListingCalls.of(calls);
-            return Optional.of(BlockingCalls.call(
-                    () -> partial.childrenUpTo(parent, PartialListingCalls.YOUNGEST, MOST_PENDING), parent, false));
+            return Optional.of(BlockingCalls.call(() -> listPage(parent), parent, false));
         } catch (NoNodeException e) {
             return Optional.empty(); // another client deleted it
         }
+    }
+
+    private CompletableFuture<Children> listPage(String parent) {
+        return calls instanceof PartialListingCalls partial
+                ? partial.childrenUpTo(
+                        parent,
+                        PartialListingCalls.YOUNGEST,
+                        MOST_PENDING,
+                        (names, stat) -> new Children(parent, names, stat))
+                : calls.children(parent, null);
     }
 
     /** {@return those of the znodes that have children} */

@@ -55,14 +55,12 @@ final class SharedListings {
     }
 
     private final AsyncClient async;
-    private final PartialListingCalls partial;
     private final ReentrantLock lock = new ReentrantLock();
     /** By directory, while it is being listed: the requests since its current batch was sent. */
     private final Map<String, Batch> next = new HashMap<>();
 
     private SharedListings(RecipeClient client) {
         this.async = client.async(Runnable::run);
-        this.partial = PartialListingCalls.of(async);
     }
 
     static SharedListings of(RecipeClient client) {
@@ -109,13 +107,20 @@ final class SharedListings {
         for (var window : batch.answers.entrySet()) {
             boolean endsBatch = --remaining == 0;
             int limit = batch.limit(window.getKey());
-            var unused = partial.childrenUpTo(directory, window.getKey(), limit).whenComplete((children, failure) -> {
+            var unused = listWindow(directory, window.getKey(), limit).whenComplete((children, failure) -> {
                 if (endsBatch) {
                     sendNext(directory, children != null && isPartial(children));
                 }
                 complete(List.of(window.getValue()), children, failure, limit);
             });
         }
+    }
+
+    /** A client that an application has wrapped offers only full listings. */
+    private CompletableFuture<Children> listWindow(String directory, String last, int limit) {
+        return async instanceof PartialListingCalls partial
+                ? partial.childrenUpTo(directory, last, limit, (names, stat) -> new Children(directory, names, stat))
+                : async.children(directory, null);
     }
 
     private void sendNext(String directory, boolean wasPartial) {

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -215,12 +216,13 @@ final class FakeClient implements RecipeClient, AsyncClient, PartialListingCalls
     }
 
     @Override
-    public CompletableFuture<Children> childrenUpTo(String path, String last, int limit) {
+    public <T> CompletableFuture<T> childrenUpTo(
+            String path, String last, int limit, BiFunction<List<String>, Stat, T> result) {
         return ask("children " + path, () -> {
             List<String> all = nodes.keySet().stream().map(ZnodePath::name).toList();
             int end = last.isEmpty() ? all.size() : all.indexOf(last) + 1;
             List<String> names = listsPartially ? all.subList(Math.max(0, end - limit), end) : all;
-            return new Children(path, names, new Stat(1, 1, 0, 0, 0, 0, 0, 0, 0, all.size(), 1));
+            return result.apply(names, new Stat(1, 1, 0, 0, 0, 0, 0, 0, 0, all.size(), 1));
         });
     }
 

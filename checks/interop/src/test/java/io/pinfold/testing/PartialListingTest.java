@@ -199,8 +199,8 @@ class PartialListingTest {
     }
 
     private static Children list(PinfoldClient client, String parent, String last, int limit) {
-        return PartialListingCalls.of(client.async())
-                .childrenUpTo(parent, last, limit)
+        return ((PartialListingCalls) client.async())
+                .childrenUpTo(parent, last, limit, (names, stat) -> new Children(parent, names, stat))
                 .join();
     }
 

@@ -1,8 +1,9 @@
 package io.pinfold.internal.core;
 
-import io.pinfold.client.AsyncClient;
-import io.pinfold.client.Children;
+import io.pinfold.Stat;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /**
  * A call that Pinfold's client offers to the recipes in addition to {@code AsyncClient}: a listing of only some
@@ -19,17 +20,11 @@ public interface PartialListingCalls {
      * @param path the parent
      * @param last the name of the child at which the listing ends, or {@link #YOUNGEST}
      * @param limit the maximum number of names, at least 1
+     * @param result combines the names with the parent's metadata
+     * @param <T> the type of the result
      * @return the children. A partial listing is empty if {@code last} does not exist. Otherwise it is shorter than the
      *     limit only if it begins at the oldest child
      */
-    CompletableFuture<Children> childrenUpTo(String path, String last, int limit);
-
-    /**
-     * {@return the partial listings of a client} A client that an application has wrapped returns full listings.
-     *
-     * @param async the client's calls
-     */
-    static PartialListingCalls of(AsyncClient async) {
-        return async instanceof PartialListingCalls calls ? calls : (path, last, limit) -> async.children(path, null);
-    }
+    <T> CompletableFuture<T> childrenUpTo(
+            String path, String last, int limit, BiFunction<List<String>, Stat, T> result);
 }
