@@ -122,7 +122,7 @@ class WithLockMethodsTest {
     @Test
     void lockRegistryRefusesKeysWithoutTextAndKeepsTheZnodesOfOthers(PinfoldClient operator) {
         bank.withPropertyValues("pinfold.root=/registry").run(context -> {
-            LockRegistry registry = context.getBean(LockRegistry.class);
+            var registry = context.getBean(LockRegistry.class); // the type is generic only in newer versions
             for (Object key : List.of(new Object(), new byte[] {7}, new String[] {"a"}, new Accounts())) {
                 assertThatThrownBy(() -> registry.obtain(key))
                         .isInstanceOf(IllegalArgumentException.class)
