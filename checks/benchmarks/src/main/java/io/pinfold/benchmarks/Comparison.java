@@ -90,7 +90,9 @@ final class Comparison implements AutoCloseable {
         for (int round = 0; round <= options.rounds(); round++) {
             for (Pair pair : Pair.values()) {
                 Trial.Opening opening = libraries.get(pair.library);
-                if (opening != null && (round == 0 || measured.containsKey(pair))) {
+                boolean isCompared =
+                        options.members() == 1 || pair.library == Library.PINFOLD || pair.library == Library.CURATOR;
+                if (opening != null && isCompared && (round == 0 || measured.containsKey(pair))) {
                     Measured all = measured.computeIfAbsent(pair, first -> new Measured());
                     String failure = measure(pair, opening, round == 0 ? new Measured() : all);
                     if (!failure.isEmpty()) {
@@ -121,7 +123,7 @@ final class Comparison implements AutoCloseable {
     private String measure(Pair pair, Trial.Opening opening, Measured into) throws IOException, InterruptedException {
         Servers server = servers.get(pair.product);
         if (server == null) {
-            server = Servers.start(pair.product, 1);
+            server = Servers.start(pair.product, options.members());
             servers.put(pair.product, server);
         }
         Servers used = server;

@@ -32,6 +32,17 @@ final class RecipesCommand implements Callable<Integer> {
             description = "When to give up a library that does not come to an end; default 60s.")
     private Duration limit = Duration.ZERO;
 
+    @Option(
+            names = "--members",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Servers of an ensemble; default 1. With more, only Pinfold and ZooKeeper are compared.")
+    private int members;
+
+    int members() {
+        return members;
+    }
+
     int rounds() {
         return run.rounds;
     }
