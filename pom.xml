@@ -840,6 +840,32 @@
       </build>
     </profile>
     <profile>
+      <!-- Mutation testing, which is not part of CI; see checks/README.md. -->
+      <id>mutants</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <excludedGroups>slow,long,extended</excludedGroups>
+              <jvmArgs>-XX:TieredStopAtLevel=1,-Dpinfold.seeds=1,-Dpinfold.test.zookeeper=no</jvmArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Comparisons with other products; see docs/performance.md. -->
       <id>benchmarks</id>
       <modules>

@@ -46,6 +46,7 @@ class DocsTest {
             "mvn -q install -DskipTests",
             ".ci/run",
             "mvn spotless:apply",
+            "mvn -P mutants test-compile pitest:mutationCoverage",
             "mvn test -pl recipes-locks -am",
             "mvn test -pl samples -am -Dtest=",
             "checks/benchmarks/run",
