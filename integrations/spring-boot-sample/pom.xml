@@ -18,6 +18,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <spring-boot.version>${spring-boot4.version}</spring-boot.version>
     <micrometer.version>1.18.1</micrometer.version><!-- what this Spring Boot needs -->
+    <test.parallel>false</test.parallel><!-- each starting application configures Logback, which is not thread-safe -->
   </properties>
 
   <dependencyManagement>

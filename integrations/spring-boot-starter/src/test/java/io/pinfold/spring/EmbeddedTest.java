@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -37,6 +38,7 @@ import org.springframework.context.annotation.Import;
 /** Applications that are their own ensemble. */
 @Timeout(120)
 @Tag("slow")
+@ResourceLock("logging") // each starting application configures Logback, which is not thread-safe
 class EmbeddedTest {
     private final List<String> addresses = IntStream.range(0, 3)
             .mapToObj(number -> "127.0.0.1:" + ServerProcess.freePort() + ":" + ServerProcess.freePort())

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
@@ -30,6 +31,7 @@ import org.springframework.validation.Validator;
 @SpringBootTest(properties = "pinfold.config.root=/config")
 @Timeout(180)
 @Tag("slow")
+@ResourceLock("logging") // each starting application configures Logback, which is not thread-safe
 class LiveConfigTest {
     @Test
     void changeReachesThePropertiesOfBeans(

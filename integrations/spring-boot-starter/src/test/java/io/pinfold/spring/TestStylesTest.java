@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -25,6 +26,7 @@ import org.springframework.context.annotation.Configuration;
 /** The faults of the test kit reach the application's client in each usual style of test. */
 @Timeout(180)
 @Tag("slow")
+@ResourceLock("logging") // each starting application configures Logback, which is not thread-safe
 class TestStylesTest {
     @Configuration(proxyBeanMethods = false)
     @ImportAutoConfiguration(PinfoldAutoConfiguration.class)
