@@ -381,9 +381,14 @@ public sealed class Znode implements NodeView, ReplyBodyCodec.StatSource permits
 
     /** {@return how many bytes the names of all children take in a reply, with a length for each name} */
     public long nameBytes() {
-        long bytes = 0;
-        for (Znode child = firstChild(); child != null; child = child.nextSibling) {
-            bytes += child.nameLength + Integer.BYTES;
+        long bytes = (long) Integer.BYTES * childCount();
+        // Each step is a cache miss. By walking from both ends, the processor waits for two of them at once.
+        Znode older = firstChild();
+        Znode younger = lastChild();
+        for (int left = childCount(); left > 0 && older != null && younger != null; left -= 2) {
+            bytes += left == 1 ? older.nameLength : older.nameLength + younger.nameLength;
+            older = older.nextSibling;
+            younger = younger.previousSibling;
         }
         return bytes;
     }
