@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a backup of a subtree as it was after one transaction. It reads the log after a snapshot first, and then the snapshot znode by
- * znode, so that only the changes are in memory. Whenever they exceed a quarter of the heap, it merges them into a checkpoint: a
+ * znode, so that only the changes are in memory. Whenever they exceed half of the heap, it merges them into a checkpoint: a
  * temporary backup beside the target, which replaces the snapshot from then on. Confined to one thread.
  */
 final class PastState implements Closeable {
@@ -80,7 +80,7 @@ final class PastState implements Closeable {
     static Result write(ReadOnlyStorage storage, Selection selection, long zxid, @Nullable Deletion undone, Path target)
             throws IOException {
         return write(
-                storage, selection, zxid, undone, target, Runtime.getRuntime().maxMemory() / 4);
+                storage, selection, zxid, undone, target, Runtime.getRuntime().maxMemory() / 2);
     }
 
     /** Writes a backup, with a checkpoint whenever the changes take more than so many bytes of the heap. */

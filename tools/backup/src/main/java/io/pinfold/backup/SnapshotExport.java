@@ -30,9 +30,12 @@ final class SnapshotExport {
     /** Writes a snapshot in ZooKeeper's format with every change that was committed before. {@return its zxid} */
     long write(Path snapshot) throws IOException, InterruptedException {
         store(); // so that no log has to be read into the memory of the server
+        // The log is still needed if that snapshot is damaged, and most of this heap belongs to the server.
+        long maxChangeBytes = Runtime.getRuntime().maxMemory() / 16;
         long zxid = DataDirectory.read(
                 member.dataDir(),
-                storage -> PastState.write(storage, Selection.EVERYTHING, newestBase(storage), null, backup)
+                storage -> PastState.write(
+                                storage, Selection.EVERYTHING, newestBase(storage), null, backup, maxChangeBytes)
                         .zxid());
         Snapshots.fromBackup(backup, zxid, snapshot);
         return zxid;

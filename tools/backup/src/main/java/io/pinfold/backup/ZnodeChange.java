@@ -13,6 +13,9 @@ final class ZnodeChange {
     /** The approximate size of a change and its map entry, without paths, data and ACLs. */
     private static final int BASE_BYTES = 400;
 
+    /** Collectors that divide the heap into regions, such as G1, can need twice the size of a larger array. */
+    private static final int LARGE_VALUE_BYTES = 64 << 10;
+
     /** Whether the snapshot may have a znode with this path. */
     final boolean isInSnapshot;
 
@@ -75,12 +78,17 @@ final class ZnodeChange {
         long pathBytes = 2L * path.length();
         long bytes = BASE_BYTES + pathBytes;
         if (created != null) {
-            bytes += ExistingZnode.bytes(created.data()).length + DataSize.of(created.acl());
+            bytes += valueBytes(created.data()) + DataSize.of(created.acl());
         }
         if (data != null) {
-            bytes += pathBytes + ExistingZnode.bytes(data.data()).length;
+            bytes += pathBytes + valueBytes(data.data());
         }
         return acl == null ? bytes : bytes + pathBytes + DataSize.of(acl.acl());
+    }
+
+    private static long valueBytes(byte @Nullable [] value) {
+        long length = ExistingZnode.bytes(value).length;
+        return length > LARGE_VALUE_BYTES ? 2 * length : length;
     }
 
     ZnodeState applyTo(ZnodeState old) {
