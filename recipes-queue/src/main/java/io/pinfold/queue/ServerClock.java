@@ -19,9 +19,11 @@ final class ServerClock {
     private static final long MAX_DRIFT_MILLIS = 10;
     /** How long a copy dates puts if the local wall clock disagrees, so that the leader's may be corrected at any moment. */
     private static final long SKEWED_NANOS = Duration.ofSeconds(1).toNanos();
+    /** The reply to a put renews a copy of this age, if it came within the same time. */
+    private static final long RENEWAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     private @Nullable ClockReading copy;
-    /** When the last request was sent that has replaced or confirmed the copy. */
+    /** When the last request was sent that has improved or confirmed the copy. */
     private long confirmedNanos;
 
     /**
@@ -36,10 +38,18 @@ final class ServerClock {
         }
     }
 
-    /** Compares an existing copy with the time in the reply to a put, and replaces it if it is wrong or less precise. */
+    /**
+     * Compares an existing copy with the time in the reply to a put, and replaces it if it is wrong or less precise. A
+     * prompt reply also replaces an older copy, or a busy producer would have to wait for the time once a minute.
+     */
     void verify(ClockReading reply) {
-        if (copy != null && isImprovedBy(reply)) {
+        if (copy == null) {
+            return;
+        }
+        if (isImprovedBy(reply)) {
             confirmedNanos = reply.sentNanos();
+            copy = reply;
+        } else if (isRenewedBy(reply)) {
             copy = reply;
         }
     }
@@ -47,6 +57,10 @@ final class ServerClock {
     private boolean isImprovedBy(ClockReading later) {
         return Math.abs(copy().stepUntil(later)) > MAX_DRIFT_MILLIS
                 || later.roundTripNanos() <= copy().roundTripNanos();
+    }
+
+    private boolean isRenewedBy(ClockReading later) {
+        return later.sentNanos() - copy().receivedNanos() >= RENEWAL_NANOS && later.roundTripNanos() < RENEWAL_NANOS;
     }
 
     boolean isFresh(long nowNanos) {

@@ -90,6 +90,20 @@ class TimedDelayedPutTest {
         });
     }
 
+    /** The disk has become slower, so no reply is as precise as the producer's copy of the time. */
+    @Test
+    void busyProducerNeverWaitsForTheTime() throws Exception {
+        SlowLink.run(Duration.ofMillis(1), link -> {
+            WorkQueue<String> queue = idleQueue(link, 100);
+            link.setFsync(Duration.ofMillis(400));
+
+            for (int i = 0; i < 15; i++) {
+                assertTrue(queue.offer("reminder", DELAYED, SHORT).isPresent());
+                link.advance(IDLE);
+            }
+        });
+    }
+
     @Test
     void putThatIsCancelledWhileItAsksForTheTimeLendsItsSizeCheckToNoOther() throws Exception {
         SlowLink.run(ROUND_TRIP, link -> {
