@@ -2,6 +2,8 @@ package io.pinfold.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -41,9 +43,28 @@ class ClockStepMonitorTest {
         monitor.add(() -> {});
         monitor.stop();
         monitor.add(() -> {});
+        assertEquals(0, clock.timers());
 
         clock.pass(10 * SECOND);
 
         assertEquals(0, checks.get());
+    }
+
+    @Test
+    void noCallKeepsOtherThreadsOut() throws Exception {
+        Runnable lease = () -> {};
+        monitor.add(lease);
+        clock.pass(SECOND);
+        monitor.notifyListeners();
+        monitor.remove(lease);
+        clock.pass(SECOND);
+        monitor.stop();
+        AtomicInteger notifications = new AtomicInteger();
+
+        CompletableFuture.runAsync(() -> monitor.add(notifications::incrementAndGet))
+                .get(30, TimeUnit.SECONDS);
+
+        monitor.notifyListeners();
+        assertEquals(1, notifications.get());
     }
 }

@@ -1,7 +1,9 @@
 package io.pinfold.client;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The state and the remaining time of a session. */
 class LiveSessionTest {
@@ -82,9 +85,10 @@ class LiveSessionTest {
     @Test
     void machineSuspendedForLongerThanTheMarginHasNoTimeLeft() {
         LiveSession session = session(30, null);
+        clock.now += 5 * SECOND;
 
         clock.wallAheadMillis += 10_000;
-        assertEquals(Duration.ofSeconds(20), session.remaining());
+        assertEquals(Duration.ofSeconds(15), session.remaining());
         clock.wallAheadMillis += 1;
         assertEquals(Duration.ZERO, session.remaining());
 
@@ -106,6 +110,53 @@ class LiveSessionTest {
         session.heartbeatAnswered(proof());
         assertFalse(session.isInDoubt());
         assertEquals(Duration.ofSeconds(20), session.remaining());
+    }
+
+    @Test
+    void doubtEndsWhenTheTimeRunsOutOrTheSessionEnds() {
+        LiveSession silent = session(30, null);
+        LiveSession expired = session(30, null);
+        clock.wallAheadMillis += 60_000;
+        silent.remaining();
+        expired.remaining();
+
+        expired.become(SessionState.EXPIRED);
+        assertFalse(expired.isInDoubt());
+        clock.now += 20 * SECOND - 1;
+        assertTrue(silent.isInDoubt());
+        clock.now += 1;
+        assertFalse(silent.isInDoubt());
+    }
+
+    @Test
+    void leasesHearOfAStepOfTheWallClockWithinASecondAndThenOfItsConfirmation() {
+        LiveSession session = session(30, null);
+        List<Boolean> doubts = new ArrayList<>();
+        Runnable released = () -> doubts.add(false);
+        session.addClockStepListener(() -> doubts.add(session.isInDoubt()));
+        session.addClockStepListener(released);
+        session.removeClockStepListener(released);
+        session.heartbeatAnswered(proof());
+
+        clock.wallAheadMillis += 60_000;
+        clock.pass(SECOND);
+        assertEquals(List.of(true), doubts);
+
+        session.heartbeatAnswered(proof());
+        session.heartbeatAnswered(proof());
+        assertEquals(List.of(true, false), doubts);
+    }
+
+    @Test
+    void clocksAreComparedUntilTheSessionEnds() {
+        LiveSession session = session(30, null);
+        session.addClockStepListener(() -> {});
+
+        session.become(SessionState.SUSPENDED);
+        assertEquals(1, clock.timers());
+        session.become(SessionState.CLOSED);
+
+        assertEquals(0, clock.timers());
     }
 
     @Test
@@ -164,17 +215,20 @@ class LiveSessionTest {
         assertTrue(session.remaining().compareTo(Duration.ofSeconds(3)) >= 0);
     }
 
-    @Test
-    void silenceForAThirdOfTheTimeoutSuspendsTheSession() {
+    @ParameterizedTest
+    @EnumSource(names = {"CONNECTED", "READ_ONLY"})
+    void silenceForAThirdOfTheTimeoutSuspendsTheSession(SessionState state) {
         LiveSession session = session(30, null);
+        session.become(state);
 
         clock.now += 10 * SECOND - 1;
-        assertEquals(SessionState.CONNECTED, session.state());
+        assertEquals(state, session.state());
         clock.now += 1;
         assertEquals(SessionState.SUSPENDED, session.state());
+        assertEquals(Duration.ofSeconds(10), session.silence());
         session.bytesReceived(clock.now);
 
-        assertEquals(SessionState.CONNECTED, session.state());
+        assertEquals(state, session.state());
     }
 
     @Test
@@ -205,11 +259,49 @@ class LiveSessionTest {
         assertEquals(SessionState.EXPIRED, session.state());
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"EXPIRED", "CLOSED"})
+    void endOfASessionIsFinal(SessionState end) {
+        LiveSession session = session(30, null);
+        session.become(end);
+
+        session.become(SessionState.CONNECTED);
+        clock.now += 30 * SECOND;
+
+        assertEquals(end, session.state());
+    }
+
+    @Test
+    void sessionIsSharedOnceTheApplicationHasReadItsPassword() {
+        LiveSession session = session(30, null);
+        session.attached(clock.now, 30 * SECOND, new byte[] {1, 2}, SessionState.CONNECTED);
+
+        session.passwordForClosing()[0] = 9;
+        assertFalse(session.isShared());
+        session.password()[1] = 9;
+
+        assertTrue(session.isShared());
+        assertArrayEquals(new byte[] {1, 2}, session.password());
+    }
+
+    @Test
+    void firstSessionIsOpeningUnlessNoServerCanBeReached() {
+        LiveSession placeholder = new LiveSession(clock, 0, 30 * SECOND, null, () -> {});
+        assertTrue(placeholder.isOpening());
+        assertFalse(session(30, null).isOpening());
+
+        placeholder.setUnreachable(true);
+        assertFalse(placeholder.isOpening());
+        placeholder.setUnreachable(false);
+        assertTrue(placeholder.isOpening());
+    }
+
     @Test
     void listenersGetEachStateInOrderAndTheNewSession() {
         VirtualClient client = new VirtualClient(VirtualClient.builder());
         Session first = client.core.currentSession();
         assertEquals(SessionState.CONNECTED, first.state());
+        assertNotEquals(0, first.id());
         List<String> heard = new ArrayList<>();
         client.core.addSessionListener(
                 (session, state) -> heard.add((session == first ? "first " : "second ") + state),

@@ -25,6 +25,10 @@ final class VirtualEnvironment implements ClientEnvironment {
 
     boolean closed;
 
+    int timers() {
+        return timers.size();
+    }
+
     /** Runs all tasks that are due; no time passes. */
     void run() {
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {

@@ -467,6 +467,44 @@ class ContenderTest {
     }
 
     @Test
+    void reconnectionRepeatsTheIdentificationButNotTheCreation() {
+        contender.enter();
+        assertEquals(List.of(), after(() -> contender.sessionResumed()));
+        contender.createUnknown("g1");
+        contender.listed(2, List.of(MINE));
+
+        assertEquals(List.of(call("identify", MINE, 4)), after(() -> contender.sessionResumed()));
+    }
+
+    @Test
+    void withdrawalDeletesAZnodeThatIsStillBeingIdentified() {
+        contender.enter();
+        contender.createUnknown("g1");
+        contender.listed(2, List.of(MINE));
+
+        assertEquals(List.of(call("delete", MINE), call("done")), after(() -> contender.withdraw()));
+    }
+
+    @Test
+    void withdrawalEndsAsSoonAsNoZnodeCanExist() {
+        Contender pausing = contender(true);
+        pausing.enter();
+        pausing.createFailed("g1", lost());
+        assertEquals(List.of(call("done")), after(pausing::withdraw));
+
+        Contender creating = contender(true);
+        creating.enter();
+        creating.withdraw();
+        assertEquals(List.of(call("done")), after(() -> creating.createFailed("g2", lost())));
+
+        Contender searching = contender(true);
+        searching.enter();
+        searching.createUnknown("g3");
+        searching.withdraw();
+        assertEquals(List.of(call("done")), after(() -> searching.listed(2, List.of(A))));
+    }
+
+    @Test
     void watchOnAFormerPredecessorIsRemoved() {
         waitBehind(A, B);
         contender.sessionResumed();

@@ -2,10 +2,13 @@ package io.pinfold.framework;
 
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
+import io.pinfold.internal.core.ClockStepSource;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A session that the test keeps alive. Confined to one thread. */
-final class FakeSession implements Session {
+final class FakeSession implements Session, ClockStepSource {
     static final Duration LIFE = Duration.ofSeconds(9);
 
     private final VirtualTime time;
@@ -16,6 +19,7 @@ final class FakeSession implements Session {
     boolean inDoubt;
 
     Duration life = LIFE;
+    final List<Runnable> clockStepListeners = new ArrayList<>();
 
     FakeSession(VirtualTime time, long id) {
         this.time = time;
@@ -26,6 +30,23 @@ final class FakeSession implements Session {
     /** Simulates an answer of the server at this moment. */
     void prove() {
         provenAt = time.nanoTime();
+    }
+
+    /** Simulates a step of the wall clock that the session notices, or the answer that ends the doubt. */
+    void reportDoubt(boolean doubt) {
+        inDoubt = doubt;
+        List.copyOf(clockStepListeners).forEach(Runnable::run);
+        time.settle();
+    }
+
+    @Override
+    public void addClockStepListener(Runnable listener) {
+        clockStepListeners.add(listener);
+    }
+
+    @Override
+    public void removeClockStepListener(Runnable listener) {
+        clockStepListeners.remove(listener);
     }
 
     @Override

@@ -9,14 +9,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.LeaseLostException;
 import io.pinfold.Op;
+import io.pinfold.client.ClientObserver;
 import io.pinfold.client.SessionState;
 import io.pinfold.framework.LeaseLost.Reason;
+import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.internal.shutdown.Shutdown;
+import io.pinfold.internal.shutdown.WorkHooks;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class HeldLeaseTest {
     private static final Duration MOMENT = Duration.ofMillis(1);
@@ -42,9 +49,10 @@ class HeldLeaseTest {
         assertEquals(Op.check("/q/_c_g-lock-0000000001"), lease.check());
     }
 
-    @Test
-    void leaseIsUncertainWhileTheConnectionIsLost() {
-        session.state = SessionState.SUSPENDED;
+    @ParameterizedTest
+    @EnumSource(names = {"SUSPENDED", "READ_ONLY"})
+    void leaseIsUncertainWhileTheConnectionIsLost(SessionState state) {
+        session.state = state;
         time.advance(FakeSession.LIFE.dividedBy(2));
 
         assertEquals(LeaseState.UNCERTAIN, lease.state());
@@ -70,6 +78,7 @@ class HeldLeaseTest {
 
         time.advance(FakeSession.LIFE.minus(MOMENT));
         assertEquals(List.of(), lost);
+        assertEquals(1, time.timersSet(), "it does not poll");
         time.advance(MOMENT);
 
         assertEquals(List.of(new LeaseLost("/q/_c_g-lock-0000000001", 42, Reason.TIME_RAN_OUT)), lost);
@@ -141,6 +150,68 @@ class HeldLeaseTest {
     }
 
     @Test
+    void leaseThatIsClosedBeforeAnyoneNoticedItsLossIsLost() {
+        session.state = SessionState.EXPIRED;
+
+        lease.close();
+
+        assertEquals(LeaseState.LOST, lease.state());
+    }
+
+    @Test
+    void timeLimitEndsTheLeaseAlthoughItsSessionLives() {
+        time.advance(Duration.ofSeconds(1));
+        lease.limit(Duration.ofSeconds(1));
+        lease.limit(Duration.ofSeconds(3));
+        assertEquals(1, time.timers());
+
+        time.advance(Duration.ofSeconds(3).minus(MOMENT));
+        assertEquals(MOMENT, lease.remaining());
+        time.advance(MOMENT);
+
+        assertEquals(List.of(new LeaseLost(lease.path(), 42, Reason.TIME_RAN_OUT)), lost);
+    }
+
+    @Test
+    void timeLimitDoesNotExtendTheLeaseBeyondItsSession() {
+        lease.limit(Duration.ofHours(1));
+
+        assertEquals(FakeSession.LIFE, lease.remaining());
+    }
+
+    @Test
+    void timeLimitAlsoAppliesWhileTheSessionIsInDoubt() {
+        time.advance(Duration.ofSeconds(1));
+        lease.limit(Duration.ofMillis(500));
+        session.reportDoubt(true);
+
+        time.advance(Duration.ofMillis(499));
+        assertEquals(List.of(), lost);
+        time.advance(MOMENT);
+
+        assertEquals(1, lost.size());
+    }
+
+    @Test
+    void serverHasASecondToConfirmEachStepOfTheWallClock() {
+        for (int step = 0; step < 3; step++) {
+            time.advance(Duration.ofSeconds(2));
+            session.reportDoubt(true);
+            time.advance(Duration.ofMillis(999));
+            lease.watchClock();
+            session.prove();
+            session.reportDoubt(false);
+        }
+        time.advance(Duration.ofSeconds(2));
+        assertEquals(List.of(), lost);
+
+        session.reportDoubt(true);
+        time.advance(Duration.ofSeconds(1));
+
+        assertEquals(1, lost.size(), "although the holder never asked");
+    }
+
+    @Test
     void leaseGoesOnWhenTheServerConfirmsItAfterTheWallClockWasSetForward() {
         session.inDoubt = true;
         assertEquals(LeaseState.LOST, lease.state(), "nobody may act on it yet");
@@ -170,6 +241,26 @@ class HeldLeaseTest {
 
         time.advance(session.timeout().dividedBy(2));
         assertEquals(1, releases, "others get it");
+    }
+
+    @Test
+    void workLearnsThatItsLeaseWasReportedAsLostDuringADoubt() {
+        List<String> told = new ArrayList<>();
+        Shutdown shutdown = time.shared(Shutdown.class, Shutdown::new);
+        shutdown.leaseBegan(lease.path());
+        shutdown.work().add((ActiveWork.Work) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ActiveWork.Work.class}, (proxy, method, arguments) -> {
+                    told.add(method.getName());
+                    return List.of(lease.path());
+                }));
+        told.clear();
+        lease.state();
+        assertEquals(List.of(), told);
+
+        session.inDoubt = true;
+        lease.state();
+
+        assertEquals(List.of("lossReported"), told);
     }
 
     @Test
@@ -231,6 +322,54 @@ class HeldLeaseTest {
         assertEquals(LeaseState.LOST, lease.state());
         time.settle();
         assertEquals(Reason.NODE_DELETED, lost.get(0).reason());
+        assertEquals(1, releases, "the recipe need not wait for the holder");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void observerAndHolderLearnTheSameReason(Reason reason) {
+        List<String> observed = new ArrayList<>();
+        ClientObserver observer = new ClientObserver() {
+            @Override
+            public void leaseEnded(Hold hold) {
+                observed.add(hold.end().name() + " after " + hold.took().toMillis() + " ms");
+            }
+        };
+        time.advance(Duration.ofSeconds(1));
+        HeldLease other = new HeldLease("/q/b", 43, session, time, observer, () -> {}, gone);
+        time.advance(MOMENT);
+
+        switch (reason) {
+            case TIME_RAN_OUT -> other.timeUp();
+            case NODE_DELETED -> other.nodeDeleted();
+            case SESSION_EXPIRED -> session.state = SessionState.EXPIRED;
+            case CLIENT_CLOSED -> session.state = SessionState.CLOSED;
+        }
+        other.close();
+        time.settle();
+
+        assertEquals(new LeaseLost("/q/b", 43, reason), other.lost().getNow(null));
+        assertEquals(List.of(reason + " after 1 ms"), observed);
+    }
+
+    @Test
+    void hooksHearOnceOfTheReleaseOfALockThatWasStillHeld() {
+        List<String> released = new ArrayList<>();
+        time.shared(Shutdown.class, Shutdown::new).work().setHooks(new WorkHooks() {
+            @Override
+            public void released(String path) {
+                released.add(path);
+            }
+        });
+        HeldLease claim = new HeldLease("/claim", 43, session, time, time.observer(), () -> {}, gone);
+        HeldLease deleted = new HeldLease("/deleted", 44, session, time, time.observer(), () -> {}, gone);
+        lease.reportRelease();
+        deleted.reportRelease();
+        deleted.nodeDeleted();
+
+        List.of(lease, lease, claim, deleted).forEach(HeldLease::close);
+
+        assertEquals(List.of(lease.path()), released);
     }
 
     @Test
@@ -254,12 +393,14 @@ class HeldLeaseTest {
         lease.close();
 
         assertEquals(0, time.timers());
+        assertEquals(List.of(), session.clockStepListeners);
     }
 
     @Test
     void closeCompletesWhenTheZnodeIsDeleted() {
         CompletableFuture<Void> closed = lease.closeAsync();
 
+        assertEquals(1, releases);
         assertFalse(closed.isDone());
         gone.complete(null);
         assertFalse(closed.isDone(), "the future may complete on the client's I/O thread");

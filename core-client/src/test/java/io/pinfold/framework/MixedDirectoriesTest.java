@@ -37,6 +37,7 @@ class MixedDirectoriesTest {
     @Test
     void directoryIsMixedWhileItsOtherChildrenCanFillAWindow() {
         mixed.update("/q", placeAmong(SharedListings.WINDOW - 1), NAMES);
+        mixed.update("/other", placeAmong(SharedListings.WINDOW), NAMES);
         assertTrue(mixed.contains("/q"));
 
         mixed.update("/q", placeAmong(SharedListings.WINDOW - 2), NAMES);

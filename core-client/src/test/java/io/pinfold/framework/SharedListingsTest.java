@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,18 @@ class SharedListingsTest {
         late.forEach(answer -> assertSame(late.get(0).join(), answer.join()));
         assertNotSame(first.join(), late.get(0).join());
         assertTrue(late.get(0).join().contains(place.substring("/q/".length())));
+    }
+
+    @Test
+    void noListingKeepsOtherThreadsOut() throws Exception {
+        listUpToEach(queue(3));
+        client.answerAll();
+
+        CompletableFuture<PlaceListing> answer =
+                CompletableFuture.supplyAsync(() -> listings.list("/q")).get(30, TimeUnit.SECONDS);
+        client.answerAll();
+
+        assertEquals(3, answer.join().size());
     }
 
     @Test

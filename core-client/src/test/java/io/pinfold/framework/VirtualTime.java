@@ -68,6 +68,11 @@ final class VirtualTime implements ClientRuntime {
         return timers.size();
     }
 
+    /** {@return how many timers were ever set} */
+    long timersSet() {
+        return numbers;
+    }
+
     /** Runs all tasks that are due. */
     void settle() {
         while (!tasks.isEmpty()) {
