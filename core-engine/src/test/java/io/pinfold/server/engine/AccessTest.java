@@ -218,6 +218,19 @@ class AccessTest {
     }
 
     @Test
+    void deletionIsReportedOnlyToClientsThatMayReadTheDeletedZnode() {
+        watch(stranger, "/", 1);
+        received(stranger);
+
+        bob.send(new Request.SetData("/shown", null, -1));
+        bob.send(new Request.Delete("/mine", -1));
+        create(bob, "/secret", Acl.CREATOR_ALL);
+        bob.send(new Request.Delete("/shown", -1));
+
+        assertEquals(List.of("event NODE_DATA_CHANGED /shown", "event NODE_DELETED /shown"), received(stranger));
+    }
+
+    @Test
     void childEventsAreSentOnlyToClientsThatMayReadTheParent() {
         watch(stranger, "/mine", 0);
         watch(stranger, "/shown", 0);

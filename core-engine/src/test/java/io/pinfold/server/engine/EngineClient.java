@@ -40,6 +40,9 @@ class EngineClient implements ClientLink {
     /** The latest zxid among the replies that were {@linkplain #received() looked at}. */
     long highestZxid;
 
+    /** The zxids of the events that were {@linkplain #received() looked at}. */
+    final List<Long> eventZxids = new ArrayList<>();
+
     private int xid;
 
     EngineClient(Engine engine) {
@@ -109,6 +112,7 @@ class EngineClient implements ClientLink {
             ReplyHeader header = ReplyHeader.read(in);
             if (header.xid() == -1) {
                 var event = WatcherEvent.read(in);
+                eventZxids.add(header.zxid());
                 return "event " + WatchEvent.Type.ofNumber(event.type()) + " " + event.path();
             }
             highestZxid = Math.max(highestZxid, header.zxid());

@@ -24,6 +24,7 @@ final class EngineHarness extends InMemoryEffects {
 
     final List<LogEntry> log = new ArrayList<>();
     final List<String> audited = new ArrayList<>();
+    final List<String> expiries = new ArrayList<>();
     final List<String> snapshotCalls = new ArrayList<>();
     final List<byte[]> snapshotBlocks = new ArrayList<>();
     Set<AuditLine.Kind> auditing = Set.of(AuditLine.Kind.values());
@@ -240,6 +241,11 @@ final class EngineHarness extends InMemoryEffects {
     @Override
     public void audit(String line) {
         audited.add(line.replace('\t', ' '));
+    }
+
+    @Override
+    public void sessionExpired(long sessionId, long timeoutMillis, int ephemerals, String firstPath) {
+        expiries.add(sessionId + " after " + timeoutMillis + " ms with " + ephemerals + " " + firstPath);
     }
 
     @Override

@@ -3,8 +3,10 @@ package io.pinfold.server.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.Acl;
 import io.pinfold.server.engine.EngineHarness.Client;
 import io.pinfold.server.tree.DataTree;
+import io.pinfold.server.tree.Limit;
 import io.pinfold.wire.OpCode;
 import io.pinfold.wire.Request;
 import java.util.ArrayList;
@@ -135,6 +137,56 @@ class RestoredWatchesTest {
     }
 
     @Test
+    void eachEventHasItsOwnTypePathAndZxidAndAMissedOneHasNoZxid() {
+        create("/a");
+        create("/b");
+        returning.send(new Request.AddWatch("/", 1));
+        Request setA = new Request.SetData("/a", null, -1);
+
+        long first = write(setA);
+        long second = write(
+                new Request.Multi(List.of(setA, new Request.SetData("/b", null, -1), new Request.Delete("/b", -1))));
+
+        assertEquals(
+                List.of(
+                        "1 0",
+                        "event NODE_DATA_CHANGED /a",
+                        "event NODE_DATA_CHANGED /a",
+                        "event NODE_DATA_CHANGED /b",
+                        "event NODE_DELETED /b",
+                        "event NODE_DELETED /b",
+                        "-8 0"),
+                restore(first, List.of("/b"), List.of(), List.of()));
+        assertEquals(List.of(first, second, second, second, -1L), returning.eventZxids);
+    }
+
+    @Test
+    void operatorsSeeEveryKindOfChange() {
+        RecentChanges recent = harness.engine.inspect().recentChanges();
+        recent.take(); // starts the recording
+
+        create("/a");
+        write(new Request.SetData("/a", null, -1));
+        write(new Request.SetAcl("/a", Acl.READ_ONLY, -1));
+        write(new Request.Delete("/a", -1));
+
+        assertEquals(
+                List.of("CREATED /a", "DATA_CHANGED /a", "ACL_CHANGED /a", "DELETED /a"),
+                recent.take().changes().stream()
+                        .map(change -> change.type() + " " + change.path())
+                        .toList());
+    }
+
+    @Test
+    void persistentWatchOfAnUnknownModeIsRefused() {
+        returning.send(new Request.AddWatch("/", 2));
+
+        create("/a");
+
+        assertEquals(List.of("1 -5"), returning.received());
+    }
+
+    @Test
     void watchesEndWithTheirConnection() {
         returning.send(new Request.Exists("/a", true));
         harness.settle();
@@ -249,9 +301,11 @@ class RestoredWatchesTest {
 
         returning.send(new Request.Exists("/more", true));
         returning.send(new Request.Exists("/more", false));
+        returning.send(new Request.AddWatch("/more", 0));
         harness.settle();
 
-        assertEquals(List.of("101 -7", "102 -101"), returning.received());
+        assertEquals(List.of("101 -7", "102 -101", "103 -7"), returning.received());
+        assertEquals(2, harness.engine.inspect().use(Limit.WATCHES).rejections());
     }
 
     @Test
@@ -268,6 +322,14 @@ class RestoredWatchesTest {
         harness.settle();
 
         assertEquals(List.of("1 -101", "2 -101", "3 -101", "4 -101", "5 -101", "6 -101", "7 -7"), waiter.received());
+    }
+
+    @Test
+    void restoredWatchesOfEveryKindCountAndEachPathCountsOnce() {
+        List<String> paths = IntStream.range(0, 100).mapToObj(i -> "/n" + i).toList();
+
+        assertEquals(List.of("-8 -7"), restore(0, List.of(), paths, List.of("/")));
+        assertEquals(List.of("event NODE_DELETED /n0", "-8 0"), restore(0, List.of(), paths, paths.subList(0, 1)));
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.pinfold.server.engine.EngineHarness.Client;
 import io.pinfold.wire.ConnectResponse;
 import io.pinfold.wire.Request;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SessionsTest {
@@ -197,6 +198,23 @@ class SessionsTest {
     }
 
     @Test
+    void idleServerWakesUpToExpireASessionAndReportsIt() {
+        Client gone = harness.session(2000);
+        gone.create("/e", CreateMode.EPHEMERAL);
+        harness.settle();
+        gone.disconnect();
+        harness.at(2999);
+        harness.settle();
+        assertEquals(3_000_000_000L, harness.engine.nextDeadlineNanos());
+
+        harness.at(3000);
+        harness.settle();
+
+        assertEquals(List.of(gone.sessionId + " after 2000 ms with 1 /e"), harness.expiries);
+        assertEquals(1, harness.engine.latencies().count(Latencies.Event.SESSION_EXPIRED));
+    }
+
+    @Test
     void pauseOfTheServerCostsNoSessionItsTime() {
         Client alive = harness.session(4000);
         Client dead = harness.session(4000);
@@ -355,6 +373,40 @@ class SessionsTest {
         restarted.at(11_001);
         restarted.settle();
         assertFalse(restarted.tree.sessions().contains(clients[2].sessionId));
+    }
+
+    @Test
+    void onlyAbsentClientsAreAwaitedAfterARestartAndForAtMostFourTimeouts() {
+        Client absent = harness.session(2000);
+        List<Client> returning =
+                Stream.generate(() -> harness.session(2000)).limit(12).toList();
+        EngineHarness restarted = new EngineHarness(harness.tree, 2, EngineHarness.options());
+
+        for (int second = 0; second <= 10; second++) {
+            restarted.at(second * 1000L);
+            reconnect(restarted, returning.get(second));
+            assertEquals(second < 3, restarted.tree.sessions().contains(returning.get(0).sessionId));
+            assertEquals(second < 9, restarted.tree.sessions().contains(absent.sessionId), "at " + second);
+        }
+    }
+
+    @Test
+    void clientThatKeepsReconnectingAfterARestartProlongsNoOtherSession() {
+        Client absent = harness.session(2000);
+        Client restless = harness.session(2000);
+        EngineHarness restarted = new EngineHarness(harness.tree, 2, EngineHarness.options());
+
+        for (int second = 0; second <= 3; second++) {
+            restarted.at(second * 1000L);
+            reconnect(restarted, restless);
+        }
+
+        assertFalse(restarted.tree.sessions().contains(absent.sessionId));
+    }
+
+    private static void reconnect(EngineHarness server, Client client) {
+        server.connect().greet(0, client.sessionId, client.password, client.timeoutMillis);
+        server.settle();
     }
 
     @Test

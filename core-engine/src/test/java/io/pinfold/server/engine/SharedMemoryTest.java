@@ -95,6 +95,21 @@ class SharedMemoryTest {
     }
 
     @Test
+    void onlyTheFirst64WatchesOnPathsOfUpTo1000CharactersMayUseTheReserve() {
+        watchUntilRefused(harness.session());
+        Client waiter = harness.session();
+
+        waiter.send(new Request.Exists("/" + "x".repeat(1000), true));
+        waiter.send(new Request.Exists("/" + "x".repeat(999), true));
+        for (int i = 0; i < 64; i++) {
+            waiter.send(new Request.Exists("/lock-" + i, true));
+        }
+        harness.settle();
+
+        assertEquals(List.of("1 -7", "66 -7"), refusals(waiter));
+    }
+
+    @Test
     void connectionsKeepWhatTheyHaveBorrowed() {
         List<Client> clients = Stream.generate(harness::session).limit(200).toList();
 
