@@ -32,10 +32,14 @@ class ItemSearchTest implements ClientObserver {
     /** The listings of buckets, which have the names of items. */
     private int listings;
 
+    private int syncs;
+
     @Override
     public void called(Call call) {
         if (call.kind().startsWith("GetChildren") && call.path().startsWith(LAYOUT.items() + '/')) {
             listings++;
+        } else if (call.kind().equals("Sync")) {
+            syncs++;
         }
     }
 
@@ -140,6 +144,17 @@ class ItemSearchTest implements ClientObserver {
         assertEquals(GONE, queue.cancel(new UUID(0, 0).toString())); // the listing fails, because there is no queue yet
 
         assertEquals(CANCELLED, queue.cancel(queue.put("item").id()));
+    }
+
+    /** The server of the new session may not have heard of the item yet. */
+    @SimulatedTest(members = 1)
+    void searchThatFindsNothingInANewSessionIsRepeatedAfterAnotherSync(SimulatedEnsemble ensemble) {
+        PinfoldClient client = observed(ensemble);
+        assertEquals(0, client.session().id(), "the session begins during the call");
+
+        assertEquals(GONE, open(client, 1).cancel(new UUID(0, 0).toString()));
+
+        assertEquals(2, syncs);
     }
 
     @Test
