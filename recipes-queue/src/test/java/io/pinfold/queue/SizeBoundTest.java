@@ -75,6 +75,17 @@ class SizeBoundTest {
     }
 
     @SimulatedTest(members = 1)
+    void itemsInTheOpenBucketCountTowardsTheBound(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        putEach(open(client, 1), 5);
+        WorkQueue<String> idle = open(client, 1_000);
+        idle.put("counts all");
+        putEach(open(client, 1_000), MAX_ITEMS - 6);
+        ensemble.advance(IDLE);
+
+        assertEquals(Optional.empty(), idle.offer("late"));
+    }
+
+    @SimulatedTest(members = 1)
     void bucketsThatWereDeletedAndFilledAgainAreCounted(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {
         putEach(open(client, 1), 5);
