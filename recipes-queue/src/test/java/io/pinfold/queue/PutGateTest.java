@@ -3,6 +3,7 @@ package io.pinfold.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.client.ClientObserver;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.testing.junit.SimulatedTest;
@@ -12,8 +13,15 @@ import java.util.Collections;
 import java.util.Optional;
 
 /** A single producer keeps both limits of a queue, however fast it puts. */
-class PutGateTest {
+class PutGateTest implements ClientObserver {
     private static final String ITEM = "x".repeat(1000);
+
+    private int requests;
+
+    @Override
+    public void called(Call call) {
+        requests++;
+    }
 
     @SimulatedTest(members = 1)
     void burstOfPutsStopsAtTheLimitForItems(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
@@ -25,6 +33,21 @@ class PutGateTest {
         long size = sizeAfterABurst(ensemble, open(client, 0, 20L * ITEM.length()));
 
         assertTrue(size >= 18 && size <= 20, size + " items");
+    }
+
+    @SimulatedTest(members = 1)
+    void waitingPutChecksAFullQueueOnlyAFewTimesPerSecond(SimulatedEnsemble ensemble) throws Exception {
+        PinfoldClient client = ensemble.client("observed", builder -> builder.observer(this));
+        WorkQueue<String> queue = open(client, 0, 2L * ITEM.length());
+        queue.put(ITEM);
+        var unused = queue.putAsync(ITEM, PutOptions.DEFAULT);
+        ensemble.advance(Duration.ofSeconds(2));
+        requests = 0;
+
+        ensemble.advance(Duration.ofSeconds(1));
+
+        assertTrue(requests > 0 && requests <= 30, requests + " requests");
+        queue.close();
     }
 
     @SimulatedTest(members = 1)
