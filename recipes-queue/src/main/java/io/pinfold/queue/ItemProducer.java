@@ -67,6 +67,9 @@ final class ItemProducer {
             if (state == State.CLOSED && !put.isDeadLetter) {
                 put.done.completeExceptionally(closed());
             } else {
+                if (put.isDelayed()) {
+                    context.clock().renew(put.since);
+                }
                 waiting.add(put);
                 proceedIfIdle();
             }

@@ -19,12 +19,14 @@ final class ServerClock {
     private static final long MAX_DRIFT_MILLIS = 10;
     /** How long a copy dates puts if the local wall clock disagrees, so that the leader's may be corrected at any moment. */
     private static final long SKEWED_NANOS = Duration.ofSeconds(1).toNanos();
-    /** The reply to a put renews a copy of this age, if it came within the same time. */
-    private static final long RENEWAL_NANOS = Duration.ofSeconds(1).toNanos();
+    /** A reply that takes this long is too imprecise to renew the copy. */
+    private static final long STALL_NANOS = Duration.ofSeconds(1).toNanos();
 
     private @Nullable ClockReading copy;
     /** When the last request was sent that has improved or confirmed the copy. */
     private long confirmedNanos;
+    /** The last prompt reply to a put that agreed with the copy, but was less precise. */
+    private @Nullable ClockReading spare;
 
     /**
      * Records the answer to a request for the time. An answer that took 8 s would postpone items by up to 8 s, so it only
@@ -38,10 +40,7 @@ final class ServerClock {
         }
     }
 
-    /**
-     * Compares an existing copy with the time in the reply to a put, and replaces it if it is wrong or less precise. A
-     * prompt reply also replaces an older copy, or a busy producer would have to wait for the time once a minute.
-     */
+    /** Compares an existing copy with the time in the reply to a put, and replaces it if it is wrong or less precise. */
     void verify(ClockReading reply) {
         if (copy == null) {
             return;
@@ -49,8 +48,15 @@ final class ServerClock {
         if (isImprovedBy(reply)) {
             confirmedNanos = reply.sentNanos();
             copy = reply;
-        } else if (isRenewedBy(reply)) {
-            copy = reply;
+        } else if (reply.roundTripNanos() < STALL_NANOS) {
+            spare = reply;
+        }
+    }
+
+    /** Replaces an expired copy with a recent reply, or a busy producer would have to wait for the time once a minute. */
+    void renew(long nowNanos) {
+        if (!isFresh(nowNanos) && isFresh(spare, nowNanos)) {
+            copy = spare;
         }
     }
 
@@ -59,12 +65,12 @@ final class ServerClock {
                 || later.roundTripNanos() <= copy().roundTripNanos();
     }
 
-    private boolean isRenewedBy(ClockReading later) {
-        return later.sentNanos() - copy().receivedNanos() >= RENEWAL_NANOS && later.roundTripNanos() < RENEWAL_NANOS;
+    boolean isFresh(long nowNanos) {
+        return isFresh(copy, nowNanos);
     }
 
-    boolean isFresh(long nowNanos) {
-        return copy != null && nowNanos - copy.receivedNanos() < FRESH_NANOS;
+    private static boolean isFresh(@Nullable ClockReading reading, long nowNanos) {
+        return reading != null && nowNanos - reading.receivedNanos() < FRESH_NANOS;
     }
 
     /** {@return how much longer {@link #isFresh} is true} */

@@ -104,6 +104,27 @@ class TimedDelayedPutTest {
         });
     }
 
+    /** The reply to a slow put is an imprecise reading of the time. In the last case, the producer's copy has expired. */
+    @ParameterizedTest
+    @CsvSource({"900, 1", "900, 20", "1500, 58"})
+    void slowPutPostponesNoLaterItem(int pauseMillis, int idleSeconds) throws Exception {
+        SlowLink.run(Duration.ofMillis(1), link -> {
+            WorkQueue<String> queue = idleQueue(link, 0);
+            queue.take().ack();
+            link.pauseServer(Duration.ofMillis(pauseMillis));
+            queue.put("slow");
+            queue.take().ack();
+            link.advance(Duration.ofSeconds(idleSeconds));
+            Duration due = link.now().plus(SECOND);
+
+            queue.put("delayed", DELAYED);
+            queue.take().ack();
+
+            Duration late = link.now().minus(due);
+            assertTrue(late.abs().compareTo(SHORT) < 0, late::toString);
+        });
+    }
+
     @Test
     void putThatIsCancelledWhileItAsksForTheTimeLendsItsSizeCheckToNoOther() throws Exception {
         SlowLink.run(ROUND_TRIP, link -> {
