@@ -63,7 +63,7 @@ class ReleasedConsumersTest extends TwoClients {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"7d469975", "f29fdbe3", "47831256", "c1de3bed", "6adbcec1"})
+    @ValueSource(strings = {"7d469975", "f29fdbe3", "47831256", "c1de3bed", "6adbcec1", "7e4a9296"})
     void eachItemIsDeliveredOnceInTheOrderOfItsKeyAndFailuresAreCountedTogether(String release, @TempDir Path directory)
             throws Exception {
         WorkQueue<String> queue = open(WorkQueue.at(other, path, Codec.TEXT));
@@ -101,7 +101,7 @@ class ReleasedConsumersTest extends TwoClients {
 
     /** Each key has a reminder for tomorrow, an item whose cancellation races with the consumers, and a last item. */
     @ParameterizedTest
-    @ValueSource(strings = {"47831256", "c1de3bed", "6adbcec1"})
+    @ValueSource(strings = {"47831256", "c1de3bed", "6adbcec1", "7e4a9296"})
     void releasedConsumersSkipCancelledItemsAndContinueWithTheirKeys(String release, @TempDir Path directory)
             throws Exception {
         int keys = 100;

@@ -20,7 +20,8 @@ final class ReplicaBuilds {
     static final Path SOURCES = Path.of("src/main/java/io/pinfold/server/consensus");
 
     /** The commits whose members work together with current ones, oldest first. */
-    static final List<String> RELEASES = List.of("7d469975", "f29fdbe3", "47831256", "c1de3bed", "6adbcec1");
+    static final List<String> RELEASES =
+            List.of("7d469975", "f29fdbe3", "47831256", "c1de3bed", "6adbcec1", "7e4a9296");
 
     private static final Map<String, ClassLoader> releasedLoaders = new TreeMap<>();
 
