@@ -38,6 +38,7 @@ class LockBesideCuratorInteropTest extends CuratorContest {
      * {@code SemaphoreBesideCuratorInteropTest}.
      */
     @Test
+    @Tag("safety")
     void locksOfBothLibrariesExcludeEachOther() throws Exception {
         List<Callable<Void>> all = new ArrayList<>();
         for (int i = 0; i < THREADS_OF_EACH; i++) {

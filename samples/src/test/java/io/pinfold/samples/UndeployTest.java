@@ -28,6 +28,7 @@ class UndeployTest {
     private static final String NETTY_JFR = "io.netty.jfr.enabled";
 
     @Test
+    @Tag("safety")
     void classesOfAnUndeployedApplicationAreCollected() throws Exception {
         ReferenceQueue<ClassLoader> collected = new ReferenceQueue<>();
         try (PinfoldServer server = PinfoldServer.start(ServerConfig.standalone())) {

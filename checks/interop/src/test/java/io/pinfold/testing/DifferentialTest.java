@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dpinfold.differential.count=N} runs more scenarios.
  */
 @Tag("long")
+@Tag("tunable")
 @Order(2)
 class DifferentialTest {
     private static final int COUNT = Integer.getInteger("pinfold.differential.count", 60);
@@ -33,6 +34,7 @@ class DifferentialTest {
 
     /** See also {@code DifferentialAccessTest}, {@code TxnPreparerTest}, {@code TreePropertiesTest}. */
     @Test
+    @Tag("safety")
     void randomScenariosGetTheSameAnswersAsFromApacheZooKeeper() throws IOException {
         servers.compare((seed, root) -> Scenario.random(seed, root, LENGTH), COUNT);
     }

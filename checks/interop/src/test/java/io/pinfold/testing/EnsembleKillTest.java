@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(3600)
 @Tag("long")
+@Tag("safety")
 @Tag("tunable")
 class EnsembleKillTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);

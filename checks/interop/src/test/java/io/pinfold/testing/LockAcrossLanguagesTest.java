@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Programs in Java, Python, Go and Node.js, with the samples for the latter three, take turns with one lock. */
 @Tag("long")
+@Tag("safety")
 @Timeout(240)
 class LockAcrossLanguagesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -102,6 +102,7 @@ class MigrationInteropTest {
     }
 
     @Test
+    @Tag("safety")
     void importKeepsAllData() throws Exception {
         long[] read = new long[1];
         Migration.Result result = Migration.importInto(
@@ -155,6 +156,7 @@ class MigrationInteropTest {
     }
 
     @Test
+    @Tag("safety")
     void releasedServerLoadsTheExportedData() throws Exception {
         Migration.importInto(
                 theirs.dataDirectory(), theirs.dataDirectory(), List.of(), dir.resolve("ours"), bytes -> {});

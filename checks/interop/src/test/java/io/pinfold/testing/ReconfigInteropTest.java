@@ -57,6 +57,7 @@ class ReconfigInteropTest {
 
     /** See also {@code ReconfigTest}. */
     @Test
+    @Tag("safety")
     void fourthMemberJoinsWhenItHasCaughtUp() throws Exception {
         admin.create("/before", "x".getBytes(UTF_8), OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         String line = JoiningMembers.line(4);

@@ -131,6 +131,7 @@ class RefusalsTest {
     }
 
     @Test
+    @Tag("safety")
     void everyClientGetsAnErrorAndKeepsWhatItHas() throws Throwable {
         startServer();
         List.of("/held", "/written", "/exhausted", "/filler", "/limited", LONG_PATH)

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** A service that is stopped by SIGTERM. */
 @Tag("long")
+@Tag("safety")
 class StoppedServiceTest {
     @Test
     void leaseIsReleasedAfterTheApplicationsShutdownHookAndBeforeTheProcessEnds() throws Exception {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 @Order(1)
 @Tag("long")
+@Tag("safety")
 @Tag("tunable")
 class EnsembleSimulationTest {
     private static final long MOST_SEEDS = 1L << 40;

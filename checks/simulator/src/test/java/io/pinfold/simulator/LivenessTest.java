@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the liveness mode. Any 48 successive seeds have each incident with each complication. */
 @Tag("long")
+@Tag("safety")
 @Tag("tunable")
 class LivenessTest {
     @Test

@@ -16,6 +16,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Scenarios with members of an earlier release, which {@link ReplicaBuilds} compiles from the history of the repository. */
 @Tag("long")
+@Tag("safety")
+@Tag("tunable")
 class ReleasedMembersTest {
     private final Script script = new Script();
 

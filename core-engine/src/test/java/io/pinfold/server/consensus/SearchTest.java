@@ -48,6 +48,7 @@ class SearchTest {
     @ParameterizedTest
     @FieldSource("io.pinfold.server.consensus.ReplicaBuilds#RELEASES")
     @Tag("long")
+    @Tag("safety")
     @Tag("tunable")
     void releasedAndCurrentMembersWorkTogether(String release) {
         ReplicaVersion current = ReplicaVersion.current();

@@ -50,6 +50,7 @@ class RollingDeploymentTest {
     private GuardedResource resource;
 
     @Test
+    @Tag("safety")
     void lockHasOneHolderAndGrowingTokensWhileInstancesComeAndGo() throws Exception {
         try (GuardedResource guarded = new GuardedResource()) {
             resource = guarded;

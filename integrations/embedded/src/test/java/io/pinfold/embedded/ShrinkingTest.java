@@ -89,6 +89,7 @@ class ShrinkingTest {
 
     @ParameterizedTest
     @MethodSource("orders")
+    @Tag("safety")
     void deploymentStopsAtTheFirstVoterThatNoLongerRunsItsMember(List<Integer> order) throws Exception {
         int voter = order.stream()
                 .filter(number -> number == 4 || number == 5)

@@ -46,6 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
  * the leader is killed every minute. {@code -Dpinfold.soak.seconds=1200} sets the duration after the limits are reached.
  */
 @Tag("long")
+@Tag("safety")
+@Tag("tunable")
 class SoakTest {
     private static final long SECONDS = Long.getLong("pinfold.soak.seconds", 20);
     /** A short run would spend most of its time filling a larger heap. */

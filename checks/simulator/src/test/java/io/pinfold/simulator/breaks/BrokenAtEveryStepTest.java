@@ -28,6 +28,8 @@ import org.slf4j.LoggerFactory;
  * with that many seeds, and {@code -Dpinfold.breaks.only=job.*} selects recipes.
  */
 @Tag("long")
+@Tag("safety")
+@Tag("tunable")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BrokenAtEveryStepTest {
     private static final Logger LOG = LoggerFactory.getLogger(BrokenAtEveryStepTest.class);

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * reaching its situation when the timing changes, so prefer a test that asserts the behaviour.
  */
 @Tag("long")
+@Tag("safety")
 class RememberedSeedsTest {
     @ParameterizedTest(name = "{3}")
     @CsvSource({
