@@ -3,6 +3,7 @@ package com.example;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.NodeChange;
 import io.pinfold.framework.WatchedTree;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 /** Keeps a subtree in memory and follows its changes. */
@@ -10,7 +11,7 @@ public class FollowRoutes {
     public static void main(String[] args) throws InterruptedException {
         try (PinfoldClient client = PinfoldClient.connect("127.0.0.1:2181")) {
             try (WatchedTree routes = WatchedTree.at(client, "/routes")) {
-                routes.ready().join(); // the first snapshot has been loaded
+                routes.awaitReady(Duration.ofSeconds(30)); // the first snapshot has been loaded
                 System.out.println("Has a route to the EU: "
                         + routes.snapshot().get("/routes/eu").isPresent()); // reads from memory
                 routes.onChange(change -> {

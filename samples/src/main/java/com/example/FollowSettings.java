@@ -4,13 +4,14 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.config.ConfigTree;
 import io.pinfold.config.ConfigValue;
 import io.pinfold.framework.Codec;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 public class FollowSettings {
     public static void main(String[] args) throws InterruptedException {
         try (PinfoldClient client = PinfoldClient.connect("127.0.0.1:2181");
                 ConfigTree config = ConfigTree.at(client, "/config/shop")) {
-            config.ready().join(); // the settings are in memory
+            config.awaitReady(Duration.ofSeconds(30)); // the settings are in memory
             ConfigValue<Integer> limit = config.value("cart/limit", Codec.INT_TEXT, 50, n -> n > 0); // 50 if not set
             System.out.println("Limit: " + limit.get()); // never blocks
             limit.onChange((old, now) -> System.out.println("New limit: " + now));

@@ -16,6 +16,7 @@ import io.pinfold.client.Subscription;
 import io.pinfold.client.UserCode;
 import io.pinfold.internal.Attempts;
 import io.pinfold.internal.FailureKind;
+import io.pinfold.internal.InitialLoad;
 import io.pinfold.internal.Listeners;
 import io.pinfold.internal.PersistentWatch;
 import io.pinfold.internal.Timers;
@@ -163,6 +164,18 @@ public final class WatchedTree implements AutoCloseable {
      */
     public CompletableFuture<TreeSnapshot> ready() {
         return ready.copy();
+    }
+
+    /**
+     * Waits until the tree is {@linkplain #ready ready}, also in a simulated test.
+     *
+     * @param timeout the maximum time to wait
+     * @throws io.pinfold.ConnectionLostException if the timeout passes first; loading continues in the background
+     * @throws PinfoldException if {@link #ready()} fails
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public void awaitReady(Duration timeout) throws InterruptedException {
+        InitialLoad.await(ready(), options.root(), timeout);
     }
 
     /** {@return the latest snapshot; an empty one until the tree is {@linkplain #ready ready}. Does not block} */

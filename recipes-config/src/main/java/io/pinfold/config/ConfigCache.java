@@ -18,6 +18,8 @@ import io.pinfold.framework.NodeChange;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.TreeSnapshot;
 import io.pinfold.framework.WatchedTree;
+import io.pinfold.internal.InitialLoad;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -105,6 +107,18 @@ public final class ConfigCache implements AutoCloseable {
      */
     public CompletableFuture<Void> ready() {
         return Failures.unwrapped(tree.ready().thenApply(known -> null));
+    }
+
+    /**
+     * Waits until the cache is {@linkplain #ready ready}, also in a simulated test.
+     *
+     * @param timeout the maximum time to wait
+     * @throws io.pinfold.ConnectionLostException if the timeout passes first; loading continues in the background
+     * @throws PinfoldException if {@link #ready()} fails
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public void awaitReady(Duration timeout) throws InterruptedException {
+        InitialLoad.await(ready(), root(), timeout);
     }
 
     /** {@return all keys, sorted; empty until the cache is {@linkplain #ready ready}} Does not block. */

@@ -12,10 +12,12 @@ import io.pinfold.framework.Freshness;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
 import io.pinfold.framework.WatchedTree;
+import io.pinfold.internal.InitialLoad;
 import io.pinfold.internal.lease.ApplicationCodec;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.RecipeLifetime;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -133,6 +135,18 @@ public final class ConfigTree implements AutoCloseable {
     public CompletableFuture<ConfigSnapshot> ready() {
         return Failures.unwrapped(tree.ready()
                 .thenCompose(now -> valuesLoaded().thenApply(loaded -> new ConfigSnapshot(keys, now, atFirst))));
+    }
+
+    /**
+     * Waits until the configuration is {@linkplain #ready ready}, also in a simulated test.
+     *
+     * @param timeout the maximum time to wait
+     * @throws io.pinfold.ConnectionLostException if the timeout passes first; loading continues in the background
+     * @throws io.pinfold.PinfoldException if {@link #ready()} fails
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public void awaitReady(Duration timeout) throws InterruptedException {
+        InitialLoad.await(ready(), root(), timeout);
     }
 
     private CompletableFuture<Void> valuesLoaded() {

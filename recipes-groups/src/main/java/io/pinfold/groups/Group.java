@@ -18,6 +18,7 @@ import io.pinfold.framework.NodeChange;
 import io.pinfold.framework.TreeChange;
 import io.pinfold.framework.TreeSnapshot;
 import io.pinfold.framework.WatchedTree;
+import io.pinfold.internal.InitialLoad;
 import io.pinfold.internal.ListenerHandle;
 import io.pinfold.internal.Timers;
 import io.pinfold.internal.lease.ApplicationCodec;
@@ -184,6 +185,18 @@ public final class Group<T> implements AutoCloseable {
      */
     public CompletableFuture<Members<T>> ready() {
         return Failures.unwrapped(tree.ready().thenApply(this::view));
+    }
+
+    /**
+     * Waits until the group is {@linkplain #ready ready}, also in a simulated test.
+     *
+     * @param timeout the maximum time to wait
+     * @throws io.pinfold.ConnectionLostException if the timeout passes first; loading continues in the background
+     * @throws io.pinfold.PinfoldException if {@link #ready()} fails
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public void awaitReady(Duration timeout) throws InterruptedException {
+        InitialLoad.await(ready(), path, timeout);
     }
 
     /** {@return the latest view; empty until the group is {@linkplain #ready ready}} Does not block. */

@@ -7,6 +7,7 @@ import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Freshness;
+import io.pinfold.internal.InitialLoad;
 import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -73,6 +74,18 @@ public final class ServicePool implements AutoCloseable {
     /** {@return a future that completes when the instances are known, and fails like {@link Group#ready()}} */
     public CompletableFuture<Void> ready() {
         return Failures.unwrapped(group.ready().thenApply(members -> null));
+    }
+
+    /**
+     * Waits until the pool is {@linkplain #ready ready}, also in a simulated test.
+     *
+     * @param timeout the maximum time to wait
+     * @throws io.pinfold.ConnectionLostException if the timeout passes first; loading continues in the background
+     * @throws io.pinfold.PinfoldException if {@link #ready()} fails
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public void awaitReady(Duration timeout) throws InterruptedException {
+        InitialLoad.await(ready(), group.path(), timeout);
     }
 
     /** {@return whether the instances are up to date, and if not, their age} Does not block. */

@@ -34,7 +34,7 @@ public final class PriceService {
         ConfigTree config = ConfigTree.at(client, ROOT);
         ConfigValue<Integer> discount =
                 config.value(DISCOUNT, Codec.INT_TEXT, DEFAULT_DISCOUNT, percent -> percent >= 0 && percent <= 90);
-        config.ready().join(); // Load the settings before the first quote.
+        config.awaitReady(Duration.ofSeconds(30)); // Load the settings before the first quote.
         discount.onChange((before, after) -> log("The discount changed from " + before + "% to " + after + "%."));
 
         // Creates the key if it is missing, so that an operator can set it. An existing value is kept.

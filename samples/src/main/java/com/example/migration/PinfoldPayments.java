@@ -5,6 +5,7 @@ import io.pinfold.groups.Registration;
 import io.pinfold.groups.ServiceInstance;
 import io.pinfold.groups.ServicePool;
 import io.pinfold.groups.TypedServiceRegistry;
+import java.time.Duration;
 
 /** After: an instance of a service that knows the capacity of all instances. */
 final class PinfoldPayments implements AutoCloseable {
@@ -16,7 +17,7 @@ final class PinfoldPayments implements AutoCloseable {
         registry = TypedServiceRegistry.at(client, "/services", Capacity.class);
         self = registry.register(ServiceInstance.of("payments", address, 8080), new Capacity(cores));
         pool = registry.pool("payments").build();
-        pool.ready().join();
+        pool.awaitReady(Duration.ofSeconds(30));
     }
 
     int totalCores() {

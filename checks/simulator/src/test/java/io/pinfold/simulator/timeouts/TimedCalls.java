@@ -4,6 +4,8 @@ import static io.pinfold.framework.Waiting.forever;
 import static io.pinfold.queue.PutOptions.DEFAULT;
 
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.config.ConfigCache;
+import io.pinfold.config.ConfigTree;
 import io.pinfold.election.LeaderElection;
 import io.pinfold.election.LeaderObserver;
 import io.pinfold.election.Leadership;
@@ -13,6 +15,7 @@ import io.pinfold.framework.PendingAcquire;
 import io.pinfold.framework.PlaceNames;
 import io.pinfold.framework.PlaceTerms;
 import io.pinfold.framework.Waiting;
+import io.pinfold.framework.WatchedTree;
 import io.pinfold.groups.DistributedBarrier;
 import io.pinfold.groups.DistributedCyclicBarrier;
 import io.pinfold.groups.DistributedDoubleBarrier;
@@ -77,6 +80,7 @@ final class TimedCalls {
     static List<Row<?>> all() {
         TimedCalls table = new TimedCalls();
         table.framework();
+        table.copies();
         table.locks();
         table.elections();
         table.barriers();
@@ -140,6 +144,26 @@ final class TimedCalls {
                 "Waiting.forChange(Supplier,String,Duration)",
                 client -> client,
                 client -> Waiting.forChange(() -> client.async().set("/", null, -1), "/", TIMEOUT));
+    }
+
+    private void copies() {
+        loads("WatchedTree", client -> WatchedTree.at(client, PATH).awaitReady(TIMEOUT));
+        loads("ConfigTree", client -> ConfigTree.at(client, PATH).awaitReady(TIMEOUT));
+        loads("ConfigCache", client -> ConfigCache.bounded(client, PATH, 1_000).awaitReady(TIMEOUT));
+        loads("Group", client -> Group.at(client, PATH, Codec.TEXT).awaitReady(TIMEOUT));
+        loads(
+                "ServicePool",
+                client -> ServiceRegistry.at(client, PATH)
+                        .pool("payments")
+                        .build()
+                        .awaitReady(TIMEOUT));
+    }
+
+    private void loads(String type, Action<PinfoldClient> action) {
+        ends(type + ".awaitReady(Duration)", client -> client, client -> {
+            action.on(client);
+            return true;
+        });
     }
 
     private static Contention contend(PinfoldClient client) {
