@@ -23,6 +23,16 @@ module io.pinfold.engine {
             io.pinfold.migration,
             io.pinfold.server,
             io.pinfold.testing;
+    exports io.pinfold.server.engine.members to
+            io.pinfold.migration,
+            io.pinfold.server,
+            io.pinfold.testing;
+    exports io.pinfold.server.engine.stats to
+            io.pinfold.console,
+            io.pinfold.health,
+            io.pinfold.migration,
+            io.pinfold.server,
+            io.pinfold.testing;
     exports io.pinfold.server.move to
             io.pinfold.migration,
             io.pinfold.server;

@@ -1,7 +1,7 @@
 package io.pinfold.server;
 
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.engine.MemberParser;
+import io.pinfold.server.engine.members.MemberParser;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -110,6 +110,7 @@ class ArchitectureTest {
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.pinfold.server.(*)..").should().beFreeOfCycles().check(CLASSES);
+        slices().matching("io.pinfold.server.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test

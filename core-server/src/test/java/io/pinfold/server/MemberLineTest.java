@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.engine.MemberParser;
+import io.pinfold.server.engine.members.MemberParser;
 import io.pinfold.server.transport.ListenAddress;
 import java.io.IOException;
 import java.nio.file.Files;

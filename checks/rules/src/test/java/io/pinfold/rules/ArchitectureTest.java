@@ -78,9 +78,9 @@ class ArchitectureTest {
                     + " server.migration server.recovery server.storage server.tree",
             "move",
             "shell client.net client.session evidence wire server.config server.consensus server.engine"
-                    + " server.learner server.migration server.recovery server.storage server.tree",
+                    + " server.engine.members server.learner server.migration server.recovery server.storage server.tree",
             "console",
-            "client.net evidence server.admin server.consensus server.engine server.tree",
+            "client.net evidence server.admin server.consensus server.engine server.engine.stats server.tree",
             "cli",
             "shell bench backup move samples console.diagnosis console.monitor client.net evidence kerberos"
                     + " server.admin server.config server.consensus server.recovery server.storage");

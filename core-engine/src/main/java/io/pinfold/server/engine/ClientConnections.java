@@ -1,6 +1,7 @@
 package io.pinfold.server.engine;
 
 import io.pinfold.AuthId;
+import io.pinfold.server.engine.stats.TrafficStats;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

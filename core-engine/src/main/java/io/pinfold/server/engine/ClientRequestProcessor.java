@@ -4,6 +4,7 @@ import io.pinfold.AuthId;
 import io.pinfold.ErrorCode;
 import io.pinfold.OpResult;
 import io.pinfold.server.engine.PendingRequest.Kind;
+import io.pinfold.server.engine.stats.Latencies;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.Limit;
 import io.pinfold.server.tree.Txn;

@@ -2,6 +2,7 @@ package io.pinfold.server.engine;
 
 import io.pinfold.AuthId;
 import io.pinfold.ErrorCode;
+import io.pinfold.server.engine.stats.TrafficStats;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.Request;

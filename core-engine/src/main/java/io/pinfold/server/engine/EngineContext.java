@@ -1,6 +1,7 @@
 package io.pinfold.server.engine;
 
 import io.pinfold.server.consensus.Replica;
+import io.pinfold.server.engine.stats.Latencies;
 import io.pinfold.server.tree.DataTree;
 
 /** What the parts of one {@link Engine} share for as long as it runs. Confined to the node loop. */

@@ -2,6 +2,7 @@ package io.pinfold.server.engine;
 
 import io.pinfold.ErrorCode;
 import io.pinfold.server.consensus.Replica;
+import io.pinfold.server.engine.stats.Latencies;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.PrepareResult;
 import io.pinfold.server.tree.SessionTable;

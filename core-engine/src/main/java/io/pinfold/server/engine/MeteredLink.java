@@ -1,5 +1,8 @@
 package io.pinfold.server.engine;
 
+import io.pinfold.server.engine.stats.FsyncTimer;
+import io.pinfold.server.engine.stats.RecentDurations;
+import io.pinfold.server.engine.stats.Speeds;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;

@@ -6,6 +6,8 @@ import io.pinfold.ErrorCode;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.Replica;
+import io.pinfold.server.engine.members.MemberParser;
+import io.pinfold.server.engine.members.MembershipText;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.wire.Request;

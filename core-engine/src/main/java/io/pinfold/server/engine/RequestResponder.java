@@ -6,6 +6,7 @@ import io.pinfold.AuthId;
 import io.pinfold.ErrorCode;
 import io.pinfold.OpResult;
 import io.pinfold.server.engine.PendingRequest.Kind;
+import io.pinfold.server.engine.stats.Latencies;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.Znode;
 import io.pinfold.wire.JuteWriter;

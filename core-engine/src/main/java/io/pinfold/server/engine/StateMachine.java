@@ -3,6 +3,8 @@ package io.pinfold.server.engine;
 import io.pinfold.OpResult;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.Replica;
+import io.pinfold.server.engine.members.MembershipText;
+import io.pinfold.server.engine.stats.Latencies;
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.LogEntry;
 import io.pinfold.server.tree.DataTree;

@@ -8,6 +8,7 @@ import static io.pinfold.WatchEvent.Type.NODE_DELETED;
 import io.pinfold.Acl;
 import io.pinfold.ErrorCode;
 import io.pinfold.WatchEvent;
+import io.pinfold.server.engine.stats.RecentChanges;
 import io.pinfold.server.tree.Authorizer;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.Limit;

@@ -1,8 +1,8 @@
 package io.pinfold.server.consensus;
 
-import io.pinfold.server.engine.KnownMembers;
-import io.pinfold.server.engine.PeerAddresses;
-import io.pinfold.server.engine.PeerAdmission;
+import io.pinfold.server.engine.members.KnownMembers;
+import io.pinfold.server.engine.members.PeerAddresses;
+import io.pinfold.server.engine.members.PeerAdmission;
 import java.util.List;
 
 /** Asks {@link PeerAdmission} and {@link KnownMembers}, as the transport of one member does, which links it opens, accepts and keeps. */

@@ -1,7 +1,7 @@
 package io.pinfold.server.consensus;
 
 import io.pinfold.server.consensus.Violation.Property;
-import io.pinfold.server.engine.PeerAdmission;
+import io.pinfold.server.engine.members.PeerAdmission;
 import io.pinfold.server.rehearsal.FaultyEnsemble;
 import java.time.Year;
 import java.util.ArrayList;

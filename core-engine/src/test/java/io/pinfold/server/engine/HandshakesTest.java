@@ -3,6 +3,7 @@ package io.pinfold.server.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.pinfold.server.engine.stats.TrafficStats;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.wire.ConnectRequest;
 import io.pinfold.wire.JuteReader;

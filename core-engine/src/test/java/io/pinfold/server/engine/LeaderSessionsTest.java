@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.Role;
+import io.pinfold.server.engine.stats.Latencies;
 import io.pinfold.wire.Request;
 import java.util.ArrayList;
 import java.util.List;

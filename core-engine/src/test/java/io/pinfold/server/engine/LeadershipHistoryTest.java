@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.server.consensus.ReplicaStatus.Succession;
+import io.pinfold.server.engine.stats.LeaderPeriod;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.server.engine.stats.FsyncTimer;
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.DiskResult;
 import io.pinfold.wire.JuteReader;

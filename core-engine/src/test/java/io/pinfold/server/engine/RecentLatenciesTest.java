@@ -2,6 +2,7 @@ package io.pinfold.server.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.pinfold.server.engine.stats.Latencies;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

@@ -7,6 +7,7 @@ import io.pinfold.ErrorCode;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.Role;
+import io.pinfold.server.engine.members.MembershipText;
 import io.pinfold.server.storage.DiskResult;
 import io.pinfold.wire.Request;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
 import io.pinfold.server.engine.EngineHarness.Client;
+import io.pinfold.server.engine.stats.RecentChanges;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.server.tree.Limit;
 import io.pinfold.wire.OpCode;

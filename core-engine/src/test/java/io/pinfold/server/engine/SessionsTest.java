@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.CreateMode;
 import io.pinfold.server.engine.EngineHarness.Client;
+import io.pinfold.server.engine.stats.Latencies;
 import io.pinfold.wire.ConnectResponse;
 import io.pinfold.wire.Request;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.server.engine.stats.FsyncTimer;
 import io.pinfold.server.tree.DataTree;
 import io.pinfold.wire.Request;
 import io.pinfold.wire.Xid;

@@ -1,7 +1,7 @@
 package io.pinfold.server.learner;
 
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.engine.MemberParser;
+import io.pinfold.server.engine.members.MemberParser;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.ConnectException;

@@ -1,6 +1,6 @@
 package io.pinfold.server.admin;
 
-import io.pinfold.server.engine.Histogram;
+import io.pinfold.server.engine.stats.Histogram;
 import java.util.function.BiConsumer;
 
 /** The metrics as the word {@code mntr} and the command {@code monitor} have them: one name for each value. */

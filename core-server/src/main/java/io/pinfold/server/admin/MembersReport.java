@@ -4,7 +4,7 @@ import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.Role;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.MemberStatus;
-import io.pinfold.server.engine.Speeds;
+import io.pinfold.server.engine.stats.Speeds;
 
 /** Says in a few lines how a member sees its ensemble. Confined to the node loop. */
 final class MembersReport {

@@ -2,10 +2,10 @@ package io.pinfold.server.admin;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.pinfold.server.engine.EngineView;
-import io.pinfold.server.engine.Histogram;
-import io.pinfold.server.engine.Latencies;
 import io.pinfold.server.engine.LimitUse;
 import io.pinfold.server.engine.MemberStatus;
+import io.pinfold.server.engine.stats.Histogram;
+import io.pinfold.server.engine.stats.Latencies;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;

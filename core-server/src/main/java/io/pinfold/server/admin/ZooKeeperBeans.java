@@ -4,7 +4,7 @@ import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.Role;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.MemberStatus;
-import io.pinfold.server.engine.TrafficStats;
+import io.pinfold.server.engine.stats.TrafficStats;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.util.ArrayList;

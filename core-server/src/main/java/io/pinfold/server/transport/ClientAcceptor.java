@@ -11,7 +11,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.pinfold.server.engine.AuditLine;
 import io.pinfold.server.engine.EngineView;
-import io.pinfold.server.engine.Latencies;
+import io.pinfold.server.engine.stats.Latencies;
 import io.pinfold.server.tree.Limit;
 import io.pinfold.tls.netty.ReloadingSslContext;
 import io.pinfold.tls.netty.TlsReadyHandler;

@@ -3,10 +3,10 @@ package io.pinfold.server.transport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.engine.KnownMembers;
 import io.pinfold.server.engine.Limits;
-import io.pinfold.server.engine.PeerAddresses;
-import io.pinfold.server.engine.PeerAddresses.Address;
+import io.pinfold.server.engine.members.KnownMembers;
+import io.pinfold.server.engine.members.PeerAddresses;
+import io.pinfold.server.engine.members.PeerAddresses.Address;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;

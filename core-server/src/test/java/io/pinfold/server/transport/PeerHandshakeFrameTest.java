@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.server.consensus.ClientAddresses;
 import io.pinfold.server.consensus.ConfiguredMembers;
 import io.pinfold.server.consensus.PeerHello;
-import io.pinfold.server.engine.PeerAddresses;
+import io.pinfold.server.engine.members.PeerAddresses;
 import io.pinfold.server.transport.PeerHandshakeFrame.Hello;
 import io.pinfold.wire.FrameLimits;
 import io.pinfold.wire.JuteReader;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.PeerHello;
-import io.pinfold.server.engine.KnownMembers;
+import io.pinfold.server.engine.members.KnownMembers;
 import io.pinfold.wire.FrameLimits;
 import io.pinfold.wire.JuteWriter;
 import java.util.UUID;

@@ -11,7 +11,7 @@ import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.Role;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.MemberStatus;
-import io.pinfold.server.engine.Speeds;
+import io.pinfold.server.engine.stats.Speeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

@@ -9,7 +9,7 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.session.ServerAddress;
 import io.pinfold.server.Ensemble;
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.engine.MemberParser;
+import io.pinfold.server.engine.members.MemberParser;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -7,7 +7,7 @@ import io.pinfold.server.admin.DataDirectoryInfo;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.LimitUse;
-import io.pinfold.server.engine.Speeds;
+import io.pinfold.server.engine.stats.Speeds;
 import io.pinfold.server.tree.Limit;
 import java.io.IOException;
 import java.time.Duration;

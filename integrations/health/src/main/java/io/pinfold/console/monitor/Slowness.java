@@ -1,6 +1,6 @@
 package io.pinfold.console.monitor;
 
-import io.pinfold.server.engine.Speeds;
+import io.pinfold.server.engine.stats.Speeds;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

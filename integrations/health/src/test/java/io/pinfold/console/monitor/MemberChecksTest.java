@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.server.engine.LimitUse;
-import io.pinfold.server.engine.Speeds;
+import io.pinfold.server.engine.stats.Speeds;
 import io.pinfold.server.tree.Limit;
 import java.time.Duration;
 import java.time.Instant;

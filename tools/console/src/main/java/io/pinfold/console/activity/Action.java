@@ -1,6 +1,6 @@
 package io.pinfold.console.activity;
 
-import io.pinfold.server.engine.RecentChanges.Change;
+import io.pinfold.server.engine.stats.RecentChanges.Change;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.pinfold.console.activity;
 
 import io.pinfold.server.engine.EngineView;
-import io.pinfold.server.engine.RecentChanges.Change;
+import io.pinfold.server.engine.stats.RecentChanges.Change;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

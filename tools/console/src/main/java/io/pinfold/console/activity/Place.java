@@ -3,8 +3,8 @@ package io.pinfold.console.activity;
 import io.pinfold.Acl;
 import io.pinfold.ZnodePath;
 import io.pinfold.console.diagnosis.RecipeLayout;
-import io.pinfold.server.engine.RecentChanges.Change;
-import io.pinfold.server.engine.RecentChanges.Ephemeral;
+import io.pinfold.server.engine.stats.RecentChanges.Change;
+import io.pinfold.server.engine.stats.RecentChanges.Ephemeral;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

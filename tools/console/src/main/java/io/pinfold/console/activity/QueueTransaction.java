@@ -2,9 +2,9 @@ package io.pinfold.console.activity;
 
 import io.pinfold.console.diagnosis.RecipeLayout;
 import io.pinfold.console.diagnosis.RecipeLayout.ItemPath;
-import io.pinfold.server.engine.RecentChanges;
-import io.pinfold.server.engine.RecentChanges.Change;
-import io.pinfold.server.engine.RecentChanges.Ephemeral;
+import io.pinfold.server.engine.stats.RecentChanges;
+import io.pinfold.server.engine.stats.RecentChanges.Change;
+import io.pinfold.server.engine.stats.RecentChanges.Ephemeral;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.pinfold.console.history;
 
 import io.pinfold.console.history.Event.Kind;
-import io.pinfold.server.engine.LeaderPeriod;
+import io.pinfold.server.engine.stats.LeaderPeriod;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

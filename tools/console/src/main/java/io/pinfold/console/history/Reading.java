@@ -2,9 +2,9 @@ package io.pinfold.console.history;
 
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.engine.EngineView;
-import io.pinfold.server.engine.Histogram;
-import io.pinfold.server.engine.Latencies;
-import io.pinfold.server.engine.LeaderPeriod;
+import io.pinfold.server.engine.stats.Histogram;
+import io.pinfold.server.engine.stats.Latencies;
+import io.pinfold.server.engine.stats.LeaderPeriod;
 import java.util.List;
 
 /**

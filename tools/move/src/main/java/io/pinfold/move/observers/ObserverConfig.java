@@ -2,7 +2,7 @@ package io.pinfold.move.observers;
 
 import io.pinfold.server.config.OperatorFile;
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.engine.MemberParser;
+import io.pinfold.server.engine.members.MemberParser;
 import io.pinfold.server.learner.OldEnsemble;
 import java.io.IOException;
 import java.net.InetAddress;

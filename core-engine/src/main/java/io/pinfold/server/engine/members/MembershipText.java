@@ -1,4 +1,4 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.members;
 
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
@@ -45,7 +45,7 @@ public final class MembershipText {
     }
 
     /** {@return the version in the text; -1 if there is no text} */
-    static long version(byte @Nullable [] shown) {
+    public static long version(byte @Nullable [] shown) {
         String text = shown == null ? "" : new String(shown, StandardCharsets.UTF_8);
         int at = text.lastIndexOf(VERSION);
         return at < 0 ? -1 : Long.parseLong(text.substring(at + VERSION.length()), 16);

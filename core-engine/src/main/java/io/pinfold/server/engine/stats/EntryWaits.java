@@ -1,4 +1,4 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.stats;
 
 import java.util.ArrayDeque;
 import java.util.function.LongConsumer;

@@ -1,4 +1,4 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.stats;
 
 import io.pinfold.wire.OpCode;
 import java.nio.ByteBuffer;
@@ -26,12 +26,12 @@ public final class TrafficStats {
     private long lastMillis;
 
     /** Creates statistics that also count for the given total, if there is one. */
-    TrafficStats(@Nullable TrafficStats all) {
+    public TrafficStats(@Nullable TrafficStats all) {
         this.all = all;
         this.sizes = all == null ? new SizeStats() : all.sizes;
     }
 
-    void onReceived(int bytes) {
+    public void onReceived(int bytes) {
         received++;
         receivedBytes += bytes;
         if (all != null) {
@@ -39,7 +39,7 @@ public final class TrafficStats {
         }
     }
 
-    void onSent() {
+    public void onSent() {
         sent++;
         if (all != null) {
             all.onSent();
@@ -47,7 +47,7 @@ public final class TrafficStats {
     }
 
     /** The flushed bytes are frames, each after its length. */
-    void onFlushed(byte[] frames, int bytes) {
+    public void onFlushed(byte[] frames, int bytes) {
         sentBytes += bytes;
         if (all != null) {
             all.sentBytes += bytes;
@@ -58,7 +58,7 @@ public final class TrafficStats {
         }
     }
 
-    void onAnswered(@Nullable OpCode op, int xid, long zxid, long arrivedNanos, long nowNanos) {
+    public void onAnswered(@Nullable OpCode op, int xid, long zxid, long arrivedNanos, long nowNanos) {
         if (all != null) {
             all.onAnswered(op, xid, zxid, arrivedNanos, nowNanos);
         }

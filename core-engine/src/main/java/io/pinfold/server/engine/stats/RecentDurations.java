@@ -1,14 +1,14 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.stats;
 
 /** The last three measurements of a duration, so that one outlier changes nothing. Confined to the node loop. */
-final class RecentDurations {
+public final class RecentDurations {
     private long newest;
     private long middle;
     private long oldest;
     private boolean isEmpty = true;
 
     /** The first measurement stands for all three, because it is the only evidence. */
-    void add(long nanos) {
+    public void add(long nanos) {
         oldest = isEmpty ? nanos : middle;
         middle = isEmpty ? nanos : newest;
         newest = nanos;
@@ -16,12 +16,12 @@ final class RecentDurations {
     }
 
     /** {@return the shortest one; 0 before the first} */
-    long min() {
+    public long min() {
         return Math.min(newest, Math.min(middle, oldest));
     }
 
     /** {@return the median; 0 before the first} */
-    long median() {
+    public long median() {
         return Math.max(Math.min(newest, middle), Math.min(Math.max(newest, middle), oldest));
     }
 }

@@ -1,4 +1,4 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.stats;
 
 import java.util.EnumMap;
 import java.util.Map;
@@ -70,7 +70,7 @@ public final class Latencies {
     private final SizeStats proposals = new SizeStats();
     private long leadingSinceNanos = -1;
 
-    Latencies() {
+    public Latencies() {
         for (Timer timer : Timer.values()) {
             times.put(timer, new Histogram(LONGEST_MICROS));
         }
@@ -87,7 +87,7 @@ public final class Latencies {
         return before == null ? times(timer) : times(timer).since(before);
     }
 
-    void advance(long nowNanos) {
+    public void advance(long nowNanos) {
         if (nowNanos - windowStartNanos >= WINDOW_NANOS) {
             windowStartNanos = nowNanos;
             beforePrevious = beforeCurrent;
@@ -113,7 +113,7 @@ public final class Latencies {
     }
 
     /** The proposals of one turn count as one. */
-    void proposed(long lastZxid, long nowNanos) {
+    public void proposed(long lastZxid, long nowNanos) {
         leadingSinceNanos = leadingSinceNanos < 0 ? nowNanos : leadingSinceNanos;
         if (lastZxid > lastProposed) {
             proposed += lastProposed >>> 32 == lastZxid >>> 32 ? lastZxid - lastProposed : 1;
@@ -122,7 +122,7 @@ public final class Latencies {
         }
     }
 
-    void committed(long zxid, int bytes, long nowNanos) {
+    public void committed(long zxid, int bytes, long nowNanos) {
         committed++;
         if (leadingSinceNanos >= 0 && bytes > 0) { // the first entry of an epoch is empty, and does not count
             proposals.add(bytes);
@@ -131,7 +131,7 @@ public final class Latencies {
     }
 
     /** This member may have found a leader, or lost it. */
-    void leader(boolean known, long nowNanos) {
+    public void leader(boolean known, long nowNanos) {
         if (known && searchingSinceNanos >= 0) {
             record(Timer.ELECTION, nowNanos - searchingSinceNanos);
             searchingSinceNanos = -1;
@@ -141,7 +141,7 @@ public final class Latencies {
         }
     }
 
-    void noLeader() {
+    public void noLeader() {
         underWay.clear();
         lastProposed = 0;
         leadingSinceNanos = -1;
@@ -152,11 +152,11 @@ public final class Latencies {
         clock = nanoClock;
     }
 
-    long tick() {
+    public long tick() {
         return clock.getAsLong();
     }
 
-    void applied(long begunNanos) {
+    public void applied(long begunNanos) {
         record(Timer.APPLY, clock.getAsLong() - begunNanos);
     }
 

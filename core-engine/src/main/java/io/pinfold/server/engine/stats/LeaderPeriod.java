@@ -1,4 +1,4 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.stats;
 
 import io.pinfold.server.consensus.ReplicaStatus.Succession;
 

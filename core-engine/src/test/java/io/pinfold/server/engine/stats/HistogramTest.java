@@ -1,4 +1,4 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.stats;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

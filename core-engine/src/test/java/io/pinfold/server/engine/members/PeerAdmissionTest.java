@@ -1,11 +1,11 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.PeerHello;
-import io.pinfold.server.engine.PeerAdmission.Rival;
+import io.pinfold.server.engine.members.PeerAdmission.Rival;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;

@@ -1,4 +1,4 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.members;
 
 import io.pinfold.server.consensus.ClusterMember;
 import java.util.List;

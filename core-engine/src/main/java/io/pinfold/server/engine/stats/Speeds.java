@@ -1,4 +1,4 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.stats;
 
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
  */
 public record Speeds(int member, Map<Integer, Long> fsyncNanos, Map<Integer, Long> roundTripNanos) {
     /** An operation that takes this long counts before it has ended. */
-    static final long STALL_NANOS = 2_000_000_000L;
+    public static final long STALL_NANOS = 2_000_000_000L;
 
     private static final long SLOW_NANOS = 200_000_000;
     private static final long NANOS_PER_MILLI = 1_000_000;

@@ -1,17 +1,17 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.stats;
 
 import io.pinfold.server.consensus.ReplicaStatus.Succession;
 import java.util.ArrayDeque;
 import java.util.List;
 
 /** The recent leaders, as far as this member knew them. Confined to the node loop. */
-final class LeadershipHistory {
+public final class LeadershipHistory {
     private static final int MOST = 100;
 
     private final ArrayDeque<LeaderPeriod> terms = new ArrayDeque<>();
 
     /** This member may have found a leader, or lost it. */
-    void changed(int leader, long epoch, Succession succession, boolean isLinkedWithLast, long nowNanos) {
+    public void changed(int leader, long epoch, Succession succession, boolean isLinkedWithLast, long nowNanos) {
         LeaderPeriod last = terms.peekLast();
         if (last != null && last.leader() == leader && (leader == 0 || last.epoch() == epoch)) {
             return;
@@ -29,12 +29,12 @@ final class LeadershipHistory {
     }
 
     /** {@return the last leader; 0 if there was none} */
-    int last() {
+    public int last() {
         LeaderPeriod last = terms.peekLast();
         return last == null ? 0 : last.leader();
     }
 
-    List<LeaderPeriod> terms() {
+    public List<LeaderPeriod> terms() {
         return List.copyOf(terms);
     }
 }

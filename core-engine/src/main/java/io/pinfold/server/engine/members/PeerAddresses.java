@@ -1,4 +1,4 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.members;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

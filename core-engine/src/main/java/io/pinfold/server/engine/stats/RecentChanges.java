@@ -1,4 +1,4 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.stats;
 
 import io.pinfold.Acl;
 import io.pinfold.server.tree.Txn;
@@ -86,14 +86,14 @@ public final class RecentChanges {
     private boolean isSessionOver;
 
     /** Says whose the changes are that follow. */
-    void applying(Txn txn) {
+    public void applying(Txn txn) {
         zxid = txn.zxid();
         sessionId = txn.sessionId();
         timeMillis = txn.timeMillis();
         isSessionOver = txn.closesSession() || txn.beginsEnd();
     }
 
-    void add(Type type, String path, Znode node) {
+    public void add(Type type, String path, Znode node) {
         if (!isComplete || type == Type.DATA_CHANGED && recorded.size() >= MOST_WITH_DATA) {
             return;
         }
@@ -108,7 +108,7 @@ public final class RecentChanges {
     }
 
     /** The tree became another one. */
-    void forget() {
+    public void forget() {
         isComplete = false;
         recorded = new ArrayList<>();
     }

@@ -1,4 +1,4 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.stats;
 
 /**
  * Counts non-negative values in buckets whose width is less than 1 % of the values in them. Each power of two is divided into the same

@@ -1,4 +1,4 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.stats;
 
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.DiskResult;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Measures how long an fsync of this member takes, from the commands for the disk and their results. The disk works on one command at
  * a time, so each takes from the previous result until its own. Confined to the node loop.
  */
-final class FsyncTimer {
+public final class FsyncTimer {
     /** An older measurement says nothing about an idle disk. */
     private static final long VALID_NANOS = 30_000_000_000L;
 
@@ -18,7 +18,7 @@ final class FsyncTimer {
     /** When the disk began with its present command, or completed its last one. */
     private long sinceNanos;
 
-    void onCommand(DiskCommand command, long now) {
+    public void onCommand(DiskCommand command, long now) {
         if (command instanceof DiskCommand.Append
                 || command instanceof DiskCommand.SaveVote
                 || command instanceof DiskCommand.JoinCluster) {
@@ -27,7 +27,7 @@ final class FsyncTimer {
         }
     }
 
-    void onResult(DiskResult result, long now) {
+    public void onResult(DiskResult result, long now) {
         if (result instanceof DiskResult.Forced forced) {
             measured(1, awaited instanceof DiskCommand.Append append && append.lastZxid() <= forced.zxid(), now);
         } else if (result instanceof DiskResult.VoteSaved saved) {
@@ -51,12 +51,12 @@ final class FsyncTimer {
     }
 
     /** {@return how long the last fsyncs took; 0 before the first} */
-    long typicalNanos() {
+    public long typicalNanos() {
         return fsyncs.median();
     }
 
     /** {@return what operators are told: the time that each of the last fsyncs took, or for how long the present one has hung} */
-    long reportedNanos(long now) {
+    public long reportedNanos(long now) {
         long elapsed = now - sinceNanos;
         if (awaited == null) {
             return elapsed < VALID_NANOS ? fsyncs.min() : 0;

@@ -1,4 +1,4 @@
-package io.pinfold.server.engine;
+package io.pinfold.server.engine.stats;
 
 /** The last, smallest and largest size of something, in bytes; -1 before the first. Confined to the node loop. */
 public final class SizeStats {
@@ -6,15 +6,15 @@ public final class SizeStats {
     private int least = -1;
     private int most = -1;
 
-    SizeStats() {}
+    public SizeStats() {}
 
-    void add(int bytes) {
+    public void add(int bytes) {
         last = bytes;
         least = least < 0 ? bytes : Math.min(least, bytes);
         most = Math.max(most, bytes);
     }
 
-    void reset() {
+    public void reset() {
         last = -1;
         least = -1;
         most = -1;
