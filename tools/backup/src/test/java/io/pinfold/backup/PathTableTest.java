@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A table behaves like a map, whether its paths are in the heap or in its file. */
 @Tag("slow")
@@ -24,13 +26,17 @@ class PathTableTest {
     @TempDir
     private Path directory;
 
-    @Test
-    void agreesWithAMapWhileItsFileGrowsAndLeavesNoFileBehind() throws IOException {
-        Random random = new Random(1);
+    /** Each seed has its own paths, because the paths alone decide which slots are in use when the file grows. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void agreesWithAMapWhileItsFileGrowsAndLeavesNoFileBehind(int seed) throws IOException {
+        Random random = new Random(seed);
+        String parent = "/" + seed + "/";
         Map<String, Long> expected = new HashMap<>();
         try (PathTable table = new PathTable(directory, 100_000)) {
             for (int step = 0; step < 2 * PATHS; step++) {
-                String path = "/" + random.nextInt(PATHS);
+                String path = parent + random.nextInt(PATHS);
+                assertEquals(expected.getOrDefault(path, 0L), table.get(path), path);
                 if (random.nextInt(10) == 0) {
                     assertEquals(expected.remove(path) != null, table.remove(path), path);
                 } else {
@@ -40,7 +46,7 @@ class PathTableTest {
                 }
             }
             for (int i = 0; i < PATHS; i++) {
-                assertEquals(expected.getOrDefault("/" + i, 0L), table.get("/" + i));
+                assertEquals(expected.getOrDefault(parent + i, 0L), table.get(parent + i));
             }
         }
         try (Stream<Path> files = Files.list(directory)) {
