@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class CreateCommand extends ZnodeCommand {
     private final Supplier<String> path = arguments().required(0, "PATH", "The znode.");
 
-    private final Supplier<@Nullable String> argument =
-            arguments().optional(1, "DATA", "The data, as text; default: none.");
+    private final Supplier<@Nullable String> argument = arguments()
+            .optional(1, "DATA", "The data, as text; default: none. If it resembles an option, put -- before it.");
 
     private final Supplier<@Nullable String> access =
             arguments().optional(2, "ACL", "The ACL, such as world:anyone:r,auth::cdrwa; default: open to all.");

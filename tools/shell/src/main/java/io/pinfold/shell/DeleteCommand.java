@@ -41,6 +41,9 @@ final class DeleteCommand extends ZnodeCommand {
             return new SubtreeDeletion(client, workspace()).delete(path.get(), agreed.get());
         }
         Integer old = formerly.get();
+        if (old != null && version.get() != -1 && !old.equals(version.get())) {
+            throw wrong("the expected version is given twice, as " + version.get() + " and as " + old);
+        }
         client.delete(path.get(), old == null ? version.get() : old);
         return 0;
     }

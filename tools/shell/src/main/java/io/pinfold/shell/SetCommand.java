@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 final class SetCommand extends ZnodeCommand {
     private final Supplier<String> path = arguments().required(0, "PATH", "The znode.");
 
-    private final Supplier<@Nullable String> argument = arguments().optional(1, "DATA", "The data, as text.");
+    private final Supplier<@Nullable String> argument =
+            arguments().optional(1, "DATA", "The data, as text. If it resembles an option, put -- before it.");
 
     private final DataOptions data = new DataOptions(arguments());
 

@@ -30,7 +30,9 @@ final class Workspace implements AutoCloseable {
     private final PrintStream out = new PrintStream(new BufferedOutputStream(process), false, StandardCharsets.UTF_8);
     private final PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
     private final ShellWatches watches = new ShellWatches(this);
-    private String servers;
+    /** The connect string of the last {@link #connect}; null before the first. */
+    private @Nullable String servers;
+
     private boolean isReadOnly;
     private boolean isScript;
     private boolean isClosed;
@@ -54,7 +56,6 @@ final class Workspace implements AutoCloseable {
     Workspace(Connector connector, boolean isShell) {
         this.connector = connector;
         this.isShell = isShell;
-        this.servers = "";
     }
 
     boolean isShell() {
@@ -120,7 +121,7 @@ final class Workspace implements AutoCloseable {
             if (isClosed) {
                 throw new ClientClosedException(null, "Not connected");
             }
-            open = connector.connect("shell", servers.isEmpty() ? null : servers, isReadOnly);
+            open = connector.connect("shell", servers, isReadOnly);
             client = open;
         }
         if (owner != 0 && open.session().id() != owner) {
@@ -143,7 +144,7 @@ final class Workspace implements AutoCloseable {
 
     /** {@return the connect string in use} */
     String servers() {
-        return servers.isEmpty() ? connector.servers() : servers;
+        return servers == null ? connector.servers() : servers;
     }
 
     /** Uses other servers from now on, in a new session. */

@@ -110,6 +110,7 @@ public final class ZnodeCommands {
         CommandLine command = new CommandLine(made.arguments().spec()).setExpandAtFiles(false);
         if (name.equals("set") || name.equals("create")) {
             command.setUnmatchedOptionsArePositionalParams(true); // data such as -5
+            command.getCommandSpec().preprocessor(new MistypedOptionCheck());
         }
         return command;
     }
