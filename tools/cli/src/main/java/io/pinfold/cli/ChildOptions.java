@@ -9,6 +9,10 @@ import picocli.CommandLine.Parameters;
 
 /** What to run while holding, and what to do with it when that is over. Confined to the thread that runs the command. */
 final class ChildOptions {
+    static final String ARGUMENTS =
+            "Arguments: everything after -- belongs to COMMAND. If COMMAND begins earlier, pinfold takes its own options and"
+                    + " the first -- from among the arguments, and prints a warning. There, it refuses a help or version"
+                    + " option, and -v or --verbose directly before an argument, with exit code 2.";
     static final String ENVIRONMENT =
             "Environment: COMMAND inherits your environment and these variables. PINFOLD_TOKEN is the fencing token; send"
                     + " it with each write to a resource that rejects older tokens. PINFOLD_PATH is PATH, PINFOLD_LEASE is"

@@ -22,6 +22,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "elect",
         description = "Joins a leader election, and runs a command while it is the leader.",
+        customSynopsis = "pinfold elect [OPTIONS] PATH -- COMMAND...",
+        preprocessor = ChildArguments.class,
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
@@ -34,6 +36,8 @@ import picocli.CommandLine.Spec;
             "127:COMMAND was not found"
         },
         footer = {
+            "",
+            ChildOptions.ARGUMENTS,
             "",
             ChildOptions.ENVIRONMENT + " PINFOLD_TERM equals the token, and PINFOLD_CANDIDATE is the candidate's name.",
             "",
@@ -76,6 +80,7 @@ final class ElectCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Logging.errorsOnly();
+        ChildArguments.warnIfChanged(spec, child.command());
         PrintWriter err = spec.commandLine().getErr();
         try (SignalRelay signals = SignalRelay.toThisThread();
                 PinfoldClient client = signals.closing(servers.connect("elect"));

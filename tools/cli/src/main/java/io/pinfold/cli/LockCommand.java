@@ -20,6 +20,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "lock",
         description = "Runs a command while holding a lock.",
+        customSynopsis = "pinfold lock [OPTIONS] PATH -- COMMAND...",
+        preprocessor = ChildArguments.class,
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
@@ -32,6 +34,8 @@ import picocli.CommandLine.Spec;
             "127:COMMAND was not found"
         },
         footer = {
+            "",
+            ChildOptions.ARGUMENTS,
             "",
             ChildOptions.ENVIRONMENT,
             "",
@@ -64,6 +68,7 @@ final class LockCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Logging.errorsOnly();
+        ChildArguments.warnIfChanged(spec, child.command());
         PrintWriter err = spec.commandLine().getErr();
         try (SignalRelay signals = SignalRelay.toThisThread();
                 PinfoldClient client = signals.closing(servers.connect("lock"))) {
