@@ -15,6 +15,7 @@ x-member: &member
   pull_policy: never
   restart: unless-stopped
   read_only: true
+  tmpfs: [/tmp] # for pinfold undo, and for the HTTP commands snapshot and restore
   cap_drop: [ALL]
   # Without TLS, the console listens only inside the container. socat takes the place of an SSH tunnel.
   command:

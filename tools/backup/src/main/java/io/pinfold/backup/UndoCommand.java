@@ -6,7 +6,6 @@ import io.pinfold.server.storage.ReadOnlyStorage;
 import io.pinfold.shell.Connector;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Locale;
@@ -64,10 +63,11 @@ final class UndoCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Selection selection = new Selection(path);
         PrintWriter out = spec.commandLine().getOut();
-        Path file = Files.createTempFile("pinfold-undo", ".backup");
-        file.toFile().deleteOnExit(); // also after Ctrl-C
         Checklist checks = new Checklist(WitnessSession.CHECK, RestoreOptions.PLACED);
-        try (WitnessSession witness = new WitnessSession(connector)) {
+        try (Scratch scratch = new Scratch();
+                WitnessSession witness = new WitnessSession(connector)) {
+            Path file = scratch.directory().resolve("undo.backup");
+            file.toFile().deleteOnExit(); // also after Ctrl-C
             PinfoldClient client = witness.client();
             PointInTime wanted = point;
             String found = data.readLatest(
@@ -83,8 +83,6 @@ final class UndoCommand implements Callable<Integer> {
             }
             out.println(found);
             options.restore(file, selection, connector, client, out, checks);
-        } finally {
-            Files.deleteIfExists(file);
         }
         return 0;
     }

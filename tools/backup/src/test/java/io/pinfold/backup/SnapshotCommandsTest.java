@@ -53,7 +53,7 @@ class SnapshotCommandsTest extends BackupScene {
         return withCommands(super.config());
     }
 
-    private static ServerConfig withCommands(ServerConfig config) {
+    static ServerConfig withCommands(ServerConfig config) {
         return config.withAdminAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .withPolicy(ServicePolicy.defaults().withSuperDigest(SUPER_DIGEST));
     }
@@ -78,7 +78,7 @@ class SnapshotCommandsTest extends BackupScene {
         return response.body();
     }
 
-    private static HttpResponse<String> restore(PinfoldServer to, String query, byte[] snapshot) throws Exception {
+    static HttpResponse<String> restore(PinfoldServer to, String query, byte[] snapshot) throws Exception {
         HttpRequest post = request(to, "restore" + query)
                 .header("Authorization", SUPER)
                 .POST(HttpRequest.BodyPublishers.ofByteArray(snapshot))
