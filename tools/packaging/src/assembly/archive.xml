@@ -34,6 +34,9 @@
       <outputDirectory>conf</outputDirectory>
     </file>
     <file>
+      <source>src/doc/README.txt</source>
+    </file>
+    <file>
       <source>../../LICENSE</source>
     </file>
   </files>

@@ -143,7 +143,7 @@ public final class Main implements Runnable {
         ConnectedCommands.add(pinfold, ServerOptions::new, servers -> new WatchdogCommand(servers).spec());
         pinfold.addSubcommand(new ServerCommand().spec()).addSubcommand(new EnsembleCommand());
         addStatus(pinfold);
-        pinfold.addSubcommand(new SimCommand())
+        pinfold.addSubcommand(SimCommand.spec())
                 .addSubcommand(new ImportCommand())
                 .addSubcommand(new ExportCommand())
                 .addSubcommand(new ConfigCommand())

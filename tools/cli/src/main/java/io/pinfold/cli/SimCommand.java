@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Unmatched;
 
 /**
@@ -15,6 +16,14 @@ import picocli.CommandLine.Unmatched;
 final class SimCommand implements Callable<Integer> {
     @Unmatched
     private List<String> args = new ArrayList<>();
+
+    /** {@return the command for picocli} The help of an installed package omits it, because only a source tree has the simulator. */
+    static CommandSpec spec() {
+        CommandSpec spec = CommandSpec.forAnnotatedObject(new SimCommand());
+        String location = String.valueOf(SimCommand.class.getResource("SimCommand.class"));
+        spec.usageMessage().hidden(location.contains("/lib/pinfold.jar!"));
+        return spec;
+    }
 
     @Override
     public Integer call() {

@@ -36,6 +36,7 @@ class MainTest {
             -h                   | Usage: pinfold
             ''                   | Usage: pinfold
             --version            | pinfold development on Java
+            --help               | Runs simulated ensembles
             demo --help          | Usage: pinfold demo
             sample --help        | Usage: pinfold sample
             server --help        | SIGTERM

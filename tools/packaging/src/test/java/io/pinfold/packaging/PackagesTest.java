@@ -79,6 +79,9 @@ class PackagesTest {
         assertHealthCheckOfTheImageNeedsOnly(servers);
         // The launcher builds the archive in the background at a low priority, so it gets little CPU time in CI.
         await().atMost(Duration.ofMinutes(15)).until(() -> hasClasses(home.resolve("lib")));
+        assertTrue(Files.exists(home.resolve("README.txt")));
+        run(home.resolve("bin/pinfold").toString(), "--help");
+        assertFalse(Files.readString(dir.resolve("output")).contains("  sim "));
         assertTrue(Files.exists(home.resolve("licenses/README.txt")));
         assertTrue(Files.readString(home.resolve("bin/pinfold.cmd")).startsWith("@echo off\r\n"));
         run(home.resolve("bin/pinfold").toString(), "sample", "fenced-table"); // needs h2.jar
