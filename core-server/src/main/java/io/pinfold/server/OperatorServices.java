@@ -1,5 +1,6 @@
 package io.pinfold.server;
 
+import io.netty.util.NetUtil;
 import io.pinfold.server.admin.AdminHttpServer;
 import io.pinfold.server.admin.Answer;
 import io.pinfold.server.admin.ConsoleProvider;
@@ -33,12 +34,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Everything that a server does for its operators: four-letter words, the ports for HTTP with the console, alarms, and beans for JMX.
  * Opened by the thread that starts the server, and thread-safe afterwards.
  */
 final class OperatorServices {
+    private static final Logger LOG = LoggerFactory.getLogger(PinfoldServer.class);
     /** The version of Apache ZooKeeper whose clients, words and files this server follows. */
     private static final String PROTOCOL = "3.9.5";
     /** How old the sizes may be that operators see. */
@@ -154,11 +158,24 @@ final class OperatorServices {
                 info, member, links::askHealth, config.alarmLimits(), logins.areServedUnknown()));
         if (config.adminAddress() != null) {
             admin = Optional.of(openAdmin(config.adminAddress(), logins, clients));
+            if (config.console() != ConsoleMode.OFF) {
+                LOG.info(
+                        "console-enabled member={} url={}",
+                        config.memberId(),
+                        consoleUrl(admin.get().address()));
+            }
         }
         if (config.metricsAddress() != null) {
             metrics = Optional.of(
                     new AdminHttpServer(info, member, config.metricsAddress(), null, AdminHttpServer.Content.METRICS));
         }
+    }
+
+    private String consoleUrl(InetSocketAddress bound) {
+        String host =
+                bound.getAddress().isAnyLocalAddress() ? "localhost" : NetUtil.toAddressString(bound.getAddress());
+        return (config.adminTls() == null ? "http://" : "https://")
+                + NetUtil.toSocketAddressString(host, bound.getPort()) + ConsoleProvider.PATH + "/";
     }
 
     private void startMonitor(MonitorProvider.Host host) throws IOException {

@@ -347,7 +347,8 @@ public final class AdminHttpServer implements AutoCloseable {
             default ->
                 now(
                         NOT_FOUND,
-                        "not found; the paths are /commands, /metrics, /livez, /readyz, /startz, /status and /alarms");
+                        "not found; the paths are " + (content.console == null ? "" : ConsoleProvider.PATH + "/, ")
+                                + "/commands, /metrics, /livez, /readyz, /startz, /status and /alarms");
         };
     }
 
