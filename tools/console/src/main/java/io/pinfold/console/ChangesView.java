@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -43,7 +44,8 @@ final class ChangesView implements View {
         /** The access lists of ancestors, as the tree has them now. */
         final Map<String, List<Acl>> ancestors = new HashMap<>();
 
-        boolean isPartial;
+        /** Why changes are left out. */
+        final Set<String> gaps = new TreeSet<>();
 
         Selection(Viewer viewer, String path) {
             this.viewer = viewer;
@@ -60,19 +62,32 @@ final class ChangesView implements View {
         }
 
         boolean mayRead(String znode, List<Acl> then) {
-            return viewer.maySee(Visibility.of(
+            Visibility visibility = Visibility.of(
                     znode,
                     at -> at.equals(znode)
                             ? acls.getOrDefault(at, then)
-                            : ancestors.containsKey(at) ? ancestors.get(at) : acls.get(at)));
+                            : ancestors.containsKey(at) ? ancestors.get(at) : acls.get(at));
+            boolean isVisible = viewer.maySee(visibility);
+            if (!isVisible) {
+                gaps.add(
+                        visibility.isKnown()
+                                ? "you may not read all that changed"
+                                : "the parents of some znodes were just deleted, or are too many to check");
+            }
+            return isVisible;
+        }
+
+        /** Takes all actions, the latest first. Even an old one may have the only access list of an ancestor that was just deleted. */
+        void recordAcls(Action action) {
+            List<Change> changes = action.changes();
+            for (int i = changes.size() - 1; i >= 0; i--) {
+                acls.putIfAbsent(changes.get(i).path(), changes.get(i).acl());
+            }
         }
 
         /** Takes the actions, the latest first. */
         void offer(Action action) {
             List<Change> changes = action.changes();
-            for (int i = changes.size() - 1; i >= 0; i--) {
-                acls.putIfAbsent(changes.get(i).path(), changes.get(i).acl());
-            }
             if (changes.stream().noneMatch(this::isWanted)) {
                 return;
             }
@@ -82,7 +97,6 @@ final class ChangesView implements View {
                 add(action);
                 return;
             }
-            isPartial = true;
             if (place == null) { // the sentence would reveal too much, but some of its znodes may not
                 changes.stream()
                         .filter(change -> !rows.containsKey(change) && mayRead(change.path(), change.acl()))
@@ -146,6 +160,7 @@ final class ChangesView implements View {
     }
 
     private CompletableFuture<String> answer(Selection shown, List<Action> latest, long completeSinceMillis) {
+        latest.forEach(shown::recordAcls);
         for (int i = 0; i < latest.size() && !shown.isFull(); i++) {
             shown.offer(latest.get(i));
         }
@@ -158,7 +173,7 @@ final class ChangesView implements View {
         return queries.forEach(sessions, (view, session) -> names.put(session, name(view, shown.viewer, session)))
                 .thenApply(done -> Json.object(json -> {
                     json.writeNumberField("since", since);
-                    Json.writeGaps(shown.isPartial ? List.of("you may not read all that changed") : List.of(), json);
+                    Json.writeGaps(List.copyOf(shown.gaps), json);
                     json.writeArrayFieldStart("rows");
                     for (Change change : shown.rows.keySet()) {
                         write(change, names, json);

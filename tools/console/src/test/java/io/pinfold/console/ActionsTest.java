@@ -244,4 +244,20 @@ class ActionsTest {
             assertTrue(answer.contains("\"complete\":false"), answer);
         }
     }
+
+    /** The console learns of a deletion a moment after the tree has lost the znode and its access control list. */
+    @Test
+    void deletedParentIsNotTakenForAMissingPermission() throws IOException {
+        for (int round = 0; round < 5; round++) {
+            String lock = "/swept-" + round;
+            client.create(lock, new byte[0]);
+            client.delete(place(client, lock + "/lock-", "ann"));
+            LoginTest.eventually(() -> sentences(lock).size() == 2);
+
+            client.delete(lock);
+
+            String answer = person.get("changes?path=" + lock).body();
+            assertTrue(answer.contains("\"complete\":true") && answer.contains("released"), answer);
+        }
+    }
 }
