@@ -12,6 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -48,9 +49,15 @@ import picocli.CommandLine.Spec;
                     + " threads, so a cycle is a deadlock only if the same threads hold and wait",
             "",
             "If PATH has waiters, the command searches up to 100,000 znodes for a deadlock. It also reports what it"
-                    + " could not read."
+                    + " could not read.",
+            "",
+            "The time of a holder or leader (since in JSON) is that of its request. It may have waited after that,"
+                    + " because the servers do not record when a wait ends."
         })
 final class WhyCommand implements Callable<Integer> {
+    /** The roles whose znode was created when their wait began. Nothing records when that wait ended. */
+    private static final Set<String> AFTER_WAITING = Set.of("holder", "reader", "writer", "permit", "leader");
+
     @Spec
     private CommandSpec spec;
 
@@ -115,10 +122,11 @@ final class WhyCommand implements Callable<Integer> {
         for (Participant participant : found.seats()) {
             out.println(String.format(
                     Locale.ROOT,
-                    "  %-14s %s  token %d  since %s  session %s%s",
+                    "  %-14s %s  token %d  %s %s  session %s%s",
                     participant.role(),
                     participant.who().isEmpty() ? "?" : participant.who(),
                     participant.token(),
+                    AFTER_WAITING.contains(participant.role()) ? "requested" : "since",
                     participant.since().truncatedTo(ChronoUnit.MILLIS),
                     participant.sessionText(),
                     participant.note().isEmpty() ? "" : "  (" + participant.note() + ")"));

@@ -43,7 +43,7 @@ class WhyCommandTest extends CommandScene {
             String expected = """
                     /l/a: lock, held, 2 waiters
                       note: elections of Curator's LeaderSelector look the same
-                      holder         one  token N  since T  session S
+                      holder         one  token N  requested T  session S
                       waiter         two  token N  since T  session S
                       waiter         three  token N  since T  session S
                       nothing is wrong
@@ -104,7 +104,7 @@ class WhyCommandTest extends CommandScene {
             assertSays(1, """
                     /l/left: lock, held, 1 waiter
                       note: elections of Curator's LeaderSelector look the same
-                      holder         one  token N  since T  session S
+                      holder         one  token N  requested T  session S
                       waiter         two  token N  since T  session S
                       ! deadlock, if the same threads hold and wait: two (session S) waits for /l/left, which one (session S)\
                      holds; one (session S) waits for /l/right, which two (session S) holds; all of them have waited since T;\
@@ -124,7 +124,7 @@ class WhyCommandTest extends CommandScene {
             assertSays(0, """
                     /l/doubt: lock, held, no waiters
                       note: elections of Curator's LeaderSelector look the same
-                      holder         one  token N  since T  session S
+                      holder         one  token N  requested T  session S
                       nothing is wrong
                     """, why(held.path()));
 
@@ -133,7 +133,7 @@ class WhyCommandTest extends CommandScene {
             assertSays(1, """
                     /l/doubt: lock, held, 1 waiter
                       note: elections of Curator's LeaderSelector look the same
-                      holder         one  token N  since T  session S
+                      holder         one  token N  requested T  session S
                       waiter         two  token N  since T  session S
                       ? a deadlock with other locks cannot be ruled out: you may not read /hidden
                     """, why("/l/doubt"));
@@ -171,8 +171,8 @@ class WhyCommandTest extends CommandScene {
             assertSays(1, """
                     /mixed: lock and read-write lock, 1 holder, no waiters
                       note: elections of Curator's LeaderSelector look the same
-                      holder         one  token N  since T  session S
-                      writer         two  token N  since T  session S
+                      holder         one  token N  requested T  session S
+                      writer         two  token N  requested T  session S
                       ! different recipes use this path, and they do not exclude each other
                     """, why("/mixed"));
         }
@@ -185,7 +185,7 @@ class WhyCommandTest extends CommandScene {
         assertSays(0, """
                 /python: lock, held, no waiters
                   note: elections of Curator's LeaderSelector look the same
-                  holder         worker.py  token N  since T  session S  (another library, such as Curator)
+                  holder         worker.py  token N  requested T  session S  (another library, such as Curator)
                   nothing is wrong
                 """, why("/python"));
         CompletableFuture<Lease> waiter = lock("/python", "two").acquireAsync();
@@ -194,7 +194,7 @@ class WhyCommandTest extends CommandScene {
         assertSays(1, """
                 /python: lock, held, 1 waiter
                   note: elections of Curator's LeaderSelector look the same
-                  holder         worker.py  token N  since T  session S  (another library, such as Curator)
+                  holder         worker.py  token N  requested T  session S  (another library, such as Curator)
                   waiter         two  token N  since T  session S
                   ? a kazoo client may also hold the lock, because kazoo's Lock waits for other clients only with \
                 extra_lock_patterns=["lock-"]
@@ -213,7 +213,7 @@ class WhyCommandTest extends CommandScene {
 
             assertSays(0, """
                     /e: election, led, no other candidates
-                      leader         node-1  token N  since T  session S  (here:1)
+                      leader         node-1  token N  requested T  session S  (here:1)
                       nothing is wrong
                     """, why("/e"));
         }
@@ -230,8 +230,8 @@ class WhyCommandTest extends CommandScene {
             assertSays(0, """
                     /s: semaphore, 2 given out, no waiters
                       size: 3
-                      permit         one  token N  since T  session S
-                      permit         one  token N  since T  session S
+                      permit         one  token N  requested T  session S
+                      permit         one  token N  requested T  session S
                       nothing is wrong
                     """, why("/s"));
 
@@ -239,8 +239,8 @@ class WhyCommandTest extends CommandScene {
             assertSays(1, """
                     /s: semaphore, 2 given out, no waiters
                       size: 1
-                      permit         one  token N  since T  session S
-                      permit         one  token N  since T  session S
+                      permit         one  token N  requested T  session S
+                      permit         one  token N  requested T  session S
                       ! 2 permits are held, but the size is 1: the semaphore was shrunk, or processes assume different sizes
                     """, why("/s"));
         }
@@ -298,6 +298,16 @@ class WhyCommandTest extends CommandScene {
     }
 
     @Test
+    void internalZnodesAreNotSuggested() {
+        client.create("/marked", null);
+        client.create("/marked/_pinfold-marks", null);
+        assertTrue(why("/marked").out().strip().endsWith("a queue or a group"));
+
+        client.create("/marked/orders", null);
+        assertTrue(why("/marked").out().strip().endsWith("such as /marked/orders"));
+    }
+
+    @Test
     void aPathThatIsNotThereIsSaidSo() {
         assertSays(1, """
                 /no/such: nothing, nobody holds or waits
@@ -341,7 +351,7 @@ class WhyCommandTest extends CommandScene {
     private static void assertSays(int exitCode, String expected, Invocation run) {
         String said = run.out()
                 .replaceAll("token \\d+", "token N")
-                .replaceAll("since:? [-0-9T:.]+Z", "since T")
+                .replaceAll("(since|requested):? [-0-9T:.]+Z", "$1 T")
                 .replaceAll("session 0x[0-9a-f]+", "session S");
         assertEquals(expected.replace("since: T", "since T"), said, run.err());
         assertEquals(exitCode, run.exitCode());

@@ -33,6 +33,7 @@ import java.util.stream.Collectors;
 /** Finds out what a path is used for, who is there, and what is wrong with it. Confined to the thread that asks. */
 public final class PathDiagnoser {
     private static final String KAZOOS_LOCK = "__lock__";
+    private static final String INTERNAL_PREFIX = "_pinfold-";
     private static final int STRANGERS_NAMED = 5;
     private static final int REQUESTS_IN_FLIGHT = 500;
     /** With more znodes, the search for deadlocks would take longer than people wait. */
@@ -180,9 +181,15 @@ public final class PathDiagnoser {
             orphans += addMembers(all.subList(from, Math.min(all.size(), from + REQUESTS_IN_FLIGHT)));
         }
         if (seats.isEmpty() && !names.isEmpty()) {
-            gaps.add(
-                    "nothing was examined: name the path of a lock, an election, a semaphore, a queue or a group, such as "
-                            + ZnodePath.child(path, names.iterator().next()));
+            String example = names.stream()
+                    .filter(name -> !name.startsWith(INTERNAL_PREFIX))
+                    .map(name -> ZnodePath.child(path, name))
+                    .filter(child -> !child.equals("/zookeeper"))
+                    .findFirst()
+                    .map(child -> ", such as " + child)
+                    .orElse("");
+            gaps.add("nothing was examined: name the path of a lock, an election, a semaphore, a queue or a group"
+                    + example);
             return answer("znode", "not used by a known recipe");
         }
         if (seats.isEmpty()) {

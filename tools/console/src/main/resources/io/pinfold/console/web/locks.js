@@ -20,7 +20,7 @@ export default {
       { title: 'Path', cell: row => el('span', {}, label(row.path, link(name, { ...chosen, path: row.path })), ...badges(row)), still: true },
       { title: 'Kind', cell: row => row.kind, class: 'short wide' },
       { title: 'Holder', cell: who },
-      { title: 'Held for', cell: row => row.since ? since(row.since) : '', class: 'num wide' },
+      { title: 'Since request', cell: row => row.since ? since(row.since) : '', class: 'num wide' },
       { title: 'Waiters', cell: row => row.waiters ? el('span', { class: 'accent' }, row.waiters.toLocaleString('en')) : '', class: 'num' },
       { title: 'Longest wait', cell: row => row.waitingSince ? since(row.waitingSince) : '', class: 'num lasting' }
     ], row => row.path, row => location.hash = link(name, { ...chosen, path: row.path }));
@@ -67,7 +67,7 @@ function detail(path) {
     { title: 'Role', cell: seat => seat.role, class: 'short quiet' },
     { title: 'Owner', cell: seat => el('span', {}, label(seat.who || '?'), seat.note && el('p', { class: 'quiet' }, seat.note)) },
     { title: 'Session', cell: seat => label(seat.session, link('sessions', { id: seat.session })), class: 'mono' },
-    { title: 'Duration', cell: seat => since(Date.parse(seat.since)), class: 'num' }
+    { title: 'Since request', cell: seat => since(Date.parse(seat.since)), class: 'num' }
   ], seat => seat.path);
   const token = el('dd', { class: 'mono' });
   const more = el('div', {}, el('dl', {}, el('dt', {}, 'Fencing token'), token));

@@ -69,7 +69,7 @@ function detail(id) {
     { title: 'Path', cell: each => label(each.path, link(!each.kind ? 'tree' : each.kind === 'queue' ? 'queues' : 'locks', { path: each.path })) },
     { title: 'Kind', cell: each => each.kind },
     { title: '', cell: each => each.kind ? el('span', { class: each.waits ? 'accent' : '' }, each.waits ? 'waits' : 'holds') : '', class: 'short' },
-    { title: 'Duration', cell: each => since(each.since), class: 'num' }
+    { title: 'Znode age', cell: each => since(each.since), class: 'num' }
   ], each => each.znode);
   const chain = el('div');
   const nothing = el('p', { class: 'quiet' });
