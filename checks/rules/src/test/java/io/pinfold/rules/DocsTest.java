@@ -87,9 +87,7 @@ class DocsTest {
             "core-engine/README.md",
             "integrations/embedded/README.md",
             "integrations/health/README.md",
-            "integrations/watchdog/README.md",
             "samples/README.md",
-            "tools/console/README.md",
             "tools/release/README.md");
 
     /** The pages that describe the code by the names of its classes. */

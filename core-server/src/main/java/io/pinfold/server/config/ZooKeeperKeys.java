@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that Apache ZooKeeper knows in a {@code zoo.cfg} and that are no settings here. A key that ends in a dot stands for all keys
- * that begin with it. {@code docs/operations/zookeeper-keys.md} and the README of this module list them too. Stateless.
+ * that begin with it. {@code docs/operations/zookeeper-keys.md} lists them too. Stateless.
  */
 public final class ZooKeeperKeys {
     /** When a server with such a key must not start, because it would admit somebody whom ZooKeeper with this key does not. */

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goes through the rows of the table in this module's README with real processes. Those with namespaces need root. */
+/** Goes through the rows of the table in the manual with real processes. Those with namespaces need root. */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
 class WatchdogStatesTest {
@@ -41,7 +41,7 @@ class WatchdogStatesTest {
 
     static List<Arguments> rows() throws IOException {
         List<Arguments> rows = new ArrayList<>();
-        for (String line : Files.readAllLines(Path.of("README.md"))) {
+        for (String line : Files.readAllLines(Path.of("../../docs/watchdog.md"))) {
             String[] cells = line.split(" *\\| *", -1);
             if (cells.length == 4 && !cells[1].matches("State|-+")) {
                 rows.add(Arguments.of(cells[1], true));

@@ -35,13 +35,17 @@ class AppCommandTest {
     }
 
     @Test
-    void readmeOfTheSamplesListsEveryApplicationAndDemo() throws IOException {
+    void readmeOfTheSamplesListsEveryApplication() throws IOException {
         String readme = Files.readString(Path.of("../../samples/README.md"));
 
         assertEquals(names(APP, Invocation.of("app").out()), names(APP, readme));
+    }
+
+    @Test
+    void sampleCommandListsEveryDemo() {
         assertEquals(
                 Sample.all().stream().map(Sample::name).collect(Collectors.toSet()),
-                names("pinfold sample ([a-z-]+)", readme));
+                names("pinfold sample ([a-z-]+)", Invocation.of("sample").out()));
     }
 
     private static Set<String> names(String pattern, String text) {
