@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * DistributedLock}, before the server can grant the permits to another client.
  *
  * <p><b>Size.</b> The first user stores the size with the semaphore. A process with another configured size gets a
- * {@link SizeMismatchException} instead of permits. After {@link #resize} both the new and the initial size are
- * accepted, so running processes need no new configuration.
+ * {@link SizeMismatchException} instead of permits. Once {@link #resize} has changed the size, the stored size
+ * applies whatever a process has configured, and each client logs a difference once.
  *
  * <p><b>Layout.</b> The same as for Apache Curator's {@code InterProcessSemaphoreV2}, so both share the permits on the
  * same path. Curator ignores the stored size unless it is in a {@code SharedCount}, see {@link Builder#sharedCount}.
@@ -89,8 +89,8 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
      * {@return a resource that consists of several permits, which are acquired at once}
      *
      * <p>Acquiring fails with {@link IllegalArgumentException} if the semaphore has fewer permits, with {@link
-     * SizeMismatchException} if the stored size differs from the configured one, and with {@link IllegalStateException}
-     * if no size is known or the znode has other data.
+     * SizeMismatchException} if the stored size was never changed and differs from the configured one, and with
+     * {@link IllegalStateException} if no size is known or the znode has other data.
      *
      * @param count the number of permits, at least 1
      */
@@ -270,8 +270,8 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
         /**
          * Sets the size of the semaphore.
          *
-         * @param size the number of permits, at least 1. The first user stores it, and later ones must agree. Without
-         *     it, the stored size applies
+         * @param size the number of permits, at least 1. The first user stores it, and later ones must agree until
+         *     the semaphore is resized. Without it, the stored size applies
          * @return this builder
          */
         public Builder permits(int size) {

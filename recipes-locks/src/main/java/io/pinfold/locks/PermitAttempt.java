@@ -140,7 +140,7 @@ final class PermitAttempt {
     }
 
     private void check(SemaphoreSize.Stored stored) {
-        options.size().compare(stored);
+        options.size().compare(stored, client.runtime());
         if (wanted > stored.now() && stored.now() > 0) { // a semaphore without permits is paused
             throw new IllegalArgumentException("The semaphore " + options.path() + " has " + stored.now()
                     + " permits, so a request for " + wanted + " can never succeed");

@@ -2,6 +2,7 @@ package io.pinfold.locks;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.pinfold.client.ClientRuntime;
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
@@ -26,8 +27,8 @@ record SemaphoreSize(String path, Format format, OptionalInt declared) {
         SHARED_COUNT
     }
 
-    /** The stored size, and the initial one, which processes may still be configured with. */
-    record Stored(int now, int initial) {}
+    /** The stored size. Older libraries accept only that and the initial one, so a resize keeps both. */
+    record Stored(int now, int initial, boolean resized) {}
 
     /** {@return the decoded size, or null if none is stored} */
     @Nullable
@@ -40,14 +41,15 @@ record SemaphoreSize(String path, Format format, OptionalInt declared) {
                 throw foreign(data);
             }
             int now = ByteBuffer.wrap(data).getInt();
-            return new Stored(now, declared.orElse(now));
+            return new Stored(now, now, false);
         }
         Matcher text = TEXT.matcher(new String(data, US_ASCII));
         if (!text.matches()) {
             throw foreign(data);
         }
         int now = Integer.parseInt(text.group(1));
-        return new Stored(now, text.group(2) == null ? now : Integer.parseInt(text.group(2)));
+        boolean resized = text.group(2) != null;
+        return new Stored(now, resized ? Integer.parseInt(text.group(2)) : now, resized);
     }
 
     /** {@return the data for a new size} */
@@ -55,16 +57,19 @@ record SemaphoreSize(String path, Format format, OptionalInt declared) {
         if (format == Format.SHARED_COUNT) {
             return ByteBuffer.allocate(Integer.BYTES).putInt(size).array();
         }
-        boolean first = before == null || before.initial() == size;
-        return (first ? String.valueOf(size) : size + " " + before.initial()).getBytes(US_ASCII);
+        return (before == null ? String.valueOf(size) : size + " " + before.initial()).getBytes(US_ASCII);
     }
 
-    /** Throws an exception if this process is configured with another size. */
-    void compare(Stored stored) {
+    /** Throws an exception if this process is configured with another size, but only logs that after a resize. */
+    void compare(Stored stored, ClientRuntime runtime) {
         int configured = declared.orElse(stored.now());
-        if (configured != stored.now() && configured != stored.initial()) {
-            throw new SizeMismatchException(path, stored.now(), stored.initial(), configured);
+        if (configured == stored.now() || format == Format.SHARED_COUNT) {
+            return;
         }
+        if (!stored.resized()) {
+            throw new SizeMismatchException(path, stored.now(), configured);
+        }
+        runtime.shared(SizeDifferenceLog.class, SizeDifferenceLog::new).report(path, stored.now(), configured);
     }
 
     int toBegin() {

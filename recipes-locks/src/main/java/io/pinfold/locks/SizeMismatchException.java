@@ -1,6 +1,6 @@
 package io.pinfold.locks;
 
-/** The configured size of a semaphore differs from the stored one. No permit was acquired. */
+/** The configured size of a semaphore that was never resized differs from the stored one. No permit was acquired. */
 public final class SizeMismatchException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
@@ -9,10 +9,8 @@ public final class SizeMismatchException extends IllegalStateException {
     /** The configured size. */
     private final int declared;
 
-    SizeMismatchException(String path, int stored, int initial, int declared) {
-        super("The semaphore " + path + " has " + stored + " permits"
-                + (stored == initial ? "" : " (" + initial + " before it was resized)")
-                + ", but this process is configured with " + declared);
+    SizeMismatchException(String path, int stored, int declared) {
+        super("The semaphore " + path + " has " + stored + " permits, but this process is configured with " + declared);
         this.stored = stored;
         this.declared = declared;
     }

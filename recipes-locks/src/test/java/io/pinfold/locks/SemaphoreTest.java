@@ -398,12 +398,9 @@ class SemaphoreTest extends RecipeScene {
                 .build()
                 .tryAcquire()
                 .isEmpty());
-        assertThrows(
-                SizeMismatchException.class,
-                () -> DistributedSemaphore.builder(other, path)
-                        .permits(4)
-                        .build()
-                        .acquire());
+        assertEquals(
+                Optional.empty(),
+                DistributedSemaphore.builder(other, path).permits(4).build().tryAcquire());
     }
 
     @Test
