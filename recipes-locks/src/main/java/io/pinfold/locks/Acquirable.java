@@ -105,7 +105,7 @@ public interface Acquirable<L> {
     default <E extends Exception> boolean tryWithLock(Duration timeout, Work<? super L, E> work)
             throws E, InterruptedException {
         requireNonNull(work, "work");
-        Optional<L> lease = tryAcquire(timeout);
+        Optional<L> lease = LockedWork.tryAcquire(this, requireNonNull(timeout, "timeout"));
         if (lease.isPresent()) {
             LockedWork.run(this, lease.get(), work);
         }

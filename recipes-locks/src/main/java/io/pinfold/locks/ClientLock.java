@@ -3,6 +3,7 @@ package io.pinfold.locks;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.framework.PlaceTerms;
+import java.util.Optional;
 
 /**
  * What {@link LockedWork} needs to know about one of Pinfold's own locks. Public classes delegate to one instead of
@@ -16,6 +17,15 @@ interface ClientLock<L> extends Acquirable<L> {
 
     /** {@return whether this lock cannot be granted while the lease with this znode is held} */
     boolean isBlockedBy(String lease);
+
+    /**
+     * {@return a lease if the calling thread is making a {@link NestedRead}; otherwise empty}
+     *
+     * @param self this lock with its wrappers
+     */
+    default Optional<L> acquireIfNested(ClientLock<L> self) throws InterruptedException {
+        return Optional.empty();
+    }
 
     /** {@return whether a lease excludes the contenders with these terms} */
     static boolean excludes(String lease, PlaceTerms terms) {

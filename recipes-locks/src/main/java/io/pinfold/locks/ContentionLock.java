@@ -102,6 +102,13 @@ final class ContentionLock<L extends Lease> implements ClientLock<L> {
     }
 
     @Override
+    public Optional<L> acquireIfNested(ClientLock<L> self) throws InterruptedException {
+        return options.names().marker().equals(ReadWriteQueue.READERS.marker())
+                ? NestedRead.acquire(self, options.directory(), kind::grantedToThread)
+                : Optional.empty();
+    }
+
+    @Override
     public String toString() {
         return "ContentionLock[" + options.directory() + ", " + options.names().marker() + ']';
     }

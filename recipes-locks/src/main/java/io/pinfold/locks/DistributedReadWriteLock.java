@@ -135,7 +135,17 @@ public final class DistributedReadWriteLock {
         return path;
     }
 
-    /** {@return the lock for readers, which share it} */
+    /**
+     * {@return the lock for readers, which share it}
+     *
+     * <p>A blocking form of {@code withLock} can run inside another one of the same thread, client and path. It asks once
+     * for a lease of its own. If a writer is waiting, or the servers are unreachable or full, it runs under a view of the
+     * outer lease instead, with the same fencing token. Closing the view releases nothing, and a loss ends both calls. If
+     * you close the outer lease meanwhile, the view's state becomes {@code LOST} and the inner call fails, but its work
+     * is not notified.
+     *
+     * <p>A nested {@code acquire}, asynchronous call or {@link LockSet} queues behind a waiting writer, and can deadlock.
+     */
     public Acquirable<Lease> read() {
         return read;
     }

@@ -12,7 +12,9 @@ import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.internal.shutdown.Admission;
 import io.pinfold.internal.shutdown.Admission.Operation;
 import io.pinfold.locks.Acquirable.Computation;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,7 +36,17 @@ final class LockedWork {
                 }
             }
         }
-        return lock.acquire();
+        Optional<L> nested = acquireIfNested(lock);
+        return nested.isPresent() ? nested.get() : lock.acquire();
+    }
+
+    static <L> Optional<L> tryAcquire(Acquirable<L> lock, Duration timeout) throws InterruptedException {
+        Optional<L> nested = acquireIfNested(lock);
+        return nested.isPresent() ? nested : lock.tryAcquire(timeout);
+    }
+
+    private static <L> Optional<L> acquireIfNested(Acquirable<L> lock) throws InterruptedException {
+        return lock instanceof ClientLock<L> own ? own.acquireIfNested(own) : Optional.empty();
     }
 
     static <L, E extends Exception> void run(Acquirable<L> lock, L granted, Acquirable.Work<? super L, E> code)
@@ -93,6 +105,9 @@ final class LockedWork {
     }
 
     private static LeasedWork begin(LeaseRunner runner, List<Lease> leases) {
+        if (leases.get(0) instanceof BorrowedLease borrowed) {
+            return runner.beginInside(borrowed, borrowed.outerWork());
+        }
         LeasedWork work = runner.begin(leases);
         if (leases.get(0) instanceof DowngradableLease writer) {
             writer.onDowngrade(work::continueUnder);

@@ -104,6 +104,11 @@ final class TrackedAcquirable<L extends AutoCloseable> implements ClientLock<L> 
     }
 
     @Override
+    public Optional<L> acquireIfNested(ClientLock<L> self) throws InterruptedException {
+        return untracked instanceof ClientLock<L> lock ? lock.acquireIfNested(self) : Optional.empty();
+    }
+
+    @Override
     public String toString() {
         return untracked.toString();
     }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,9 +121,19 @@ public final class LeaseRunner {
      * @param leases at least one lease
      */
     public LeasedWork begin(List<Lease> leases) {
-        LeasedWork work = new LeasedWork(this, leases, active);
+        LeasedWork work = new LeasedWork(this, leases, active, null);
         leases.forEach(lease -> watch(lease, work));
         return work;
+    }
+
+    /**
+     * {@return work that runs inside other work of the calling thread, and shares its interrupt and its loss}
+     *
+     * @param view stands for a lease of the other work
+     * @param outer the other work
+     */
+    public LeasedWork beginInside(Lease view, LeasedWork outer) {
+        return new LeasedWork(this, List.of(view), active, outer);
     }
 
     void watch(Lease lease, LeasedWork work) {
@@ -163,10 +174,15 @@ public final class LeaseRunner {
 
     /** {@return the znodes, in this runner's namespace, of the leases that stay held until the calling code returns} */
     public List<String> enclosingLeases() {
-        return active.current().stream()
-                .flatMap(work -> ((LeasedWork) work).heldByCallingThread())
-                .flatMap(path -> namespace().relative(path).stream())
+        return enclosing()
+                .filter(held -> !held.lease().isOver())
+                .map(EnclosingLease::path)
                 .toList();
+    }
+
+    /** {@return the leases in this runner's namespace under which the calling code runs, outermost first} */
+    public Stream<EnclosingLease> enclosing() {
+        return active.current().stream().flatMap(work -> ((LeasedWork) work).leasesOfCallingThread(namespace()));
     }
 
     Namespace namespace() {

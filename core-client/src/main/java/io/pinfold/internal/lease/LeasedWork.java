@@ -7,6 +7,7 @@ import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.LeasedCode.Code;
 import io.pinfold.internal.core.MdcSnapshot;
+import io.pinfold.internal.core.Namespace;
 import io.pinfold.internal.shutdown.ActiveWork;
 import java.util.List;
 import java.util.Queue;
@@ -47,6 +48,9 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
 
     private final LeaseRunner runner;
     private final List<Lease> leases;
+    /** The work whose lease and thread this work borrows. */
+    private final @Nullable LeasedWork outer;
+
     private final ActiveWork.Entry entry;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean lossReported;
@@ -60,7 +64,8 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
     /** The MDC that the code left when it last threw an exception. */
     private volatile @Nullable MdcSnapshot mdcOfFailure;
 
-    LeasedWork(LeaseRunner runner, List<Lease> leases, ActiveWork active) {
+    LeasedWork(LeaseRunner runner, List<Lease> leases, ActiveWork active, @Nullable LeasedWork outer) {
+        this.outer = outer;
         this.runner = runner;
         this.leases = new CopyOnWriteArrayList<>(leases);
         this.entry = active.add(this); // last, because other threads can then see this object
@@ -98,7 +103,7 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
             }
             return recordingMdc(code);
         } catch (Exception failure) {
-            if (interrupted && !(failure instanceof LeaseLostException)) { // an interrupt takes many forms
+            if (wasInterrupted() && !(failure instanceof LeaseLostException)) { // an interrupt takes many forms
                 LeaseLostException lost = lost("while the code ran");
                 lost.addSuppressed(failure);
                 throw lost;
@@ -200,13 +205,14 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
         runner.watch(successor, this);
     }
 
-    /** {@return the absolute paths of the valid leases, if the calling thread is certain to be running the code} */
-    Stream<String> heldByCallingThread() {
+    /** {@return the leases within a namespace, if the calling thread is certain to be running the code} */
+    Stream<EnclosingLease> leasesOfCallingThread(Namespace namespace) {
         boolean isRunning =
                 calls.stream().anyMatch(call -> call.interruptible && call.thread.equals(Thread.currentThread()));
         return leases.stream()
-                .filter(lease -> isRunning && !lease.isOver())
-                .map(lease -> runner.namespace().absolute(lease.path()));
+                .filter(lease -> isRunning)
+                .flatMap(lease -> namespace.relative(runner.namespace().absolute(lease.path())).stream()
+                        .map(path -> new EnclosingLease(path, lease, this)));
     }
 
     /** {@return whether no more code can start} */
@@ -216,7 +222,9 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
 
     /** {@return whether the lease is lost, or was reported as lost at some time, so that the code may have stopped early} */
     public boolean isLost() {
-        return leases.stream().anyMatch(lease -> lease.state() == LeaseState.LOST) || lossReported;
+        return leases.stream().anyMatch(lease -> lease.state() == LeaseState.LOST)
+                || lossReported
+                || outer != null && outer.isLost();
     }
 
     /** Throws a {@link LeaseLostException} if the work {@linkplain #isLost is lost}. */
@@ -254,9 +262,9 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
         }
     }
 
-    /** {@return whether {@link #interrupt()} was called} */
+    /** {@return whether {@link #interrupt()} was called, also for the work whose lease this work borrows} */
     public boolean wasInterrupted() {
-        return interrupted;
+        return interrupted || outer != null && outer.wasInterrupted();
     }
 
     /** Lets no more code start. The work ends when the running calls have returned. Does not block. */
@@ -340,7 +348,8 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
             }
             leave.run();
             boolean interruptedByOthers = otherInterrupts.getAsBoolean();
-            if (INTERRUPTED.remove(this) && thread.equals(Thread.currentThread())) {
+            boolean gotInterrupt = INTERRUPTED.remove(this) || outer != null && outer.wasInterrupted();
+            if (gotInterrupt && thread.equals(Thread.currentThread())) {
                 var unused = Thread.interrupted();
                 if (interruptedByOthers || INTERRUPTED.stream().anyMatch(call -> call.thread.equals(thread))) {
                     InterruptOrigin.interrupt(thread);

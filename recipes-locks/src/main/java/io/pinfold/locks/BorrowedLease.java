@@ -1,0 +1,85 @@
+package io.pinfold.locks;
+
+import io.pinfold.Op;
+import io.pinfold.framework.ForwardingLease;
+import io.pinfold.framework.LeaseLost;
+import io.pinfold.framework.LeaseState;
+import io.pinfold.framework.SharedFuture;
+import io.pinfold.internal.lease.EnclosingLease;
+import io.pinfold.internal.lease.LeasedWork;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The view that a {@link NestedRead} has of the outer lease. Closing it releases nothing. It counts as lost if the outer
+ * lease ends first, even by being closed. Thread-safe.
+ */
+final class BorrowedLease extends ForwardingLease {
+    private final EnclosingLease outer;
+    private final AtomicReference<@Nullable LeaseState> finalState = new AtomicReference<>();
+    private final AtomicBoolean subscribed = new AtomicBoolean();
+    private final SharedFuture<LeaseLost> lost = new SharedFuture<>();
+
+    BorrowedLease(EnclosingLease outer) {
+        super(outer.lease());
+        this.outer = outer;
+    }
+
+    LeasedWork outerWork() {
+        return outer.work();
+    }
+
+    @Override
+    public String path() {
+        return outer.path();
+    }
+
+    @Override
+    public Op check() {
+        return Op.check(path());
+    }
+
+    @Override
+    public LeaseState state() {
+        LeaseState ofOuter = super.state();
+        return Objects.requireNonNullElse(finalState.get(), ofOuter == LeaseState.RELEASED ? LeaseState.LOST : ofOuter);
+    }
+
+    @Override
+    public Duration remaining() {
+        return isOver() ? Duration.ZERO : super.remaining();
+    }
+
+    /** Subscribes only on demand, so that the outer lease does not retain every view of a long loop. */
+    @Override
+    public CompletableFuture<LeaseLost> lost() {
+        if (!subscribed.getAndSet(true)) {
+            var unused = super.lost().thenAccept(why -> {
+                if (state() == LeaseState.LOST) {
+                    lost.settle(new LeaseLost(path(), fencingToken(), why.reason()));
+                }
+            });
+        }
+        return lost;
+    }
+
+    @Override
+    public void close() {
+        finalState.compareAndSet(null, isOver() ? LeaseState.LOST : LeaseState.RELEASED);
+    }
+
+    @Override
+    public CompletableFuture<Void> closeAsync() {
+        close();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public String toString() {
+        return "BorrowedLease[" + path() + ", token " + fencingToken() + ", " + state() + ']';
+    }
+}

@@ -1,0 +1,59 @@
+package io.pinfold.locks;
+
+import io.pinfold.PinfoldException;
+import io.pinfold.ZnodePath;
+import io.pinfold.framework.Lease;
+import io.pinfold.framework.LeaseState;
+import io.pinfold.internal.FailureKind;
+import io.pinfold.internal.lease.EnclosingLease;
+import io.pinfold.internal.lease.LeaseRunner;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Acquires a read lock for work inside other work under the same read lock. Such a call must not wait in the queue,
+ * because a writer that has arrived in between waits for the outer lease. Stateless.
+ */
+final class NestedRead {
+    private NestedRead() {}
+
+    /**
+     * Asks once for a separate lease, which the work can use even after closing the outer one, and otherwise borrows.
+     *
+     * @param directory the path of the lock
+     * @param grant converts a borrowed lease to the lock's kind of lease
+     * @return empty if the call is not nested, so that it may wait
+     */
+    static <L> Optional<L> acquire(ClientLock<L> lock, String directory, Function<Lease, L> grant)
+            throws InterruptedException {
+        if (outerLease(lock, directory).isEmpty()) {
+            return Optional.empty();
+        }
+        return askOnce(lock)
+                .or(() -> outerLease(lock, directory).map(BorrowedLease::new).map(grant));
+    }
+
+    private static <L> Optional<L> askOnce(ClientLock<L> lock) throws InterruptedException {
+        try {
+            return lock.tryAcquire(Duration.ZERO);
+        } catch (PinfoldException e) {
+            return switch (FailureKind.of(e)) {
+                case TRANSIENT, OUTCOME_UNKNOWN, NO_ROOM -> Optional.empty();
+                case REFUSED, FINAL -> throw e;
+            };
+        }
+    }
+
+    /** Prefers a valid lease. A lost one counts too, because its znode can still block the writer. */
+    private static Optional<EnclosingLease> outerLease(ClientLock<?> lock, String directory) {
+        return new LeaseRunner(lock.runtime())
+                .enclosing()
+                .filter(outer -> ZnodePath.parent(outer.path()).equals(directory)
+                        && ReadWriteQueue.READERS
+                                .sequence(ZnodePath.name(outer.path()))
+                                .isPresent()
+                        && outer.lease().state() != LeaseState.RELEASED)
+                .reduce((first, next) -> first.lease().isOver() ? next : first);
+    }
+}
