@@ -8,6 +8,7 @@ module io.pinfold.testing {
     requires static org.junit.jupiter.api;
     requires static org.junit.jupiter.params;
     requires static org.junit.platform.commons;
+    requires static org.junit.platform.launcher;
     requires org.slf4j;
 
     exports io.pinfold.testing;

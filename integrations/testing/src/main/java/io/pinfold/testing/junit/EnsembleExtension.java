@@ -106,7 +106,7 @@ public final class EnsembleExtension
             if (hasOneInstance(context)) {
                 existing.turn().end(); // the instance of an enclosing class has taken it, but no test follows yet
             } else {
-                existing.turn().take(); // the constructor may create the test's clients
+                existing.turn().takeForSetUp(); // the constructor may create the test's clients
             }
         } else if (members == 0 || hasOneInstance(context)) {
             CURRENT.set(isShared(context) ? share(context) : upcoming(context));

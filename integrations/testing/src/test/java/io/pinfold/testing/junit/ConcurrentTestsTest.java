@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.client.PinfoldClient;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Nested;
@@ -19,6 +21,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
+import org.junit.jupiter.api.extension.TestInstancePostProcessor;
+import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -113,6 +125,83 @@ class ConcurrentTestsTest {
     @Test
     void constructorThatThrowsBlocksNoOtherTest() {
         assertEquals(8, run(BrokenCases.class).getTestsFailedCount());
+    }
+
+    /** JUnit calls no extension after it has failed to create the instance for a factory or for such a nested class. */
+    @ExtendWith(InThreeThreads.class)
+    @PinfoldTest
+    abstract static class UnreportedCases {
+        @TestFactory
+        List<DynamicTest> orders() {
+            return List.of();
+        }
+
+        @TestFactory
+        List<DynamicTest> payments() {
+            return List.of();
+        }
+
+        @Nested
+        @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+        final class WithOneInstance {
+            @Test
+            void neverRuns() {}
+        }
+    }
+
+    /** Keeps one thread from running all cases, because it would never wait for its own turn. */
+    static final class InThreeThreads implements TestInstancePreConstructCallback {
+        private final CountDownLatch threads = new CountDownLatch(3);
+
+        @Override
+        public void preConstructTestInstance(TestInstanceFactoryContext instance, ExtensionContext context)
+                throws InterruptedException {
+            threads.countDown();
+            threads.await();
+        }
+    }
+
+    static final class BrokenConstructorCases extends UnreportedCases {
+        BrokenConstructorCases() {
+            throw new IllegalStateException("as expected");
+        }
+    }
+
+    static final class BrokenParameterCases extends UnreportedCases {
+        BrokenParameterCases(PinfoldClient unusedClient, String unusedAndUnresolvable) {}
+    }
+
+    static final class BrokenPostProcessorCases extends UnreportedCases {
+        @RegisterExtension
+        static final TestInstancePostProcessor BROKEN = (instance, context) -> {
+            throw new IllegalStateException("as expected");
+        };
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {BrokenConstructorCases.class, BrokenParameterCases.class, BrokenPostProcessorCases.class})
+    void failedSetUpOfAFactoryOrNestedClassBlocksNoOtherTest(Class<?> cases) {
+        assertEquals(3, run(cases).getTotalFailureCount());
+    }
+
+    @PinfoldTest
+    static final class DynamicCases {
+        @TestFactory
+        @Execution(ExecutionMode.SAME_THREAD)
+        Stream<DynamicTest> usesItsClient(PinfoldClient client) {
+            return Stream.generate(() -> DynamicTest.dynamicTest("sync", () -> client.sync("/")))
+                    .limit(50);
+        }
+
+        @RepeatedTest(30)
+        void closesAllClientsAtItsEnd(PinfoldClient client) {
+            client.sync("/");
+        }
+    }
+
+    @Test
+    void factoryKeepsItsClientsUntilItsLastTestHasEnded() {
+        assertPassed(80, run(DynamicCases.class));
     }
 
     @PinfoldTest(share = Share.PER_METHOD)
