@@ -10,6 +10,7 @@ public class OwnShards {
         try (PinfoldClient client = PinfoldClient.connect("127.0.0.1:2181");
                 Partitioner shards = Partitioner.builder(client, "/partitions/orders")
                         .resources(List.of("shard-0", "shard-1")) // must be the same in every process
+                        .balanced() // the shares differ by at most one
                         .onAssigned(shard -> System.out.println("Opening " + shard.resource()))
                         .onRevoking(shard -> System.out.println("Closing " + shard.resource()))
                         .join("worker-7")) {

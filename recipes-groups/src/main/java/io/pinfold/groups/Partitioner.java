@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Guarantee.</b> A resource has at most one owner at any time, and each owner has a larger fencing token than all
  * earlier ones: ownership is a lease, like that of a lock. A transfer has two steps: the {@code onRevoking} of the old
  * owner returns before the {@code onAssigned} of the new one is called. When a member joins or leaves, only its own
- * resources move.
+ * resources move, unless the partitioner is {@linkplain Builder#balanced() balanced}.
  *
  * <p>If the lease of an owner is lost with its session, {@code onRevoking} is called at the same moment as {@link
  * Lease#lost()} completes. Then it may return after the resource has a new owner, and only the fencing token protects
@@ -60,6 +60,9 @@ public final class Partitioner implements AutoCloseable {
     private final RecipeClient client;
     private final String path;
     private final String id;
+    /** The data of this member's znode. */
+    private final String announcement;
+
     private final SerialExecutor executor;
     private final SerialExecutor callbacks;
     private final LeaseRunner runner;
@@ -69,7 +72,7 @@ public final class Partitioner implements AutoCloseable {
 
     // Confined to {@code executor}.
     private final SortedMap<String, PartitionClaim> claims = new TreeMap<>();
-    private Set<String> members = Set.of();
+    private Set<String> share = Set.of();
     private @Nullable Membership<String> membership;
     private Subscription changes = () -> {};
     private boolean leaving;
@@ -78,6 +81,7 @@ public final class Partitioner implements AutoCloseable {
         this.client = builder.client;
         this.path = builder.path;
         this.id = id;
+        this.announcement = builder.balanced ? BalancedShares.announcement(builder.resources, builder.settle) : "";
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
         this.callbacks = new SerialExecutor(client.runtime().callbackExecutor());
         this.runner = new LeaseRunner(client.runtime())
@@ -168,21 +172,25 @@ public final class Partitioner implements AutoCloseable {
             }
             membership = joined;
             runner.stopWithClient(this::close, left);
-            StableMembers stable = new StableMembers(client.runtime(), executor, id, settle, this::divide);
+            StableMembers stable = new StableMembers(
+                    client.runtime(),
+                    executor,
+                    id,
+                    settle,
+                    new PartitionShare(path, id, claims.keySet(), announcement, this::claim));
             changes = group.onChange(change -> executor.execute(() -> stable.changed(change.members())));
         });
     }
 
-    private void divide(Set<String> now) {
+    private void claim(Set<String> now) {
         if (!leaving) {
-            members = now;
+            share = now;
             claims.values().forEach(PartitionClaim::acquireOrRelease);
         }
     }
 
     private boolean isMine(String resource) {
-        return !leaving
-                && Rendezvous.ownerOf(resource, members).filter(id::equals).isPresent();
+        return !leaving && share.contains(resource);
     }
 
     /** A listener that may throw checked exceptions. The compiler chooses it for lambdas. */
@@ -215,6 +223,7 @@ public final class Partitioner implements AutoCloseable {
         private Consumer<Partition> onAssigned = partition -> {};
         private Consumer<Partition> onRevoking = partition -> {};
         private boolean interruptOnLoss;
+        private boolean balanced;
 
         private Builder(RecipeClient client, String path) {
             this.client = requireNonNull(client, () -> "The client for " + path + " is null");
@@ -231,6 +240,21 @@ public final class Partitioner implements AutoCloseable {
         public Builder resources(Collection<String> names) {
             names.forEach(name -> ChildPath.of(path, name));
             this.resources = Set.copyOf(names);
+            return this;
+        }
+
+        /**
+         * Makes the members' shares differ by at most one resource. By default, they are even only on average.
+         *
+         * <p>This applies when the group has settled and all members have this option, the same resources and the same
+         * settling time. Otherwise, they divide the resources as by default, so a rolling deployment can add or remove the
+         * option. When a member joins or leaves, up to about twice the minimum number of resources moves, also between
+         * members that stay.
+         *
+         * @return this builder
+         */
+        public Builder balanced() {
+            this.balanced = true;
             return this;
         }
 
@@ -326,7 +350,7 @@ public final class Partitioner implements AutoCloseable {
          * @throws io.pinfold.BadArgumentsException if the id is not valid
          */
         public CompletableFuture<Partitioner> joinAsync(String id) {
-            return joining(id, group -> group.joinAsync(id, ""));
+            return joining(id, (group, data) -> group.joinAsync(id, data));
         }
 
         /**
@@ -358,15 +382,15 @@ public final class Partitioner implements AutoCloseable {
          */
         public CompletableFuture<Partitioner> joinAsync(String id, Duration timeout) {
             requireNonNull(timeout, "timeout");
-            return joining(id, group -> group.joinAsync(id, "", timeout));
+            return joining(id, (group, data) -> group.joinAsync(id, data, timeout));
         }
 
         private CompletableFuture<Partitioner> joining(
-                String id, Function<Group<String>, CompletableFuture<Membership<String>>> join) {
+                String id, BiFunction<Group<String>, String, CompletableFuture<Membership<String>>> join) {
             requireNonNull(id, "id");
             ChildPath.of(path, id);
             Partitioner partitioner = new Partitioner(this, id);
-            CompletableFuture<Membership<String>> joining = join.apply(partitioner.group);
+            CompletableFuture<Membership<String>> joining = join.apply(partitioner.group, partitioner.announcement);
             GrantFuture<Partitioner> joined = new GrantFuture<>(Partitioner::close);
             joining.whenComplete((membership, failure) -> {
                 if (membership != null) {

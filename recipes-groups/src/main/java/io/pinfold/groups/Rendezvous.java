@@ -33,7 +33,7 @@ final class Rendezvous {
     }
 
     /** FNV-1a over both names with a final mix, because its high bits hardly depend on the last bytes. */
-    private static long weight(String member, String resource) {
+    static long weight(String member, String resource) {
         long hash = FNV_OFFSET;
         for (byte octet : (member + '\0' + resource).getBytes(StandardCharsets.UTF_8)) {
             hash = (hash ^ (octet & 0xff)) * FNV_PRIME;

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +23,15 @@ import org.jspecify.annotations.Nullable;
 final class StableMembers {
     private static final int MAX_SETTLING_TIMES = 10;
 
+    /** Receives each selection. */
+    interface Listener {
+        /** The group has settled with these members. */
+        void settled(Members<String> members);
+
+        /** The group does not settle, and other members may select differently. */
+        void unsettled(Set<String> stayed);
+    }
+
     /** A period in which the group has not settled, with the members at its start. */
     private record Churn(long sinceNanos, Map<String, Long> joinZxids) {}
 
@@ -31,7 +39,7 @@ final class StableMembers {
     private final Executor executor;
     private final String self;
     private final Duration settlingTime;
-    private final Consumer<Set<String>> listener;
+    private final Listener listener;
 
     /** By member ID. A member that has restarted has another zxid. */
     private Map<String, Long> joinZxids = Map.of();
@@ -39,12 +47,7 @@ final class StableMembers {
     private @Nullable Churn churn;
     private ClientRuntime.Cancellable timer = () -> {};
 
-    StableMembers(
-            ClientRuntime runtime,
-            Executor executor,
-            String self,
-            Duration settlingTime,
-            Consumer<Set<String>> listener) {
+    StableMembers(ClientRuntime runtime, Executor executor, String self, Duration settlingTime, Listener listener) {
         this.runtime = runtime;
         this.executor = executor;
         this.self = self;
@@ -52,27 +55,27 @@ final class StableMembers {
         this.listener = listener;
     }
 
-    void changed(Members<?> members) {
+    void changed(Members<String> members) {
         Map<String, Long> now = members.all().stream().collect(Collectors.toMap(Member::id, Member::joinedAt));
         if (now.equals(joinZxids)) {
             return;
         }
         joinZxids = now;
         timer.cancel();
-        timer = Timers.schedule(runtime, settlingTime, executor, () -> settled(now));
+        timer = Timers.schedule(runtime, settlingTime, executor, () -> settled(now, members));
 
         if (churn == null) {
             churn = new Churn(runtime.nanoTime(), now);
         } else if ((runtime.nanoTime() - churn.sinceNanos()) / MAX_SETTLING_TIMES >= Blocking.toNanos(settlingTime)) {
-            listener.accept(stayedThroughout(churn));
+            listener.unsettled(stayedThroughout(churn));
             churn = new Churn(runtime.nanoTime(), now);
         }
     }
 
-    private void settled(Map<String, Long> expected) {
+    private void settled(Map<String, Long> expected, Members<String> members) {
         if (expected.equals(joinZxids)) {
             churn = null;
-            listener.accept(joinZxids.keySet());
+            listener.settled(members);
         }
     }
 
