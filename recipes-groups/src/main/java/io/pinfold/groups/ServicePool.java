@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.RecipeClient;
+import io.pinfold.client.UserCode;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Freshness;
 import io.pinfold.internal.InitialLoad;
@@ -13,15 +14,23 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Chooses an instance of a service for each request. It considers the registered and enabled instances, their zones,
@@ -41,16 +50,19 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class ServicePool implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ServicePool.class);
+
     private final Group<ServiceInstance> group;
     private final GracePeriodInstances gracePeriodInstances;
     private final ClientRuntime runtime;
     private final Strategy strategy;
+    private final Function<List<ServiceInstance>, ServiceInstance> chooser;
     private final @Nullable Predicate<ServiceInstance> filter;
     private final @Nullable String zone;
     private final int failuresToEject;
     private final Duration ejection;
     private final ConcurrentMap<Life, Health> health = new ConcurrentHashMap<>();
-    private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicBoolean warnedOfFuture = new AtomicBoolean();
     /** Counts the ejections, each after it has taken effect. */
     private final AtomicInteger ejections = new AtomicInteger();
 
@@ -60,6 +72,11 @@ public final class ServicePool implements AutoCloseable {
         this.group = builder.instances.get();
         this.runtime = builder.client.runtime();
         this.strategy = builder.strategy;
+        // Sticky callers that all began with the first instance would stay there.
+        AtomicInteger turn =
+                new AtomicInteger(builder.sticky ? ThreadLocalRandom.current().nextInt() : 0);
+        Function<List<ServiceInstance>, ServiceInstance> byStrategy = among -> strategy.choose(among, turn, this::load);
+        this.chooser = builder.sticky ? new StickyChoice(byStrategy)::choose : byStrategy;
         this.filter = builder.filter;
         this.zone = builder.zone;
         this.failuresToEject = builder.failuresToEject;
@@ -123,11 +140,12 @@ public final class ServicePool implements AutoCloseable {
     /** {@return an instance for the next request; empty if there is none} Does not block. */
     public Optional<ServiceInstance> choose() {
         List<ServiceInstance> among = candidates();
-        return among.isEmpty() ? Optional.empty() : Optional.of(strategy.choose(among, turn, this::load));
+        return among.isEmpty() ? Optional.empty() : Optional.of(chooser.apply(among));
     }
 
     /**
-     * Chooses an instance, sends it a request, and records the success or failure.
+     * Chooses an instance, sends it a request, and records the success or failure. If the request returns a future,
+     * use {@link #callAsync}.
      *
      * @param request sends the request; any exception counts as a failure of the instance
      * @param <T> the type of the answer
@@ -137,15 +155,14 @@ public final class ServicePool implements AutoCloseable {
      * @throws X if the request fails
      */
     public <T, X extends Exception> T call(Request<T, X> request) throws X {
-        ServiceInstance chosen = choose().orElseThrow(
-                        () -> new NoSuchElementException("No instance is registered and enabled at " + group.path()
-                                + ", or the pool is not ready. Wait for ready() first"));
+        ServiceInstance chosen = choose().orElseThrow(this::noInstance);
         Health its = healthOf(chosen);
         its.underWay.incrementAndGet();
         boolean well = false;
         try {
             T answer = request.ask(chosen);
             well = true;
+            warnIfFuture(answer);
             return answer;
         } finally {
             its.underWay.decrementAndGet();
@@ -154,6 +171,64 @@ public final class ServicePool implements AutoCloseable {
             } else {
                 noteFailure(chosen);
             }
+        }
+    }
+
+    /**
+     * Like {@link #call}, for a request that returns a future. The request counts as load until its future completes, and
+     * then as a success or a failure. A cancellation counts as neither.
+     *
+     * @param request starts the request in the calling thread; an exception counts as a failure of the instance
+     * @param <T> the type of the answer
+     * @return the request's own future, so that cancelling it reaches the request. The result is a failed future if the
+     *     request throws, or one with a {@link NoSuchElementException} if there is no instance
+     */
+    public <T> CompletableFuture<T> callAsync(Request<? extends CompletionStage<T>, ?> request) {
+        requireNonNull(request, "request");
+        ServiceInstance chosen = choose().orElse(null);
+        if (chosen == null) {
+            return CompletableFuture.failedFuture(noInstance());
+        }
+        Health its = healthOf(chosen);
+        its.underWay.incrementAndGet();
+        CompletableFuture<T> answer = start(request, chosen);
+        var unused = answer.whenComplete((result, failure) -> {
+            its.underWay.decrementAndGet();
+            if (failure == null) {
+                noteSuccess(chosen);
+            } else if (!(Failures.innermost(failure) instanceof CancellationException)) {
+                noteFailure(chosen);
+            }
+        });
+        return answer;
+    }
+
+    private static <T> CompletableFuture<T> start(
+            Request<? extends CompletionStage<T>, ?> request, ServiceInstance instance) {
+        CompletableFuture<CompletableFuture<T>> started =
+                UserCode.call(() -> requireNonNull(request.ask(instance), "The request returned null")
+                        .toCompletableFuture());
+        return started.exceptionally(ServicePool::notStarted).join();
+    }
+
+    private static <T> CompletableFuture<T> notStarted(Throwable failure) {
+        if (failure instanceof InterruptedException) {
+            Thread.currentThread().interrupt();
+        }
+        return CompletableFuture.failedFuture(failure);
+    }
+
+    private NoSuchElementException noInstance() {
+        return new NoSuchElementException("No instance is registered and enabled at " + group.path()
+                + ", or the pool is not ready. Wait for ready() first");
+    }
+
+    private void warnIfFuture(@Nullable Object answer) {
+        if ((answer instanceof CompletionStage || answer instanceof Future) && !warnedOfFuture.getAndSet(true)) {
+            LOG.warn(
+                    "pool-call-returned-future path={} reason=call counts the request as a success even if its future"
+                            + " fails, so a dead instance is not ejected. Use callAsync",
+                    group.path());
         }
     }
 
@@ -259,6 +334,7 @@ public final class ServicePool implements AutoCloseable {
         private int failuresToEject = 3;
         private Duration ejection = Duration.ofSeconds(30);
         private Duration grace = Duration.ZERO;
+        private boolean sticky;
 
         Builder(RecipeClient client, Supplier<Group<ServiceInstance>> instances) {
             this.client = client;
@@ -273,6 +349,18 @@ public final class ServicePool implements AutoCloseable {
          */
         public Builder strategy(Strategy how) {
             this.strategy = requireNonNull(how, "how");
+            return this;
+        }
+
+        /**
+         * Keeps the instance that the strategy has chosen for as long as it is a {@linkplain ServicePool#candidates
+         * candidate}. Unlike with {@link Strategy#STICKY}, different pools spread over the instances; for that,
+         * {@link Strategy#ROUND_ROBIN} starts at a random one.
+         *
+         * @return this builder
+         */
+        public Builder sticky() {
+            this.sticky = true;
             return this;
         }
 

@@ -35,7 +35,7 @@ public enum Strategy {
             return load.applyAsInt(other) < load.applyAsInt(one) ? other : one;
         }
     },
-    /** The same one as long as it exists: the first by id. */
+    /** The first by id, so all callers use the same one. {@link ServicePool.Builder#sticky()} spreads them. */
     STICKY {
         @Override
         ServiceInstance choose(List<ServiceInstance> among, AtomicInteger turn, ToIntFunction<ServiceInstance> load) {

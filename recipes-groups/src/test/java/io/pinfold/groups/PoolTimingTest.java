@@ -50,6 +50,27 @@ class PoolTimingTest {
         assertEquals(List.of(), ids(pool));
     }
 
+    @SimulatedTest
+    void gracePeriodNeverHidesTheCurrentRegistration(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        ServiceRegistry registry = ServiceRegistry.at(client, "/services");
+        Registration registration = registry.register(instance("a"));
+        ServicePool pool = registry.pool("web").keepFor(Duration.ofHours(1)).build();
+        ensemble.until(() -> pool.candidates().size() == 1);
+
+        ensemble.await(registration.update(instance -> instance.withEnabled(false)));
+        ensemble.advance(Duration.ofSeconds(1));
+        assertEquals(List.of(), ids(pool));
+
+        registration.close();
+        ensemble.advance(Duration.ofSeconds(1));
+        assertEquals(List.of(), ids(pool));
+
+        registry.register(ServiceInstance.of("web", "moved", 8080).withId("a"));
+        ensemble.advance(Duration.ofSeconds(1));
+        assertEquals("moved", pool.call(ServiceInstance::address));
+    }
+
     private static ServiceInstance instance(String id) {
         return ServiceInstance.of("web", "host-" + id, 8080).withId(id);
     }

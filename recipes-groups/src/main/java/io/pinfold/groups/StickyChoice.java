@@ -1,0 +1,36 @@
+package io.pinfold.groups;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the choice of a {@link Strategy} while an instance with that ID is a candidate. Thread-safe. */
+final class StickyChoice {
+    private record Choice(List<ServiceInstance> among, ServiceInstance instance) {}
+
+    private final Function<List<ServiceInstance>, ServiceInstance> strategy;
+    private final AtomicReference<@Nullable Choice> current = new AtomicReference<>();
+
+    StickyChoice(Function<List<ServiceInstance>, ServiceInstance> strategy) {
+        this.strategy = strategy;
+    }
+
+    /** {@return the latest registration of the chosen instance} It searches only if the pool passes a new list. */
+    ServiceInstance choose(List<ServiceInstance> among) {
+        while (true) {
+            Choice last = current.get();
+            if (last != null && last.among() == among) {
+                return last.instance();
+            }
+            ServiceInstance chosen = among.stream()
+                    .filter(instance ->
+                            last != null && instance.id().equals(last.instance().id()))
+                    .findFirst()
+                    .orElseGet(() -> strategy.apply(among));
+            if (current.compareAndSet(last, new Choice(among, chosen))) {
+                return chosen;
+            }
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package io.pinfold.groups;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.testing.junit.SimulatedTest;
+import io.pinfold.testing.kit.SimulatedEnsemble;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+
+/** Asynchronous requests and sticky choices of a {@link ServicePool}. */
+class PoolCallsTest {
+    private final IOException refused = new IOException("refused");
+
+    private static Registration register(PinfoldClient client, String id) throws InterruptedException {
+        return ServiceRegistry.at(client, "/calls")
+                .register(ServiceInstance.of("web", id, 80).withId(id));
+    }
+
+    private static ServicePool.Builder poolOf(PinfoldClient client, String... ids) throws InterruptedException {
+        for (String id : ids) {
+            register(client, id);
+        }
+        return ServiceRegistry.at(client, "/calls").pool("web");
+    }
+
+    private static ServicePool ready(ServicePool.Builder builder) throws InterruptedException {
+        ServicePool pool = builder.build();
+        pool.awaitReady(Duration.ofMinutes(1));
+        return pool;
+    }
+
+    /** A random strategy misses one of two instances with a probability of 2^-99. */
+    private static Set<String> choices(ServicePool pool) {
+        return Stream.generate(() -> pool.choose().orElseThrow().id())
+                .limit(100)
+                .collect(Collectors.toSet());
+    }
+
+    private static CompletableFuture<String> pending(ServicePool pool) {
+        CompletableFuture<String> own = new CompletableFuture<>();
+        assertSame(own, pool.callAsync(instance -> own));
+        return own;
+    }
+
+    private static Throwable failureOf(CompletableFuture<?> answer) {
+        return assertThrows(CompletionException.class, () -> answer.getNow(null))
+                .getCause();
+    }
+
+    @SimulatedTest
+    void consecutiveFailuresEjectAndCancellationsDoNotCount(PinfoldClient client) throws Exception {
+        ServicePool pool = ready(poolOf(client, "a", "b").strategy(Strategy.STICKY));
+        pending(pool).completeExceptionally(refused);
+        pending(pool).complete("resets the count");
+        assertSame(refused, failureOf(pool.callAsync(instance -> {
+            throw refused;
+        })));
+        assertInstanceOf(NullPointerException.class, failureOf(pool.callAsync(instance -> null)));
+        pending(pool).cancel(true);
+        pending(pool).completeExceptionally(new CompletionException(new CancellationException()));
+        assertEquals(Set.of("a"), choices(pool));
+
+        pending(pool).completeExceptionally(refused);
+        assertEquals(Set.of("b"), choices(pool));
+    }
+
+    @SimulatedTest
+    void requestIsLoadUntilItsFutureCompletes(PinfoldClient client) throws Exception {
+        ServicePool pool = ready(poolOf(client, "a", "b"));
+        List<Consumer<CompletableFuture<String>>> endings = List.of(
+                answer -> answer.complete(""),
+                answer -> answer.cancel(true),
+                answer -> answer.completeExceptionally(refused));
+        for (var ending : endings) {
+            CompletableFuture<String> answer = pending(pool);
+            assertEquals(1, choices(pool).size());
+            ending.accept(answer);
+            assertEquals(2, choices(pool).size());
+        }
+    }
+
+    @SimulatedTest
+    void futureFailsIfThereIsNoInstance(PinfoldClient client) throws Exception {
+        assertInstanceOf(
+                NoSuchElementException.class,
+                failureOf(ready(poolOf(client)).callAsync(CompletableFuture::completedFuture)));
+    }
+
+    @SimulatedTest
+    void callWarnsOnceOfAFuture(PinfoldClient client) throws Exception {
+        ServicePool pool = ready(poolOf(client, "a"));
+        Logger logger = (Logger) LoggerFactory.getLogger(ServicePool.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            pool.call(ServiceInstance::id);
+            assertEquals(List.of(), log.list);
+            pool.call(CompletableFuture::completedFuture).join();
+            pool.call(CompletableFuture::completedFuture).join();
+            assertEquals(1, log.list.size());
+            assertTrue(log.list.get(0).getFormattedMessage().endsWith("Use callAsync"));
+        } finally {
+            logger.detachAppender(log);
+        }
+    }
+
+    @SimulatedTest
+    void stickyPoolMovesOnlyWhenItsInstanceIsNoLongerACandidate(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        Registration first = register(client, "b");
+        ServicePool pool =
+                ready(poolOf(client).sticky().strategy(Strategy.STICKY).ejectAfter(1, Duration.ofSeconds(1)));
+        assertEquals(Set.of("b"), choices(pool));
+
+        ensemble.await(first.update(instance -> instance.withMeta("version", "2")));
+        register(client, "a");
+        ensemble.until(() -> pool.candidates().size() == 2);
+        assertEquals(Optional.of(pool.candidates().get(1)), pool.choose());
+
+        pool.noteFailure(pool.choose().orElseThrow());
+        assertEquals(Set.of("a"), choices(pool));
+        ensemble.until(() -> pool.candidates().size() == 2);
+        assertEquals(Set.of("a"), choices(pool));
+    }
+
+    @SimulatedTest(members = 1)
+    void roundRobinStartsAtRandomOnlyIfItIsSticky(PinfoldClient client) throws Exception {
+        poolOf(client, "a", "b", "c", "d");
+        Set<Set<String>> chosen = new HashSet<>();
+        for (int i = 0; i < 20; i++) {
+            ServicePool.Builder builder = poolOf(client).strategy(Strategy.ROUND_ROBIN);
+            try (ServicePool plain = ready(builder);
+                    ServicePool sticky = ready(builder.sticky())) {
+                assertEquals("a", plain.call(ServiceInstance::id));
+                assertEquals(1, choices(sticky).size());
+                chosen.add(choices(sticky));
+            }
+        }
+        assertTrue(chosen.size() > 1);
+    }
+
+    @SimulatedTest
+    void interruptedRequestLeavesTheCallerInterrupted(PinfoldClient client) throws Exception {
+        CompletableFuture<?> answer = ready(poolOf(client, "a")).callAsync(instance -> {
+            throw new InterruptedException();
+        });
+
+        assertTrue(Thread.interrupted());
+        assertInstanceOf(InterruptedException.class, failureOf(answer));
+    }
+}
