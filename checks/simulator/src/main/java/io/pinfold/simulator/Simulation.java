@@ -65,7 +65,11 @@ public final class Simulation {
         if (listener != null) {
             simulation.cluster.narrate(listener);
         }
-        simulation.run();
+        try {
+            simulation.run();
+        } finally {
+            simulation.clients.end();
+        }
         return simulation.cluster;
     }
 

@@ -13,6 +13,9 @@ public interface Workload {
     /** Fails with an {@link AssertionError} if work is unfinished long after {@link #calm}. */
     void requireDone();
 
+    /** Ends the programs' threads after the run, also if it has failed. */
+    default void end() {}
+
     /** Creates the programs of a simulation. */
     @FunctionalInterface
     interface Maker {

@@ -9,9 +9,12 @@ import io.pinfold.testing.sim.PlantedBug;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Programs with our recipes on simulated ensembles with faults of members, disks and links; the programs are paused and
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.Test;
 class RecipesUnderFaultsTest {
     private static final int FIRST_SEED = 61;
     private static final int SEEDS = 20;
+    private static final int SEEDS_OF_A_FAMILY = 6;
     private static final int SUCCESSES_OF_A_SEED = 5;
 
     /** See also {@code MistakesTest}, {@code RememberedPlansTest}. */
@@ -47,5 +51,17 @@ class RecipesUnderFaultsTest {
                     sum >= successes.size() * SUCCESSES_OF_A_SEED,
                     family + " had only " + sum + " in " + successes.size());
         }
+    }
+
+    /** Only some runs of these families have crowds, nested reads or balanced members. */
+    @ParameterizedTest
+    @EnumSource(names = {"LOCKS", "READ_WRITE", "PARTITION"})
+    void variantsOfAFamilyKeepTheirGuarantees(RecipeFamily family) {
+        SeededRuns runs = new SeededRuns(
+                PlantedBug.NONE,
+                RecipePrograms.of(Set.of(family)),
+                seed -> "./pinfold sim --recipes " + family.label() + " --seed " + seed);
+
+        assertEquals("", SeedRunner.run(runs, FIRST_SEED, SEEDS_OF_A_FAMILY).failure());
     }
 }

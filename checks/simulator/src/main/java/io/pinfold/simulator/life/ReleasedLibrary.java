@@ -49,7 +49,10 @@ public final class ReleasedLibrary extends ClassLoader {
      * @throws IOException if this is no clone of the project with its history, or there is no compiler
      */
     public static ReleasedLibrary load(long index) throws IOException {
-        String commit = COMMITS.get(Math.floorMod(index, COMMITS.size()));
+        return load(COMMITS.get(Math.floorMod(index, COMMITS.size())));
+    }
+
+    static ReleasedLibrary load(String commit) throws IOException {
         LOADING.lock();
         try {
             ReleasedLibrary loaded = LOADED.get(commit);

@@ -18,6 +18,7 @@ final class LockWorkload implements RecipeWorkload {
     private static final String PATH = "/locks/one";
     private static final PlaceNames NAMES = new PlaceNames("lock-");
     private static final int CONTENDERS = 3;
+    private static final int CROWDS = 3;
 
     private final WorkloadContext context;
     private final GuardedWritesChecker guarded;
@@ -31,6 +32,11 @@ final class LockWorkload implements RecipeWorkload {
         this.fenced = new FencedResource(context, "what the lock protects");
         for (int i = 0; i < CONTENDERS; i++) {
             programs.add(new AcquiringProgram<>(context, "locker" + i, PATH, Acquisition::new));
+        }
+        if (context.environment().below("lock.crowded", 2) == 0) {
+            for (int i = 0; i < CROWDS; i++) {
+                programs.add(new CrowdProgram<>(context, "crowd" + i, Acquisition::new));
+            }
         }
         for (int i = context.environment().below("lock.curators", 3); i > 0; i--) {
             programs.add(new CuratorProgram(context.environment(), "mutex" + i, this::acquisition));

@@ -19,9 +19,9 @@ import java.util.TreeSet;
  */
 final class PartitionWorkload implements RecipeWorkload {
     static final String ALL_OWNED = "PartitionsAllOwned";
+    static final String BALANCED = "PartitionsBalanced";
     static final String TOLD_IN_TURN = "PartitionsToldInTurn";
     private static final String PATH = "/partitions/orders";
-    private static final Set<String> RESOURCES = new TreeSet<>(Set.of("r0", "r1", "r2", "r3", "r4", "r5"));
     private static final int PROGRAMS = 3;
     private static final int COMINGS = 60;
     private static final int LATE = 300;
@@ -29,14 +29,24 @@ final class PartitionWorkload implements RecipeWorkload {
 
     private final WorkloadContext context;
     private final SimContext simContext;
+    private final Set<String> resources = new TreeSet<>();
     private final ProgramGroup programs = new ProgramGroup();
     private final TreeMap<String, Partitioner> partitioners = new TreeMap<>();
+    /** How many of four processes are balanced on average. Between none and all, restarts act as deployments. */
+    private final int balancedOfFour;
+
+    private final Set<String> unbalanced = new TreeSet<>();
     private int comings;
     private int assigned;
 
     PartitionWorkload(WorkloadContext context) {
         this.context = context;
         this.simContext = context.environment();
+        // The names decide how uneven the default distribution is.
+        for (int i = 5 + simContext.below("partition.resources", 4); i > 0; i--) {
+            resources.add("r" + simContext.below("partition.name", 1000));
+        }
+        this.balancedOfFour = List.of(0, 3, 4).get(simContext.below("partition.balanced", 3));
         for (int i = 0; i < PROGRAMS; i++) {
             programs.add(new Program(simContext, "owner" + i, this::join));
         }
@@ -45,8 +55,14 @@ final class PartitionWorkload implements RecipeWorkload {
     private void join(ProgramRun run) {
         partitioners.remove(run.name());
         Map<String, Partition> mine = new HashMap<>();
-        Partitioner.builder(run.client(), PATH)
-                .resources(RESOURCES)
+        Partitioner.Builder builder = Partitioner.builder(run.client(), PATH);
+        if (run.below("balanced", 4) < balancedOfFour) {
+            builder.balanced();
+            unbalanced.remove(run.name());
+        } else {
+            unbalanced.add(run.name());
+        }
+        builder.resources(resources)
                 .settleFor(SETTLE)
                 .onAssigned(partition -> assigned(run, mine, partition))
                 .onRevoking(partition -> revoking(run, mine, partition))
@@ -112,8 +128,14 @@ final class PartitionWorkload implements RecipeWorkload {
         List<String> owned = new ArrayList<>();
         partitioners.values().forEach(partitioner -> owned.addAll(partitioner.owned()));
         owned.sort(null);
-        if (!owned.equals(List.copyOf(RESOURCES))) {
+        if (!owned.equals(List.copyOf(resources))) {
             simContext.violated(ALL_OWNED, "at the end " + partitioners.values() + " own " + owned);
+        }
+        var shares = partitioners.values().stream()
+                .mapToInt(member -> member.owned().size())
+                .summaryStatistics();
+        if (unbalanced.isEmpty() && shares.getMax() - shares.getMin() > 1) {
+            simContext.violated(BALANCED, "at the end the shares are " + partitioners.values());
         }
     }
 

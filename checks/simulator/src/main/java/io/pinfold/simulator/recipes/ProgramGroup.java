@@ -19,6 +19,9 @@ final class ProgramGroup {
         /** Fails with an {@link AssertionError} if work is unfinished long after {@link #calm}. */
         default void requireDone() {}
 
+        /** Ends the program's threads, if it has any. */
+        default void end() {}
+
         /** {@return the number of grants that the program received} */
         default int grants() {
             return 0;
@@ -46,5 +49,9 @@ final class ProgramGroup {
 
     long grants() {
         return actors.stream().mapToLong(Actor::grants).sum();
+    }
+
+    void end() {
+        actors.forEach(Actor::end);
     }
 }

@@ -7,6 +7,7 @@ import io.pinfold.framework.PlaceTerms;
 import io.pinfold.framework.Ranking;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.WriteLease;
+import io.pinfold.testing.sim.SimCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,14 +29,28 @@ final class ReadWriteLockWorkload implements RecipeWorkload {
     private final WorkloadContext context;
     private final ProgramGroup programs = new ProgramGroup();
     private long lastWriter;
+    private long nestedReads;
 
     ReadWriteLockWorkload(WorkloadContext context) {
         this.context = context;
         for (int i = 0; i < PROGRAMS; i++) {
             programs.add(new AcquiringProgram<>(context, "clerk" + i, PATH, Acquisition::new));
         }
+        if (context.environment().below("book.nested", 2) == 0) {
+            programs.add(
+                    new NestedReaderProgram((SimCluster) context.environment(), "nester", PATH, this::readsNested));
+        }
         for (int i = context.environment().below("book.curators", 3); i > 0; i--) {
             programs.add(new CuratorProgram(context.environment(), "scribe" + i, this::acquisition));
+        }
+    }
+
+    /** The checker tells shares apart by their tokens, but a nested read can have that of the outer one. */
+    private void readsNested(ProgramRun run, Lease lease) {
+        nestedReads++;
+        context.holders().gained(PATH, run.holder(), -nestedReads, 1, WHOLE, () -> LeaseClaims.of(run, lease.state()));
+        if (lease.isHeld()) {
+            Queues.requireTurn(context.environment(), lease.path(), List.of(WRITERS));
         }
     }
 

@@ -104,4 +104,9 @@ public final class RecipePrograms implements Workload {
         others.forEach(Workload::requireDone);
         families.values().forEach(RecipeWorkload::requireDone);
     }
+
+    @Override
+    public void end() {
+        families.values().forEach(family -> family.programs().end());
+    }
 }
