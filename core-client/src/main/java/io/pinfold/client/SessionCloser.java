@@ -42,7 +42,8 @@ final class SessionCloser implements Shutdown.Client {
     public void warnOfHeldLeases(Duration grace) {
         LOG.warn(
                 "leases-held-at-shutdown client={} grace={} reason=its leases are lost, and the client closes."
-                        + " Close them in a shutdown hook, or give closeAtShutdown more time",
+                        + " Close them in a shutdown hook, or give closeAtShutdown more time."
+                        + " If this process is a leader, also use the election's closeAtShutdown()",
                 core.settings().name(),
                 grace);
     }

@@ -84,6 +84,7 @@ class WhyCommandTest extends CommandScene {
 
             assertTrue(held.isHeld());
             assertTrue(run.out().contains("\n  ? one both holds and waits at this path; "), run.out());
+            assertTrue(run.out().contains("blocks itself forever, but this is normal for two threads"), run.out());
             assertFalse(run.out().contains("nothing is wrong"), run.out());
             assertEquals(1, run.exitCode());
             again.cancel(false);

@@ -27,7 +27,8 @@ public record Problem(String name, String cause, String remedy) {
         return new Problem(
                 "may wait for itself",
                 (waiter.who().isEmpty() ? "session " + waiter.sessionText() : waiter.who())
-                        + " both holds and waits at this path; a thread that does both blocks itself forever",
+                        + " both holds and waits at this path; a thread that does both blocks itself forever,"
+                        + " but this is normal for two threads",
                 "release the first lease before acquiring another, or use asJavaLock(), which is reentrant");
     }
 
