@@ -180,8 +180,10 @@ public interface Acquirable<L> {
     /**
      * Acquires the resource without blocking. Prefer {@link #withLockAsync}, which always releases the lease.
      *
-     * <p>After a timeout on a later stage, the lease is released as soon as it is granted, unless another stage waits
-     * for it. This does not work for a timeout behind {@code thenRun}, {@code thenCombine}, {@code thenAcceptBoth},
+     * <p>A timeout on a later stage, as in {@code acquireAsync().thenAccept(work).orTimeout(...)}, leaves the attempt in
+     * the queue. The lease is then released as soon as it is granted, and the earlier stages are cancelled, so
+     * {@code work} never runs, unless another stage or a call of {@code get} or {@code join} waits for the
+     * lease. This does not work for a timeout behind {@code thenRun}, {@code thenCombine}, {@code thenAcceptBoth},
      * {@code runAfterBoth}, {@code applyToEither}, {@code acceptEither}, {@code runAfterEither} or
      * {@code toCompletableFuture}, or for an attempt that you pass to {@code allOf} or return from the function of
      * {@code thenCompose}. In those cases, you must close the lease yourself.

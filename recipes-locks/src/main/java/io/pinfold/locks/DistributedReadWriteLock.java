@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * IllegalStateException} in a thread that holds a read lease from a blocking call of the same object.
  *
  * <p><b>Layout.</b> The same as for Apache Curator's {@code InterProcessReadWriteLock}, so both exclude each other on
- * the same path. Leases are not reentrant and belong to no thread. The cost is that of a {@link DistributedLock}.
+ * the same path. Leases are not reentrant and belong to no thread. The cost is that of a {@link DistributedLock},
+ * except that each handover lists all waiters.
  *
  * <p>Thread-safe. It holds nothing on the server and needs no closing.
  */
