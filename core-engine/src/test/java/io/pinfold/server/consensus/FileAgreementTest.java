@@ -172,6 +172,18 @@ class FileAgreementTest {
         assertTrue(script.cluster.oracle.isIntentReached());
     }
 
+    /** Members 4 and 5 stand for those that reconfig has added. The outdated files would be enough to remove them. */
+    @ParameterizedTest
+    @CsvSource({"1 2 3", "1 2 3 4", "1 2 3 5"})
+    void completeFilesOfSomeVotersDoNotLetOutdatedOnesRemoveMembers(String outdated) {
+        String five = "voters 1 2 3 4 5";
+        play("members " + five + "; transport; led-by-first; intend " + five + "; follow-files");
+        play(restart("4 5", five) + restart(outdated, "voters 1 2 3") + "; recover; run 2000");
+
+        assertFalse(script.cluster.oracle.agreed().followsFiles());
+        assertUnlisted(1, 5, "the files may be outdated");
+    }
+
     @ParameterizedTest
     @CsvSource({"1", "3", "1 2", "1 3"})
     void addressStaysWhileOneFileDiffers(String edited) {
