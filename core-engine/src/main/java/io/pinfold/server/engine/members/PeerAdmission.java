@@ -178,7 +178,8 @@ public final class PeerAdmission {
             return new Objection(
                     Reason.DUPLICATE_ID,
                     "member " + from + " is connected already, from " + rival.host
-                            + ": two servers have this number; correct the file myid of the one that is new");
+                            + ": two servers have this number; if one is an old host that came back after the member moved,"
+                            + " stop it and delete its data directory; otherwise correct the file myid of the one that is new");
         }
         return null;
     }
