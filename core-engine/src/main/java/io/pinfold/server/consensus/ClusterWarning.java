@@ -17,5 +17,7 @@ public enum ClusterWarning {
     /** The configuration file of this member lists other members than those that are agreed on. */
     CONFIGURATION_DIFFERS,
     /** This leader begins to change the members, because the configuration files list others. */
-    MEMBERS_CHANGING
+    MEMBERS_CHANGING,
+    /** This leader keeps the stored address of a member, because the one in the configuration files does not work. */
+    ADDRESS_UNUSABLE
 }

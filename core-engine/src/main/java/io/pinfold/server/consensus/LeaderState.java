@@ -200,14 +200,14 @@ final class LeaderState extends RoleState {
     @Override
     void onPeerUp(int peer) {
         peer(peer).linked(replica.eligibility.currentIncarnation(peer));
-        change.onLinksChanged();
+        change.onLinkChanged(peer);
     }
 
     @Override
     void onPeerDown(int peer, boolean closed) {
         peer(peer).stop();
         handover.onPeerDown(peer);
-        change.onLinksChanged();
+        change.onLinkChanged(peer);
     }
 
     @Override

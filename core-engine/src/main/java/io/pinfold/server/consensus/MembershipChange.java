@@ -23,6 +23,8 @@ final class MembershipChange {
     /** The most fsyncs that a member needs between two signs of progress, which is when it installs a snapshot. */
     private static final int FSYNCS_WITHOUT_PROGRESS = 12;
 
+    final AddressChecks addresses;
+
     private final Replica replica;
     private final LeaderState leader;
     private final TreeMap<Integer, LogReplicator> peers;
@@ -43,13 +45,14 @@ final class MembershipChange {
     private long outcome = UNDER_WAY;
     /** The last membership that this member's file would not change; compared by identity, because it is asked in each turn. */
     private @Nullable ClusterMembership complete;
-    /** Likewise, the last membership for which {@link #followFiles} had nothing to do with the present links. */
+    /** Likewise, the last membership for which {@link #followFiles} had nothing to do with the present links and probes. */
     private @Nullable ClusterMembership followed;
 
     MembershipChange(Replica replica, LeaderState leader, TreeMap<Integer, LogReplicator> peers) {
         this.replica = replica;
         this.leader = leader;
         this.peers = peers;
+        this.addresses = new AddressChecks(replica, leader::isHeard);
     }
 
     /** {@return whether the change could begin} */
@@ -105,7 +108,8 @@ final class MembershipChange {
     }
 
     /** A link was opened or closed, so the configuration files may agree now. */
-    void onLinksChanged() {
+    void onLinkChanged(int peer) {
+        addresses.onLinkChanged(peer);
         followed = null;
     }
 
@@ -115,6 +119,9 @@ final class MembershipChange {
             markedNanos = replica.now;
             earlierCommitZxid = markedCommitZxid;
             markedCommitZxid = replica.commitZxid();
+        }
+        if (addresses.advance()) {
+            followed = null;
         }
         if (target == null) {
             if (leader.isAccepting() && replica.memberships.isSettled() && !followFiles()) {
@@ -180,6 +187,7 @@ final class MembershipChange {
         }
         ConfiguredMembers list = files.agreedList();
         if (list == null) {
+            addresses.clear();
             followed = current;
             return false;
         }
@@ -192,9 +200,13 @@ final class MembershipChange {
 
     private boolean changeTo(ConfiguredMembers list) {
         ClusterMembership current = replica.membership();
-        ClusterMembership wanted = replica.listed.published(replica.files.target(list));
+        addresses.check(
+                replica.files.moving(list),
+                list.voters().stream().filter(current::isVoter).toList());
+        ClusterMembership wanted = replica.listed.published(replica.files.target(list, addresses::permits));
         if (wanted.members().equals(current.completed().members())) {
-            if (replica.files.lacksOwnLine(wanted, list)) {
+            // The successor probes again, so it must not hand back before it has its own results.
+            if (replica.files.lacksOwnLine(wanted, list) && addresses.permits(replica.self) && !addresses.isPending()) {
                 leader.handover.offerTo(id -> true);
             } else {
                 followed = current;

@@ -3,6 +3,7 @@ package io.pinfold.server.consensus;
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.LogEntry;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * The requests of a {@link Replica} to its environment. No call blocks or calls the replica back; the results are inputs of the
@@ -61,6 +62,16 @@ public interface ReplicaEffects {
 
     /** {@return whether a peer has announced that it takes a snapshot block while its disk still stores earlier ones} */
     boolean takesBlocksAhead(int peer);
+
+    /**
+     * Lets a voter, which may be this member, probe the peer addresses of another member.
+     *
+     * @param onResult is called once, unless a link to one of the two breaks first; it only records the result for the next turn
+     * @return false if that voter cannot probe
+     */
+    default boolean probeAddress(int voter, int member, Consumer<ProbeResult> onResult) {
+        return false;
+    }
 
     /** {@return whether the state machine takes another entry now} If not, {@link Replica#resumeApplying} follows. */
     boolean mayApply();

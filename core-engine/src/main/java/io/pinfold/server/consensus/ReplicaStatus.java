@@ -158,6 +158,11 @@ public final class ReplicaStatus {
         return replica.files.unlisted();
     }
 
+    /** {@return the members whose address in the files does not work, each with the rest of a sentence about it} Only the leader knows them. */
+    public Map<Integer, String> unusableAddresses() {
+        return replica.state() instanceof LeaderState leadership ? leadership.change.addresses.unusable() : Map.of();
+    }
+
     /** {@return whether there is no leader, and cannot be one before more members are up} */
     public boolean lacksMembers() {
         List<Integer> missing = missing();

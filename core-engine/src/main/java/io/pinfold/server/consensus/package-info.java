@@ -174,7 +174,8 @@
  *   <li><em>Configuration files:</em> when all voters that are up list the same new members, the leader adds them in
  *       the same way ({@code ListedMembers}). With reconfig disabled, the files also remove and move members once
  *       they agree ({@code FileAgreement}). They only choose the target of a change, so the safety argument is the same. A
- *       leader that is not a voter of the target hands over first, because it may not know the new members.
+ *       leader that is not a voter of the target hands over first, because it may not know the new members. A new
+ *       peer address is probed before it becomes part of the target ({@code AddressChecks}).
  *   <li><em>New cluster:</em> all voters must be up, and none may have a log. Otherwise a majority with lost disks
  *       could start anew and forget committed entries. A majority is enough if an operator declares the ensemble new,
  *       with a file {@code initialize} on each member. A member that lists no other voters, but has an address for

@@ -105,6 +105,11 @@ public final class EngineView {
         return replica.status().unlistedMembers();
     }
 
+    /** {@return the members whose address in the files does not work, each with the rest of a sentence about it} Only the leader knows them. */
+    public Map<Integer, String> unusableAddresses() {
+        return replica.status().unusableAddresses();
+    }
+
     /** {@return whether this member is connected to another one} */
     public boolean isLinked(int member) {
         return engine.isLinked(member);

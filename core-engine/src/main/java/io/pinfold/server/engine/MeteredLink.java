@@ -1,5 +1,6 @@
 package io.pinfold.server.engine;
 
+import io.pinfold.server.consensus.ProbeResult;
 import io.pinfold.server.engine.stats.FsyncTimer;
 import io.pinfold.server.engine.stats.RecentDurations;
 import io.pinfold.server.engine.stats.Speeds;
@@ -7,6 +8,7 @@ import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
 
 /**
  * A link to a peer, with measurements of its speed. It sends small probes, which the peer answers at once. An answer gives the
@@ -75,6 +77,10 @@ final class MeteredLink {
 
     boolean readsLoans() {
         return link.readsLoans();
+    }
+
+    boolean probeAddress(int member, Consumer<ProbeResult> onResult) {
+        return link.probeAddress(member, onResult);
     }
 
     void flush() {

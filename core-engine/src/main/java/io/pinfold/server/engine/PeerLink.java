@@ -1,5 +1,8 @@
 package io.pinfold.server.engine;
 
+import io.pinfold.server.consensus.ProbeResult;
+import java.util.function.Consumer;
+
 /** A link to a peer, implemented by the transport. Confined to the node loop. */
 public interface PeerLink {
     /** Sends a frame, in the order of the calls. The engine reuses the array when this returns. */
@@ -15,6 +18,16 @@ public interface PeerLink {
 
     /** {@return whether the peer has announced that it reads the reports of what this member has lent to its clients} */
     default boolean readsLoans() {
+        return false;
+    }
+
+    /**
+     * Probes the peer addresses of a member: from here if that member is the peer, and otherwise from the peer.
+     *
+     * @param onResult is called once, unless this link breaks first
+     * @return false if that end cannot probe, as a peer of an earlier release cannot
+     */
+    default boolean probeAddress(int member, Consumer<ProbeResult> onResult) {
         return false;
     }
 

@@ -74,6 +74,11 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
         }
     }
 
+    /** Stands in for {@link ReplicaEffects#probeAddress}. */
+    interface Prober {
+        boolean probe(int voter, int member, Consumer<ProbeResult> onResult);
+    }
+
     record DiskJob(DiskCommand command, @Nullable String label) {
         String describe() {
             return label == null ? Told.command(command) : label;
@@ -104,6 +109,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     /** Whether this leader works on a requested change of the membership. */
     boolean isChangeRequested;
 
+    Prober prober = (voter, member, onResult) -> false;
     boolean hasEnded;
     Host host;
 
@@ -497,6 +503,11 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     @Override
     public boolean mayApply() {
         return true;
+    }
+
+    @Override
+    public boolean probeAddress(int voter, int member, Consumer<ProbeResult> onResult) {
+        return prober.probe(voter, member, onResult);
     }
 
     @Override

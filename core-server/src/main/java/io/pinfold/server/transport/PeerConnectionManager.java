@@ -13,6 +13,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.pinfold.server.consensus.ClientAddresses;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
+import io.pinfold.server.consensus.ProbeResult;
 import io.pinfold.server.engine.AuditLine;
 import io.pinfold.server.engine.members.KnownMembers;
 import io.pinfold.server.engine.members.PeerAdmission;
@@ -30,6 +31,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,7 @@ public final class PeerConnectionManager implements AutoCloseable {
     private final PeerSecurity security;
     private final ClientAddresses clients;
     private final ChannelGroup sockets;
+    private final AddressProber prober;
     private final Map<Integer, PeerHandler> links = new TreeMap<>();
     private final Map<Integer, PeerDialer> dialers = new TreeMap<>();
     private final Map<String, String> lastTroubles = new TreeMap<>();
@@ -101,6 +104,7 @@ public final class PeerConnectionManager implements AutoCloseable {
         this.memberId = memberId;
         this.known = new KnownMembers(configured, elsewhere);
         this.sockets = new DefaultChannelGroup(node.loop());
+        this.prober = new AddressProber(node, known, security, sockets);
         bind(address);
     }
 
@@ -213,6 +217,11 @@ public final class PeerConnectionManager implements AutoCloseable {
 
     ChannelFuture connect(int peer, InetSocketAddress address, int timeoutMillis) {
         return node.connect(address, timeoutMillis, initializer(peer, address));
+    }
+
+    /** Probes the addresses of a member. The result is passed on within a turn, at whose end the links are flushed. */
+    void probe(int member, Consumer<ProbeResult> onResult) {
+        prober.probe(member, links.get(member), result -> node.inputLater(engine -> onResult.accept(result)));
     }
 
     // ---- links ----
@@ -380,7 +389,7 @@ public final class PeerConnectionManager implements AutoCloseable {
             known.forgetReport(peer);
             LOG.info("peer-lost peer={} reason={}", peer, link.reason());
             node.input(engine -> engine.onPeerDown(peer, link, ended));
-        } else if (!link.wasUp()) {
+        } else if (!link.wasUp() && !link.wasProbe()) {
             String who = peer == 0 ? link.remote().replaceAll("^/|:\\d+$", "") : Integer.toString(peer);
             if (link.wasRefused()) {
                 notProven(who, link.reason());

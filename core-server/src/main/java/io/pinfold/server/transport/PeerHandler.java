@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.PeerHello;
+import io.pinfold.server.consensus.ProbeResult;
 import io.pinfold.server.engine.PeerLink;
 import io.pinfold.server.engine.members.PeerAdmission;
 import io.pinfold.wire.FrameDecoder;
@@ -23,6 +24,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * that is idle is kept alive by empty frames, and one that stays silent is given up. Confined to the node loop.
  */
 final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink {
-    private static final int CHECKSUM_BYTES = 4;
+    static final int CHECKSUM_BYTES = 4;
     private static final int HEADER_BYTES = 4 + CHECKSUM_BYTES;
     private static final int MAX_FRAME_BYTES = 512 << 20;
     /** A peer that leaves more than this unread is as good as gone. */
@@ -53,6 +55,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
     /** The member that was connected to; 0 when the other one connected. */
     private final int dialled;
 
+    private final ProbeRequests probes;
     private final FrameDecoder frames = new FrameDecoder(FrameLimits.MAX_HANDSHAKE);
     private final CRC32C checksum = new CRC32C();
     private final Runnable flush = this::flush;
@@ -80,6 +83,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
 
     private boolean closed;
     private boolean refused;
+    private boolean probe;
     /** Whether it was seen that the other end closed the connection. */
     private boolean ended = true;
 
@@ -89,6 +93,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
         this.node = node;
         this.connections = connections;
         this.dialled = dialled;
+        this.probes = new ProbeRequests(this, connections::probe);
     }
 
     /** {@return the other member; 0 while it is not known} */
@@ -124,6 +129,16 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
         return refused;
     }
 
+    /** {@return whether the other end only asked who answers here} */
+    boolean wasProbe() {
+        return probe;
+    }
+
+    /** {@return the process that the other end names when it is probed; 0 if its version names none} */
+    long probedProcess() {
+        return greeting != null && greeting.probesAddresses() ? greeting.process() : 0;
+    }
+
     /** {@return why the link broke} */
     String reason() {
         return reason;
@@ -140,7 +155,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
     }
 
     /** Nobody knows this handler before it is in a pipeline. */
-    private ChannelHandlerContext context() {
+    ChannelHandlerContext context() {
         return Objects.requireNonNull(context);
     }
 
@@ -229,6 +244,8 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
             send(HEALTH_ANSWER, connections.health().getBytes(StandardCharsets.UTF_8));
         } else if (up && size > 0 && bytes[at] == HEALTH_ANSWER && !questions.isEmpty()) {
             questions.remove().complete(new String(bytes, at + 1, size - 1, StandardCharsets.UTF_8));
+        } else if (up && size > 0 && ProbeRequests.handles(bytes[at])) {
+            probes.onFrame(new JuteReader().reset(bytes, at, at + size));
         } else if (up) {
             node.input(engine -> engine.onPeerFrame(peer(), this, bytes, at, size));
         } else if (size > 0) {
@@ -336,6 +353,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
                 true,
                 connections.view(),
                 true,
+                true,
                 true));
     }
 
@@ -349,7 +367,10 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
     private void greeted(byte[] bytes, int offset, int length) {
         try {
             PeerHandshakeFrame words = PeerHandshakeFrame.read(new JuteReader().reset(bytes, offset, offset + length));
-            if (words instanceof PeerHandshakeFrame.Hello hello && greeting == null) {
+            if (words.equals(ProbeHandler.GREETING) && peer() == 0) {
+                probe = true;
+                refuse(ProbeHandler.answer(connections.memberId(), connections.process()));
+            } else if (words instanceof PeerHandshakeFrame.Hello hello && greeting == null) {
                 onHello(hello);
             } else if (words instanceof PeerHandshakeFrame.Key key && greeting != null) {
                 onKey(key.sessionKey());
@@ -441,6 +462,18 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
     @Override
     public boolean readsLoans() {
         return greeting != null && greeting.readsLoans();
+    }
+
+    @Override
+    public boolean probeAddress(int member, Consumer<ProbeResult> onResult) {
+        if (member == peer()) {
+            connections.probe(member, onResult);
+        } else if (greeting != null && greeting.probesAddresses()) {
+            probes.ask(member, onResult);
+        } else {
+            return false;
+        }
+        return true;
     }
 
     private void write(byte[] bytes, int length) {

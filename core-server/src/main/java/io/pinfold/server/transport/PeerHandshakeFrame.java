@@ -36,6 +36,7 @@ sealed interface PeerHandshakeFrame {
      * @param view what it knows about its ensemble
      * @param hasFlowControl whether it answers probes and takes several snapshot blocks at a time, which earlier versions do not
      * @param readsLoans whether it understands a frame with the memory that is lent to clients, which earlier versions do not
+     * @param probesAddresses whether it understands {@link ProbeRequests} and names its process to a probe, which earlier versions do not
      */
     record Hello(
             int from,
@@ -47,12 +48,13 @@ sealed interface PeerHandshakeFrame {
             boolean reportsHealth,
             PeerView view,
             boolean hasFlowControl,
-            boolean readsLoans)
+            boolean readsLoans,
+            boolean probesAddresses)
             implements PeerHandshakeFrame {
 
         /** Creates the greeting of an earlier version. */
         Hello(int from, int to, PeerHello state, boolean readsMembers) {
-            this(from, to, state, readsMembers, 0, 0, false, PeerView.UNKNOWN, false, false);
+            this(from, to, state, readsMembers, 0, 0, false, PeerView.UNKNOWN, false, false, false);
         }
 
         /** {@return what the rules of admission need of it} */
@@ -95,6 +97,7 @@ sealed interface PeerHandshakeFrame {
                     out.writeBool(hasFlowControl);
                     out.writeBool(readsLoans);
                     writeLines(out, state.configured().lines());
+                    out.writeBool(probesAddresses);
                 }
             }
         }
@@ -106,7 +109,7 @@ sealed interface PeerHandshakeFrame {
      * @param reason one sentence for the operator of the other member
      * @param copied whether another process has the same data directory; never in earlier versions
      * @param unknown whether the one who refuses belongs to an ensemble that does not know the other; never in earlier versions
-     * @param process the process that refuses, if the reason is that the addresses of the two disagree; otherwise 0
+     * @param process the process that refuses, if the addresses of the two disagree or the greeting was a probe; otherwise 0
      */
     record Refusal(String reason, boolean copied, boolean unknown, long process) implements PeerHandshakeFrame {
         @Override
@@ -192,15 +195,23 @@ sealed interface PeerHandshakeFrame {
         boolean readsLoans = in.remaining() > 0 && in.readBool();
         PeerHello withLines =
                 in.remaining() == 0 ? reachable : reachable.withConfigured(readLines(reachable.configured(), in));
+        boolean probesAddresses = in.remaining() > 0 && in.readBool();
         return new Hello(
-                from, to, withLines, readsMembers, process, ageNanos, reportsHealth, view, hasFlowControl, readsLoans);
+                from,
+                to,
+                withLines,
+                readsMembers,
+                process,
+                ageNanos,
+                reportsHealth,
+                view,
+                hasFlowControl,
+                readsLoans,
+                probesAddresses);
     }
 
-    /** Writes nothing if there are no lines. A later version that appends a field has to write a count of 0 then. */
     private static void writeLines(JuteWriter out, List<ConfiguredMembers.Line> lines) {
-        if (!lines.isEmpty()) {
-            out.writeByte(lines.size());
-        }
+        out.writeByte(lines.size());
         for (ConfiguredMembers.Line line : lines) {
             out.writeInt(line.host());
             out.writeByte(line.ports() >> Byte.SIZE);

@@ -61,8 +61,8 @@ class PeerHandshakeFrameTest {
                 FORMER + "030102fe" + "0109" + "0100" + "01" + "0000000000000005" + "0000000000000006" + "0000000131"
                         + "00000000",
                 HexFormat.of()
-                        .formatHex(
-                                bytes(new Hello(3, 1, reachable, true, 5, 6, false, PeerView.UNKNOWN, false, false))));
+                        .formatHex(bytes(
+                                new Hello(3, 1, reachable, true, 5, 6, false, PeerView.UNKNOWN, false, false, false))));
     }
 
     @Test
@@ -72,7 +72,7 @@ class PeerHandshakeFrameTest {
         String withHealth = FORMER + "0000" + "0001" + "01" + "0000000000000005" + "0000000000000006" + "00000000"
                 + "00000000" + "01";
         assertEquals(
-                new Hello(3, 1, HELLO.state(), true, 5, 6, true, PeerView.UNKNOWN, false, false),
+                new Hello(3, 1, HELLO.state(), true, 5, 6, true, PeerView.UNKNOWN, false, false, false),
                 read(HexFormat.of().parseHex(withHealth)));
         assertEquals(
                 new PeerHandshakeFrame.Refusal("a", false, true, 0),
@@ -83,16 +83,18 @@ class PeerHandshakeFrameTest {
     void whatIsSaidIsUnderstood() throws MalformedFrameException {
         assertEquals(HELLO, read(bytes(HELLO)));
         PeerHello reachable = HELLO.state().withClients(new ClientAddresses("[::1]:2181", "2281"));
-        Hello whole = new Hello(3, 1, reachable, true, 5, 6, false, PeerView.UNKNOWN, false, false);
+        Hello whole = new Hello(3, 1, reachable, true, 5, 6, false, PeerView.UNKNOWN, false, false, false);
         assertEquals(whole, read(bytes(whole)));
         PeerView view =
                 new PeerView(9, new PeerAddresses(List.of(new PeerAddresses.Address(254, -1))), "host", "0a", 1 << 20);
-        Hello withAlarms = new Hello(3, 1, reachable, true, 5, 6, true, view, true, true);
+        Hello withAlarms = new Hello(3, 1, reachable, true, 5, 6, true, view, true, true, true);
         assertEquals(withAlarms, read(bytes(withAlarms)));
-        byte[] released = Arrays.copyOf(bytes(withAlarms), bytes(withAlarms).length - 2);
-        assertEquals(new Hello(3, 1, reachable, true, 5, 6, true, view, false, false), read(released));
-        byte[] withoutLoans = Arrays.copyOf(bytes(withAlarms), bytes(withAlarms).length - 1);
-        assertEquals(new Hello(3, 1, reachable, true, 5, 6, true, view, true, false), read(withoutLoans));
+        byte[] released = Arrays.copyOf(bytes(withAlarms), bytes(withAlarms).length - 4);
+        assertEquals(new Hello(3, 1, reachable, true, 5, 6, true, view, false, false, false), read(released));
+        byte[] withoutLoans = Arrays.copyOf(bytes(withAlarms), bytes(withAlarms).length - 3);
+        assertEquals(new Hello(3, 1, reachable, true, 5, 6, true, view, true, false, false), read(withoutLoans));
+        byte[] withoutProbes = Arrays.copyOf(bytes(withAlarms), bytes(withAlarms).length - 2);
+        assertEquals(new Hello(3, 1, reachable, true, 5, 6, true, view, true, true, false), read(withoutProbes));
         PeerHandshakeFrame.Refusal refusal = new PeerHandshakeFrame.Refusal("why", true, true, 5);
         assertEquals(refusal, read(bytes(refusal)));
         PeerHandshakeFrame.Key key =
@@ -112,7 +114,7 @@ class PeerHandshakeFrameTest {
                 .withClients(new ClientAddresses(host + ":65535", host + ":65535"));
         PeerAddresses addresses = new PeerAddresses(Collections.nCopies(255, new PeerAddresses.Address(1, 1)));
         Hello hello = new Hello(
-                3, 1, state, true, 5, 6, true, new PeerView(9, addresses, host, "0".repeat(64), 1), true, true);
+                3, 1, state, true, 5, 6, true, new PeerView(9, addresses, host, "0".repeat(64), 1), true, true, true);
 
         assertEquals(hello, read(bytes(hello)));
         assertTrue(bytes(hello).length <= FrameLimits.MAX_HANDSHAKE, bytes(hello).length + " bytes");
@@ -123,7 +125,7 @@ class PeerHandshakeFrameTest {
         PeerHello state = HELLO.state()
                 .withConfigured(new ConfiguredMembers(
                         List.of(1, 3), List.of(), List.of(new ConfiguredMembers.Line(1, (short) 2))));
-        byte[] hello = bytes(new Hello(3, 1, state, true, 5, 6, true, PeerView.UNKNOWN, true, true));
+        byte[] hello = bytes(new Hello(3, 1, state, true, 5, 6, true, PeerView.UNKNOWN, true, true, true));
 
         assertThrows(MalformedFrameException.class, () -> read(hello));
     }

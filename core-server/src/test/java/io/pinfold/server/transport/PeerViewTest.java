@@ -89,7 +89,7 @@ class PeerViewTest {
 
     private static PeerHandshakeFrame.Hello hello(PeerView view, boolean hasData) {
         PeerHello state = new PeerHello(new UUID(1, 1), 1, hasData, hasData);
-        return new PeerHandshakeFrame.Hello(1, 2, state, true, 1, 0, true, view, true, true);
+        return new PeerHandshakeFrame.Hello(1, 2, state, true, 1, 0, true, view, true, true, true);
     }
 
     private static PeerView view(int self, byte[] key, String... hosts) {

@@ -139,7 +139,8 @@ final class StatusCommand implements Callable<Integer> {
         List<Alarm> pending = health.pending().stream()
                 .filter(alarm -> !alarm.kind().concernsMembers()
                         || alarm.kind() == AlarmKind.MEMBER_SLOW
-                        || alarm.kind() == AlarmKind.MEMBER_UNLISTED)
+                        || alarm.kind() == AlarmKind.MEMBER_UNLISTED
+                        || alarm.kind() == AlarmKind.ADDRESS_UNUSABLE)
                 .toList();
         return HealthText.lines("!", health.alarms())
                 + HealthText.lines("~ not an alarm yet:", pending)

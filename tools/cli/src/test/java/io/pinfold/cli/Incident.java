@@ -19,6 +19,10 @@ enum Incident {
             "member 3",
             "Member 3 is not in the configuration file of member 2, but is still a member: the list has fewer than 3 voters",
             "To keep it, restore its line"),
+    ADDRESS_UNUSABLE(
+            "member 3",
+            "cannot use the one in the configuration files, three.example:",
+            "Correct server.3 in every configuration file"),
     DISK_NEARLY_FULL("member 3", " MB of free disk space", "Delete other files on the volume of its data directory"),
     DATA_NEARLY_FULL("ensemble", " of the data limit of 16.0 MB", "Delete znodes, or give every voter a larger heap"),
     LIMIT_REACHED(

@@ -149,6 +149,7 @@ final class IncidentScene {
             case MEMBER_DOWN -> kill(3);
             case MEMBER_BEHIND, MEMBER_SLOW -> stopTheDisk(incident);
             case MEMBER_UNLISTED -> omitThirdMember();
+            case ADDRESS_UNUSABLE -> renameThirdMember();
             case DISK_NEARLY_FULL -> shrinkTheDisk(200);
             case DATA_NEARLY_FULL -> fillTheData();
             case LIMIT_REACHED -> leakConnections();
@@ -209,6 +210,20 @@ final class IncidentScene {
             Files.writeString(file, complete);
             restart(2, Map.of());
         });
+    }
+
+    /** For the others, the new name resolves to an address on which the member does not listen. */
+    private void renameThirdMember() throws IOException {
+        for (int id = 1; id <= 3; id++) {
+            Path hosts = home(id).resolve("hosts");
+            Files.writeString(hosts, "127.0.0.1 localhost\n127.0.0." + (id == 3 ? 1 : 3) + " three.example\n");
+            Path file = home(id).resolve("zoo.cfg");
+            String right = Files.readString(file);
+            Files.writeString(file, right.replace("server.3=127.0.0.1", "server.3=three.example"));
+            restart(id, Map.of("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts));
+            Files.writeString(file, right);
+        }
+        remedies.push(() -> restart(3, Map.of())); // one file that differs ends the probes
     }
 
     private SmallDisk shrinkTheDisk(int megabytes) throws IOException, InterruptedException {

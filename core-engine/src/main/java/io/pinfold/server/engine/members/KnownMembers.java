@@ -53,6 +53,11 @@ public final class KnownMembers {
         return agreed;
     }
 
+    /** {@return the members in the configuration file} */
+    public ClusterMembership configured() {
+        return configured;
+    }
+
     /** Keeps what a linked member says, until the link ends. */
     public void report(int by, ClusterMembership members) {
         reports.put(by, members);

@@ -59,6 +59,7 @@ final class AlarmTracker {
                     MEMBER_BEHIND,
                     MEMBER_SLOW,
                     MEMBER_UNLISTED,
+                    ADDRESS_UNUSABLE,
                     CLOCK_OFF,
                     DEADLOCK,
                     HOLDER_SILENT,

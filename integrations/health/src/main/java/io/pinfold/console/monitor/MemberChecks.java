@@ -40,6 +40,7 @@ final class MemberChecks {
      * @param nowNanos the time on the engine's clock
      * @param figures see {@link MemberReport#figures}
      * @param unlisted the members that a configuration file lacks, each with the rest of a sentence about it
+     * @param unusableAddresses likewise, the members whose address in the files does not work
      */
     record Local(
             int leader,
@@ -54,7 +55,8 @@ final class MemberChecks {
             Speeds speeds,
             long nowNanos,
             Map<String, String> figures,
-            Map<Integer, String> unlisted) {
+            Map<Integer, String> unlisted,
+            Map<Integer, String> unusableAddresses) {
         /** Reads it on the node loop. */
         static Local of(EngineView view, long nowNanos) {
             Runtime runtime = Runtime.getRuntime();
@@ -86,7 +88,8 @@ final class MemberChecks {
                                             view.latencies().forceMillis(99)),
                             "heapUsed", Long.toString((runtime.totalMemory() - runtime.freeMemory()) >> MEGABYTE_BITS),
                             "heapMost", Long.toString(runtime.maxMemory() >> MEGABYTE_BITS)),
-                    view.unlistedMembers());
+                    view.unlistedMembers(),
+                    view.unusableAddresses());
         }
     }
 
@@ -145,6 +148,13 @@ final class MemberChecks {
                 cause,
                 "to keep it, restore its line; to remove it, follow \"Changing the members\" in docs/operations/upgrade.md,"
                         + " or enable reconfig and run reconfig -remove " + member));
+        local.unusableAddresses.forEach((member, cause) -> add(
+                AlarmKind.ADDRESS_UNUSABLE,
+                member,
+                cause,
+                "correct server." + member
+                        + " in every configuration file and restart one member at a time; if the line is"
+                        + " right, check the DNS, the firewall and the certificate, or finish moving the member"));
         List<ClusterMember> missing = local.members.stream()
                 .filter(member -> member.id() != self && !local.linked.contains(member.id()))
                 .toList();

@@ -160,7 +160,7 @@ final class MemberMonitor implements MonitorProvider.Monitor {
         if (!obstacle.isEmpty()) {
             checks.unchecked.add(about(obstacle));
         }
-        List<Health> elsewhere = new ArrayList<>(peers.health());
+        List<Health> elsewhere = new ArrayList<>(peers.health(local.leader()));
         elsewhere.add(new Health(List.of(), List.of(), checks.unchecked, null));
         Health found = tracker.update(checks.conditions, elsewhere, System.nanoTime());
         RecipeTotals totals = survey != null && obstacle.isEmpty() ? survey.totals() : null;

@@ -72,12 +72,12 @@ final class PeerReports {
         }
     }
 
-    /** {@return what the members found out about themselves, and which of them could not be asked} */
-    List<Health> health() {
+    /** {@return what the members found out about themselves and the leader about addresses, and who could not be asked} */
+    List<Health> health(int leader) {
         List<Health> all = new ArrayList<>(List.of(new Health(List.of(), List.of(), unchecked, null)));
         reports.forEach((member, report) -> all.add(new Health(
-                own(member, report.health().alarms()),
-                own(member, report.health().pending()),
+                own(member, leader, report.health().alarms()),
+                own(member, leader, report.health().pending()),
                 report.health().unchecked().stream()
                         .filter(reason -> isOwn(member, reason))
                         .toList(),
@@ -90,9 +90,11 @@ final class PeerReports {
         return reason.startsWith("Member " + member + " ") && !reason.contains(MemberMonitor.TREE);
     }
 
-    private static List<Alarm> own(int member, List<Alarm> alarms) {
+    private static List<Alarm> own(int member, int leader, List<Alarm> alarms) {
         return alarms.stream()
-                .filter(alarm -> OWN.contains(alarm.kind()) && alarm.subject().equals(MemberChecks.subject(member)))
+                .filter(alarm -> alarm.kind() == AlarmKind.ADDRESS_UNUSABLE
+                        ? member == leader
+                        : OWN.contains(alarm.kind()) && alarm.subject().equals(MemberChecks.subject(member)))
                 .toList();
     }
 

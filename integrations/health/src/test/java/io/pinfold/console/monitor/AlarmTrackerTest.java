@@ -75,7 +75,19 @@ class AlarmTrackerTest {
 
         PeerReports peers = new PeerReports().askAgain(List.of(3), member -> CompletableFuture.completedFuture(lines));
 
-        assertEquals(List.of(stopped), Health.merge(peers.health()).unchecked());
+        assertEquals(List.of(stopped), Health.merge(peers.health(3)).unchecked());
+    }
+
+    @Test
+    void unusableAddressIsTakenOnlyFromTheLeaderSoThatFollowersDoNotKeepItAlive() throws Exception {
+        Health health = at(0, AlarmKind.ADDRESS_UNUSABLE);
+        String lines =
+                new MemberReport(health, new AlarmedPaths(Map.of(), false, 0), Map.of(), 5, 6, Map.of()).toLines();
+
+        PeerReports peers = new PeerReports().askAgain(List.of(2), member -> CompletableFuture.completedFuture(lines));
+
+        assertEquals(1, Health.merge(peers.health(2)).pending().size());
+        assertEquals(List.of(), Health.merge(peers.health(1)).pending());
     }
 
     @Test

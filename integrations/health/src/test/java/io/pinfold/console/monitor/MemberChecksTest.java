@@ -38,6 +38,7 @@ class MemberChecksTest {
                         speeds,
                         0,
                         Map.of(),
+                        Map.of(),
                         Map.of()),
                 0);
         return checks.conditions;
@@ -55,7 +56,8 @@ class MemberChecksTest {
         Speeds speeds = new Speeds(2, Map.of(), Map.of());
         checks.checkLimits(
                 new MemberChecks.Local(
-                        1, true, "", false, 0, List.of(), List.of(), limits, memory, speeds, 0, Map.of(), Map.of()),
+                        1, true, "", false, 0, List.of(), List.of(), limits, memory, speeds, 0, Map.of(), Map.of(),
+                        Map.of()),
                 Duration.ZERO,
                 false);
         return causes(checks.conditions);
