@@ -95,7 +95,7 @@ public record Fault(long atMillis, Kind kind, int member, int other, long forMil
         /** Two members get empty disks, the second one before the first one is ready. */
         HASTY_DISK,
 
-        // Tasks and a mistake that only edit the configuration files.
+        // Tasks and mistakes that only edit the configuration files.
         /** Two members, or one, are deleted from all files, if three remain. */
         REMOVE_LISTED,
         /** All files list a machine that is no member instead of a member. */
@@ -103,7 +103,9 @@ public record Fault(long atMillis, Kind kind, int member, int other, long forMil
         /** All files list a member with another host. */
         MOVE_LISTED,
         /** The file of one member lacks another member. */
-        FILE_TYPO;
+        FILE_TYPO,
+        /** All files list an unusable host for every member, or for one if the detail is odd. */
+        WRONG_HOSTS;
 
         boolean isTask() {
             return compareTo(ROLLING_RESTART) >= 0;

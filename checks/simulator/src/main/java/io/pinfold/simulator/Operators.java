@@ -122,6 +122,7 @@ final class Operators {
             case REPLACE_LISTED -> whenReady(() -> replaceListed(member));
             case MOVE_LISTED -> whenReady(() -> moveListed(member));
             case FILE_TYPO -> whenReady(() -> omitLine(member, task.other()));
+            case WRONG_HOSTS -> whenReady(() -> mistypeHosts(task.detail() % 2 == 0 ? view.voters() : List.of(member)));
             default -> throw new IllegalArgumentException("This is no task of operators: " + task.line());
         }
     }
@@ -414,6 +415,32 @@ final class Operators {
                 correct();
             });
         }
+    }
+
+    /** Rolls out files with unusable hosts. Later, a second rolling restart corrects them. */
+    private void mistypeHosts(List<Integer> mistyped) {
+        List<Integer> voters = view.voters();
+        if (voters.size() < 2 || !voters.stream().allMatch(id -> fileOf(id).equals(voters))) {
+            return;
+        }
+        correction = () -> {
+            if (view.config().contains(SimOperator.UNKNOWN_DOMAIN)) {
+                throw new Violation("Membership", "an unusable address replaced one that works: " + view.config());
+            }
+            voters.forEach(member -> configure(member, voters));
+        };
+        for (int member : leaderLast()) {
+            act(() -> {
+                commands.misconfigure(member, voters, mistyped);
+                faults.crash(member, PowerLossMode.NONE, true, RESTART_NANOS);
+            });
+            steps.add(() -> view.isReady(member));
+        }
+        act(() -> {
+            await(() -> view.config().contains(SimOperator.UNKNOWN_DOMAIN), SUSPICION_NANOS);
+            act(this::correct);
+            restartWith(voters, voters);
+        });
     }
 
     /** Two members get the number of each other. */

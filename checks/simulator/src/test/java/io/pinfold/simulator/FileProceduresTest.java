@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The {@link Operators} change the members by their files under load, and a fault hits each step of the change. */
 class FileProceduresTest {
@@ -67,6 +68,23 @@ class FileProceduresTest {
                 }
             }
         }
+    }
+
+    /** The operators fail the run if a wrong host is stored. */
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void validMoveCompletesAfterARolloutOfUnusableHosts(int detail) {
+        Run run = new Run(Procedure.MOVE, 1);
+        run.clients.start();
+        run.await(run.cluster::isFounded);
+        Operators operators = new Operators(run.cluster, Procedure.MOVE.voters);
+
+        operators.order(new Fault(0, Kind.WRONG_HOSTS, 1, 2, 0, detail));
+        operators.order(new Fault(0, Kind.MOVE_LISTED, 1, 2, 0, 0));
+
+        run.await(() -> !operators.isBusy());
+        run.requireResult();
     }
 
     private static final class Run {

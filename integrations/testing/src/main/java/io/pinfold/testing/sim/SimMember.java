@@ -1,7 +1,9 @@
 package io.pinfold.testing.sim;
 
+import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.PeerHello;
+import io.pinfold.server.consensus.ProbeResult;
 import io.pinfold.server.consensus.Role;
 import io.pinfold.server.engine.Effects;
 import io.pinfold.server.engine.Engine;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** One process of a member: a real engine, driven as by the node loop. Confined to the simulation thread. */
 public final class SimMember implements Effects {
@@ -134,7 +137,28 @@ public final class SimMember implements Effects {
 
     /** {@return whether this member connects to one with this number} */
     boolean knows(int member) {
-        return known.isListed(member);
+        List<ClusterMember> addresses = known.addresses(member);
+        return known.isListed(member)
+                && (addresses.isEmpty() || addresses.stream().anyMatch(SimMember::resolves));
+    }
+
+    /** {@return what this member finds at the addresses of another one} */
+    ProbeResult probe(int member) {
+        SimMember other = simCluster.host(member).life();
+        boolean answers = other != null
+                && other.pausedUntil <= simCluster.nowNanos()
+                && !simCluster.network.isCut(id, member)
+                && !simCluster.network.isCut(member, id);
+        if (answers && resolves(known.configured().find(member))) {
+            return ProbeResult.SUCCESS;
+        }
+        return answers && resolves(known.agreed().find(member))
+                ? new ProbeResult(ProbeResult.Outcome.ONLY_OLD_WORKS, "whose host is not known")
+                : new ProbeResult(ProbeResult.Outcome.NEITHER_WORKS, "at which nothing answers");
+    }
+
+    private static boolean resolves(@Nullable ClusterMember line) {
+        return line != null && !line.host().endsWith(SimOperator.UNKNOWN_DOMAIN);
     }
 
     /** {@return whether the handshake succeeds when another member calls this one} Both learn from it what real servers do. */

@@ -9,6 +9,9 @@ import java.util.TreeMap;
 
 /** Administers a simulated ensemble as an operator does: changes its voters, files and leader. Confined to the simulation thread. */
 public final class SimOperator {
+    /** No host whose name ends with this can be reached. */
+    public static final String UNKNOWN_DOMAIN = ".invalid";
+
     private final SimCluster cluster;
     /** The lines of the members that have moved. */
     private final Map<Integer, ClusterMember> moved = new TreeMap<>();
@@ -58,6 +61,21 @@ public final class SimOperator {
     public void configure(int member, List<Integer> voters) {
         cluster.host(member)
                 .configure(ClusterMembership.of(voters.stream().map(this::line).toList()));
+    }
+
+    /**
+     * Changes the configuration file of a member like {@link #configure}, but with unusable host names.
+     *
+     * @param member its number
+     * @param voters the members that the file lists
+     * @param mistyped those of them whose host is in the {@link #UNKNOWN_DOMAIN}
+     */
+    public void misconfigure(int member, List<Integer> voters, List<Integer> mistyped) {
+        cluster.host(member)
+                .configure(ClusterMembership.of(voters.stream()
+                        .map(this::line)
+                        .map(line -> mistyped.contains(line.id()) ? line.withHost(line.host() + UNKNOWN_DOMAIN) : line)
+                        .toList()));
     }
 
     /**

@@ -1,9 +1,11 @@
 package io.pinfold.testing.sim;
 
 import io.pinfold.server.consensus.PeerHello;
+import io.pinfold.server.consensus.ProbeResult;
 import io.pinfold.server.engine.PeerLink;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.function.Consumer;
 
 /** One connection between two members. Confined to the simulation thread. */
 final class SimPeerConnection {
@@ -189,6 +191,13 @@ final class SimPeerConnection {
 
         @Override
         public boolean hasFlowControl() {
+            return true;
+        }
+
+        @Override
+        public boolean probeAddress(int member, Consumer<ProbeResult> onResult) {
+            ProbeResult result = (member == peer.id ? owner : peer).probe(member);
+            later(() -> owner.turn(() -> onResult.accept(result)));
             return true;
         }
 
