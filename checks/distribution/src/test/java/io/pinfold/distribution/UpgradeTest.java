@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the compatibility policy with server processes of every release that {@code docs/versions.md} lists. */
 @Tag("extended")
@@ -39,7 +40,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class UpgradeTest {
     private static final String CURRENT = "HEAD";
     /** The only release to which a rollback in place is promised. */
-    private static final String ROLLBACK = "e9809aad";
+    private static final String ROLLBACK = "02e1cd8b";
+    /** The last release whose files remove no members. */
+    private static final String IGNORES_DELETED_LINES = "e9809aad";
 
     private static final int SNAP_COUNT = 100;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -124,7 +127,7 @@ class UpgradeTest {
         }
     }
 
-    /** The fourth member is removed by the files, which shows that the stored membership has the flag that 0.6.0 does not know. */
+    /** The fourth member is removed by the files, so the earlier release has to read a membership that this one wrote. */
     @Test
     void ensembleRollsBackInPlace() throws Exception {
         List<Member> four = startEnsemble(4, ROLLBACK);
@@ -150,6 +153,26 @@ class UpgradeTest {
         }
     }
 
+    /** Whichever member leads, the two releases agree on valid new names. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void membersAreRenamedHalfwayThroughAnUpgrade(int upgraded) throws Exception {
+        List<Member> members = startEnsemble(3, ROLLBACK);
+        List<Member> renamed = members.stream()
+                .map(old ->
+                        new Member(old.directory(), old.address(), old.line().replace("127.0.0.1", "localhost")))
+                .toList();
+        try (PinfoldClient client = connect(members)) {
+            client.create("/data", new byte[0]);
+            list(members, renamed);
+
+            restartInTurn(members.subList(0, upgraded), CURRENT);
+            restartInTurn(members.subList(upgraded, 3), ROLLBACK);
+
+            awaitVoters(client, renamed);
+        }
+    }
+
     @Test
     void killedServerRollsBackInPlace() throws Exception {
         Member server = configure(1).get(0);
@@ -168,12 +191,12 @@ class UpgradeTest {
 
     @Test
     void voterThatAnEarlierReleaseKeptIsReportedAndCanBeRemoved() throws Exception {
-        List<Member> four = startEnsemble(4, ROLLBACK);
+        List<Member> four = startEnsemble(4, IGNORES_DELETED_LINES);
         List<Member> three = four.subList(0, 3);
         try (PinfoldClient client = connect(three)) {
             client.create("/data", new byte[0]);
             list(three, three);
-            restartInTurn(three, ROLLBACK);
+            restartInTurn(three, IGNORES_DELETED_LINES);
             stop(four.get(3));
 
             restartInTurn(three, CURRENT);
