@@ -22,6 +22,9 @@ public final class ReplicaStatus {
 
     private record Campaign(int candidate, long epoch, Succession succession) {}
 
+    /** How {@link #whyNoLeader} begins on a removed member. Tools of other releases recognize these words. */
+    public static final String REMOVED = "this member was removed from the ensemble";
+
     /** A state is reported when it has lasted so long. */
     private static final long DELAY_NANOS = 5_000_000_000L;
 
@@ -246,8 +249,7 @@ public final class ReplicaStatus {
                     + " enough when each of its members has a file named initialize in its data directory";
         }
         if (replica.eligibility.mayVote() && replica.memberships.isLogged() && membership.find(replica.self) == null) {
-            return "this member was removed from the ensemble, which then had the voters " + membership.voters()
-                    + ": stop it, or add it again";
+            return REMOVED + ", which then had the voters " + membership.voters() + ": stop it, or add it again";
         }
         List<Integer> emptied = emptied();
         if (emptied.size() > membership.voters().size() / 2) {

@@ -78,7 +78,9 @@ public final class EnsembleStatus {
             return new EnsembleStatus(given);
         }
         Map<String, Neighbour> neighbours = new TreeMap<>();
-        given.forEach(member -> neighbours.putAll(member.neighbours()));
+        given.stream()
+                .filter(member -> !member.wasRemoved(given))
+                .forEach(member -> neighbours.putAll(member.neighbours()));
         Map<String, String> addresses =
                 new TreeMap<>(given.stream().allMatch(MemberProbe::opensNoSession) ? Map.of() : configured(connector));
         neighbours.forEach((name, neighbour) -> addresses.merge(
@@ -179,11 +181,11 @@ public final class EnsembleStatus {
                 : Optional.empty();
     }
 
-    /** {@return the lines that each member answered, by the name before each colon; by what the member is called} */
+    /** {@return the lines that each member answered, by the name before each colon; by what the member is called} Omits removed members. */
     public Map<String, Map<String, String>> answers() {
         Map<String, Map<String, String>> answers = new LinkedHashMap<>();
         members.stream()
-                .filter(member -> member.state() != State.DOWN)
+                .filter(member -> member.state() != State.DOWN && !member.wasRemoved(members))
                 .forEach(member -> answers.put(title(member), member.facts()));
         return answers;
     }
@@ -256,13 +258,7 @@ public final class EnsembleStatus {
     private void examine(MemberProbe member, Checklist checks) {
         switch (member.state()) {
             case DOWN -> checks.bad(SERVES, title(member) + " does not answer; start it, or read its log");
-            case WAITING ->
-                checks.bad(
-                        SERVES,
-                        title(member)
-                                + (member.isCatchingUp()
-                                        ? " is not ready: " + member.obstacle()
-                                        : " cannot reach the leader; check the network, or read its log"));
+            case WAITING -> checks.bad(SERVES, title(member) + " " + whyWaiting(member));
             case UNKNOWN -> checks.unknown(SERVES, title(member) + " " + member.reason());
             case SERVING -> {
                 if (member.obstacle().isEmpty()) {
@@ -301,6 +297,15 @@ public final class EnsembleStatus {
         }
     }
 
+    private String whyWaiting(MemberProbe member) {
+        if (member.wasRemoved(members)) {
+            return "was removed from the ensemble; stop it, and name only the remaining members in the connect string";
+        }
+        return member.isCatchingUp()
+                ? "is not ready: " + member.obstacle()
+                : "cannot reach the leader; check the network, or read its log";
+    }
+
     /** {@return the first line of the text: a word such as {@code healthy}, a colon, and the reason} */
     public String verdict() {
         List<String> down = named(State.DOWN);
@@ -308,6 +313,9 @@ public final class EnsembleStatus {
         boolean isAnyServing = members.stream().anyMatch(member -> member.state() == State.SERVING);
         if (!isAnyServing && waiting.isEmpty() && down.size() == members.size()) {
             return "down: no server answers; start " + String.join(", ", down) + ", or name others with --connect";
+        }
+        if (members.stream().allMatch(member -> member.wasRemoved(members))) {
+            return "no quorum: " + examined().reason();
         }
         if (!isAnyServing && !waiting.isEmpty()) {
             return "no quorum: " + String.join(", ", waiting) + " cannot find a majority of the members; start "
@@ -350,7 +358,8 @@ public final class EnsembleStatus {
         for (MemberProbe member : members) {
             String role = switch (member.state()) {
                 case SERVING -> member.role().isEmpty() ? "serving" : member.role();
-                case WAITING -> member.isCatchingUp() ? "catching up" : "without quorum";
+                case WAITING ->
+                    member.wasRemoved(members) ? "removed" : member.isCatchingUp() ? "catching up" : "without quorum";
                 case DOWN -> "no answer";
                 case UNKNOWN -> "not checked";
             };

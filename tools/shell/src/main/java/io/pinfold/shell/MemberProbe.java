@@ -158,6 +158,27 @@ record MemberProbe(String name, String address, State state, Map<String, String>
         return state == State.WAITING && number("Leader") > 0 && !obstacle().isEmpty();
     }
 
+    /**
+     * {@return whether it still runs, but is no longer a member} Members that serve know that best, because one that was down during its
+     * removal never learns of it. They do not list a new member either, but that one says that its data directory is new or empty.
+     */
+    boolean wasRemoved(List<MemberProbe> all) {
+        if (state != State.WAITING || number("Leader") != 0 || ensemble().isEmpty()) {
+            return false;
+        }
+        List<MemberProbe> serving = all.stream()
+                .filter(other ->
+                        other.state == State.SERVING && other.ensemble().equals(ensemble()))
+                .toList();
+        if (serving.isEmpty()) {
+            return obstacle().startsWith("this member was removed from the ensemble");
+        }
+        return !obstacle().contains("the data directory of this member is")
+                && serving.stream()
+                        .noneMatch(other -> other.ownName().equals(ownName())
+                                || other.neighbours().containsKey(ownName()));
+    }
+
     /** {@return whether a client would wait for it in vain} */
     boolean opensNoSession() {
         return state == State.DOWN || facts.containsKey(WITHOUT_QUORUM);

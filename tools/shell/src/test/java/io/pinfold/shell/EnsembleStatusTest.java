@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
@@ -106,6 +107,37 @@ class EnsembleStatusTest {
                             .contains(
                                     "member 3 cannot be examined, because nobody says where it serves clients: name it with --connect"),
                     status.toText());
+        }
+    }
+
+    /** The first column says which other member the leader lists, if it is asked at all. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                | this member was removed from the ensemble, which then | true
+                              | this member was removed from the ensemble, which then | true
+            ''                | of the voters [1, 4] the members [1] are missing      | true
+                              | of the voters [1, 4] the members [1] are missing      | false
+            Member 4: missing | this member was removed from the ensemble, which then | false
+            ''                | the data directory of this member is new              | false
+            """)
+    void onlyARemovedMemberIsCalledRemoved(@Nullable String listed, String obstacle, boolean isRemoved)
+            throws Exception {
+        try (ServerSocket leader = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                ServerSocket fourth = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            serve(() -> answer(leader, "Mode: leader\nZxid: 0x1\n", "Ensemble: e\nMember: 1\n" + listed + "\n"));
+            serve(() -> answer(
+                    fourth,
+                    "This ZooKeeper instance is not currently serving requests\n",
+                    "Ensemble: e\nMember: 4\nLeader: 0\nMember 1: missing\nObstacle: " + obstacle + "\n"));
+            String address = "127.0.0.1:" + fourth.getLocalPort();
+            String title = "member 4 (" + address + ")";
+
+            EnsembleStatus status = EnsembleStatus.examine(
+                    new Unreachable(address + (listed == null ? "" : ",127.0.0.1:" + leader.getLocalPort())));
+
+            assertEquals(isRemoved, status.verdict().contains(title + " was removed"), status.toText());
+            assertEquals(!isRemoved, status.answers().containsKey(title));
+            assertFalse(status.isHealthy());
         }
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.pinfold.server.admin.DataDirectoryInfo;
 import io.pinfold.server.consensus.ClusterMember;
+import io.pinfold.server.consensus.ReplicaStatus;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.LimitUse;
 import io.pinfold.server.engine.stats.Speeds;
@@ -117,6 +118,14 @@ final class MemberChecks {
      * @param earlierZxid the last change that another member had a round ago
      */
     void checkEnsemble(Local local, long earlierZxid) {
+        if (local.leader == 0 && local.obstacle.startsWith(ReplicaStatus.REMOVED)) {
+            add(
+                    AlarmKind.NO_QUORUM,
+                    self,
+                    "was removed from the ensemble, so its clients cannot write",
+                    "stop it and take it out of the connect strings, or add it again");
+            return; // the members refuse its links, so it knows nothing about them
+        }
         Slowness own = Slowness.ofMember(local.speeds, local.leader);
         if (local.leader == 0) {
             Slowness any = Slowness.ofEnsemble(local.speeds);

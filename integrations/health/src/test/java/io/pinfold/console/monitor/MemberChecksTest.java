@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.server.consensus.ClusterMember;
+import io.pinfold.server.consensus.ReplicaStatus;
 import io.pinfold.server.engine.LimitUse;
 import io.pinfold.server.engine.stats.Speeds;
 import io.pinfold.server.tree.Limit;
@@ -90,6 +92,35 @@ class MemberChecksTest {
         assertTrue(copy.checkCopy("{\"member\": 1, \"obstacle\": \"\"}"));
         assertFalse(copy.checkCopy("{\"other\":{\"obstacle\":\"\"},\"obstacle\":\"no leader\"}"));
         assertFalse(copy.checkCopy(""));
+    }
+
+    @Test
+    void removedMemberBlamesNeitherTheNetworkNorTheOthers() {
+        MemberChecks checks = new MemberChecks(2, Instant.EPOCH);
+        List<ClusterMember> voters = List.of(new ClusterMember(1, 0, false, "one", 2888, 3888, ""));
+        Speeds speeds = new Speeds(2, Map.of(), Map.of());
+
+        checks.checkEnsemble(
+                new MemberChecks.Local(
+                        0,
+                        false,
+                        ReplicaStatus.REMOVED,
+                        false,
+                        0,
+                        voters,
+                        List.of(),
+                        List.of(),
+                        NO_MEMORY,
+                        speeds,
+                        0,
+                        Map.of(),
+                        Map.of(),
+                        Map.of()),
+                0);
+
+        assertEquals(
+                List.of("no-quorum: Member 2 was removed from the ensemble, so its clients cannot write."),
+                causes(checks.conditions));
     }
 
     @Test
