@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goes through the rows of the table in {@code docs/embedded.md} with real processes. */
 @Tag("long")
@@ -44,7 +45,7 @@ class InstanceStatesTest {
                 .takeWhile(line -> line.startsWith("|"))
                 .map(line -> line.split(" *\\| *", -1)[1])
                 .toList();
-        assertEquals(10, states.size(), "states of the manual");
+        assertEquals(6, states.size(), "states of the manual");
         return states;
     }
 
@@ -55,6 +56,13 @@ class InstanceStatesTest {
 
     @ParameterizedTest
     @MethodSource("states")
+    @ValueSource(
+            strings = {
+                "It is a member, and another member is down",
+                "It is not a member, and a member is down",
+                "An instance is listed twice",
+                "Several members are on its machine, and `self` is not set"
+            })
     void instanceDoesWhatTheManualSays(String state) throws Exception {
         String shared = directory.resolve("shared").toString();
         switch (state) {
