@@ -55,7 +55,6 @@ final class ValueWriter {
     /** The index of the operation that ends the turn, in a transaction that has one. */
     private static final int END_OF_TURN = 2;
 
-    private static final Duration IDLE = Duration.ofMinutes(1);
     /** How long a function may take before the other changes go on without it. */
     private static final Duration PATIENCE = Duration.ofMillis(100);
     /** The writer whose functions the thread runs. */
@@ -77,9 +76,7 @@ final class ValueWriter {
     /** The writer pauses for the turn of another one. */
     private boolean pausing;
 
-    private WriterMarker marker;
-    /** The path of the marker, once it exists. */
-    private volatile @Nullable String markerPath;
+    private final MarkerKeeper markers;
 
     /** The latest known data and version. */
     private @Nullable Node known;
@@ -118,7 +115,7 @@ final class ValueWriter {
         this.clock = new ProgressClock(client);
         this.conflicts = new Conflicts(client);
         this.turns = new Turns(async, clock, client.runtime(), executor, path);
-        this.marker = newMarker();
+        this.markers = new MarkerKeeper(client.runtime(), znode, async, clock, this::releaseIfIdle);
     }
 
     /**
@@ -198,46 +195,24 @@ final class ValueWriter {
     void close() {
         if (users.decrementAndGet() == 0) {
             if (open.get() == 0) {
-                discardMarker();
+                markers.delete();
             }
-            executor.execute(this::restIfUnused);
+            executor.execute(this::releaseIfUnused);
         }
     }
 
-    private void restIfUnused() {
-        if (users.get() == 0 && open.get() == 0 && !busy) {
-            rest();
+    private void releaseIfUnused() {
+        if (users.get() == 0) {
+            releaseIfIdle();
         }
     }
 
     /** Leaves nothing on the server. The next change begins with another marker. */
-    private void rest() {
-        discardMarker();
-        marker = newMarker();
-        known = null;
-    }
-
-    /** Objects need not be closed, so the marker is deleted when it is not used for a while. */
-    private void restWhenIdle() {
-        WriterMarker checked = marker;
-        long before = checked.number();
-        Timers.schedule(client.runtime(), IDLE, executor, () -> {
-            if (checked != marker) {
-                return; // the next marker has its own check
-            }
-            if (checked.number() == before && open.get() == 0 && !busy) {
-                rest();
-            } else {
-                restWhenIdle();
-            }
-        });
-    }
-
-    private void discardMarker() {
-        String there = markerPath;
-        markerPath = null;
-        if (there != null) {
-            async.deleteGuaranteed(there);
+    private void releaseIfIdle() {
+        if (open.get() == 0 && !busy) {
+            markers.delete();
+            markers.replace();
+            known = null;
         }
     }
 
@@ -274,9 +249,7 @@ final class ValueWriter {
 
     private void refresh() {
         writing = false;
-        CompletableFuture<Void> prepared =
-                markerPath == null ? createMarker() : CompletableFuture.completedFuture(null);
-        prepared.thenCombine(read(path), (made, node) -> node).whenComplete((node, failure) -> {
+        markers.ensureCreated().thenCombine(read(path), (made, node) -> node).whenComplete((node, failure) -> {
             if (node != null) {
                 known = node;
                 fresh = true;
@@ -285,8 +258,7 @@ final class ValueWriter {
             }
             PinfoldException cause = Failures.causeOf(failure);
             if (cause instanceof NodeExistsException) {
-                markerPath = marker.path(); // created by a request with a lost reply; no other writer uses its name
-                restWhenIdle();
+                markers.created(); // created by a request with a lost reply; no other writer uses its name
                 refresh();
             } else if (znode.isLate(begunNanos)) {
                 fail(znode.withoutEffect(cause));
@@ -309,14 +281,6 @@ final class ValueWriter {
     /** Reads like {@link SyncedRead}, but each of the two answers counts as progress. */
     private CompletableFuture<Node> read(String znodePath) {
         return clock.track(async.sync(znodePath)).thenCompose(synced -> clock.track(async.get(znodePath, null)));
-    }
-
-    private CompletableFuture<Void> createMarker() {
-        return clock.track(marker.create(async)).thenAccept(made -> {
-            markerPath = marker.path();
-            restWhenIdle();
-            WriterMarker.deleteAbandoned(async, path, made.stat().mtime());
-        });
     }
 
     /** Users' functions may take long and may read this value, so they do not run on {@code executor}. */
@@ -344,7 +308,7 @@ final class ValueWriter {
                         fail(refusal);
                     } else if (now != before) {
                         newData = now;
-                        marker.nextNumber();
+                        markers.current().nextNumber();
                         send(from);
                     } else if (fresh) {
                         finish(from.version());
@@ -379,7 +343,8 @@ final class ValueWriter {
     private void send(Node from) {
         writing = true;
         attempts++;
-        List<Op> ops = new ArrayList<>(List.of(Op.set(path, newData, from.version()), marker.op()));
+        List<Op> ops = new ArrayList<>(
+                List.of(Op.set(path, newData, from.version()), markers.current().op()));
         turns.endingOp().ifPresent(ops::add);
         long sentNanos = client.runtime().nanoTime();
         clock.track(async.multi(ops)).whenComplete((results, failure) -> {
@@ -387,7 +352,7 @@ final class ValueWriter {
             if (results != null) {
                 Stat now = ((OpResult.DataSet) results.get(0)).stat();
                 known = new Node(path, newData, now);
-                marker.written();
+                markers.current().written();
                 turns.writeAnswered(sentNanos);
                 giveWay(now.cversion());
                 finish(now.version());
@@ -444,7 +409,7 @@ final class ValueWriter {
     private void startOver(boolean withoutMarker) {
         doubt = false;
         if (withoutMarker) {
-            marker = newMarker();
+            markers.replace();
         }
         if (!conflicts.add()) {
             fail(conflicts.timeout(path));
@@ -474,15 +439,15 @@ final class ValueWriter {
 
     /** Determines whether the transaction took effect. */
     private void resolveOutcome(Node from, boolean refused) {
-        retries.await(read(marker.path())).whenComplete((node, failure) -> {
+        retries.await(read(markers.current().path())).whenComplete((node, failure) -> {
             PinfoldException cause = failure == null ? null : Failures.causeOf(failure);
             boolean again = attempts < ATTEMPTS && !znode.isLate(begunNanos);
             if (cause != null && Failures.mayPass(cause) && again) {
                 attempts++;
                 resolveOutcome(from, refused); // in the next session; the marker outlives the old one
-            } else if (node != null && marker.says(node)) {
+            } else if (node != null && markers.current().says(node)) {
                 known = null; // another client may have written since
-                marker.written();
+                markers.current().written();
                 finish(Stat.nextVersion(from.version()));
             } else if (node != null && refused) {
                 startOver(false);
@@ -495,8 +460,8 @@ final class ValueWriter {
     }
 
     private void unknown() {
-        discardMarker(); // without it the transaction can no longer take effect
-        marker = newMarker();
+        markers.delete(); // without it the transaction can no longer take effect
+        markers.replace();
         fail(new OutcomeUnknownException(
                 path,
                 "A change of " + path + " was sent, and its reply was lost. It may have taken effect: read the value"
@@ -525,11 +490,6 @@ final class ValueWriter {
         writing = false;
         turns.end();
         next();
-        restIfUnused();
-    }
-
-    private WriterMarker newMarker() {
-        markerPath = null;
-        return new WriterMarker(path, client.runtime().newGuid());
+        releaseIfUnused();
     }
 }

@@ -1,0 +1,90 @@
+package io.pinfold.config;
+
+import io.pinfold.client.AsyncClient;
+import io.pinfold.client.ClientRuntime;
+import io.pinfold.internal.Timers;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates, replaces and deletes the {@link WriterMarker} of one writer.
+ *
+ * <p>Confined to its writer's executor, except for {@link #delete}.
+ */
+final class MarkerKeeper {
+    private static final Duration IDLE = Duration.ofMinutes(1);
+
+    private final ClientRuntime runtime;
+    private final ValueZnode znode;
+    private final AsyncClient async;
+    private final ProgressClock clock;
+    private final Runnable onIdle;
+
+    private WriterMarker marker;
+    /** The path of the marker while its znode is known to exist. */
+    private volatile @Nullable String createdPath;
+
+    /**
+     * Begins with a marker that has no znode yet.
+     *
+     * @param onIdle runs after each minute without a transaction, until the marker is replaced. Applications need not
+     *     close their objects, so nothing else would delete the znode
+     */
+    MarkerKeeper(ClientRuntime runtime, ValueZnode znode, AsyncClient async, ProgressClock clock, Runnable onIdle) {
+        this.runtime = runtime;
+        this.znode = znode;
+        this.async = async;
+        this.clock = clock;
+        this.onIdle = onIdle;
+        this.marker = new WriterMarker(znode.path(), runtime.newGuid());
+    }
+
+    WriterMarker current() {
+        return marker;
+    }
+
+    /** Creates the marker's znode, unless it is known to exist. */
+    CompletableFuture<Void> ensureCreated() {
+        if (createdPath != null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return clock.track(marker.create(async)).thenAccept(made -> {
+            created();
+            WriterMarker.deleteAbandoned(async, znode.path(), made.stat().mtime());
+        });
+    }
+
+    /** Records that the marker's znode exists. */
+    void created() {
+        createdPath = marker.path();
+        scheduleIdleCheck(marker);
+    }
+
+    private void scheduleIdleCheck(WriterMarker checked) {
+        long before = checked.number();
+        Timers.schedule(runtime, IDLE, znode.executor(), () -> {
+            if (checked.equals(marker) && checked.number() == before) {
+                onIdle.run();
+            }
+            if (checked.equals(marker)) { // the next marker has its own check
+                scheduleIdleCheck(checked);
+            }
+        });
+    }
+
+    /** Deletes the marker's znode in the background. */
+    void delete() {
+        String path = createdPath;
+        createdPath = null;
+        if (path != null) {
+            var unused = async.deleteGuaranteed(path);
+        }
+    }
+
+    /** Continues with a new marker, because this writer or another client has deleted the present one. */
+    void replace() {
+        createdPath = null;
+        marker = new WriterMarker(znode.path(), runtime.newGuid());
+    }
+}
