@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.function.Function;
 
 /**
@@ -21,25 +22,54 @@ public interface Codec<T> {
     Codec<String> TEXT =
             of(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> new String(bytes, StandardCharsets.UTF_8));
 
-    /** An integer in four bytes, big-endian. */
+    /**
+     * A binary integer in four bytes, big-endian. Use {@link #INT_TEXT} for values that people edit. Further bytes are
+     * ignored, but data that consists entirely of ASCII text is refused unless it has exactly four bytes.
+     */
     Codec<Integer> INT = of(
             number -> ByteBuffer.allocate(Integer.BYTES).putInt(number).array(),
-            bytes -> atLeast(Integer.BYTES, bytes).getInt());
+            bytes -> binary("Codec.INT", Integer.BYTES, bytes).getInt());
 
-    /** An integer as decimal text; surrounding spaces are ignored. */
-    Codec<Integer> INT_TEXT = of(
-            number -> TEXT.encode(Integer.toString(number)),
-            bytes -> Integer.valueOf(TEXT.decode(bytes).trim()));
-
-    /** A long integer in eight bytes, big-endian. */
+    /**
+     * A binary long integer in eight bytes, big-endian. Use {@link #LONG_TEXT} for values that people edit. Further bytes
+     * are ignored, but data that consists entirely of ASCII text is refused unless it has exactly eight bytes.
+     */
     Codec<Long> LONG = of(
             number -> ByteBuffer.allocate(Long.BYTES).putLong(number).array(),
-            bytes -> atLeast(Long.BYTES, bytes).getLong());
+            bytes -> binary("Codec.LONG", Long.BYTES, bytes).getLong());
 
-    private static ByteBuffer atLeast(int length, byte[] bytes) {
-        if (bytes.length < length) {
-            throw new IllegalArgumentException(
-                    "A number of " + length + " bytes was expected, and there are " + bytes.length);
+    /** An integer as decimal text. Surrounding white space and a byte order mark are ignored. */
+    Codec<Integer> INT_TEXT = of(TextValues::encode, TextValues::parseInt);
+
+    /** A long integer as decimal text. Surrounding white space and a byte order mark are ignored. */
+    Codec<Long> LONG_TEXT = of(TextValues::encode, TextValues::parseLong);
+
+    /**
+     * A floating-point number as text, such as {@code 0.25} or {@code 1e-3}, or one of {@code NaN}, {@code Infinity} and
+     * {@code -Infinity}. Surrounding white space and a byte order mark are ignored.
+     */
+    Codec<Double> DOUBLE_TEXT = of(TextValues::encode, TextValues::parseDouble);
+
+    /**
+     * The text {@code true} or {@code false}; all other words are refused. The case, surrounding white space and a byte
+     * order mark are ignored.
+     */
+    Codec<Boolean> BOOLEAN_TEXT = of(TextValues::encode, TextValues::parseBoolean);
+
+    /**
+     * A duration as text. It is written in ISO 8601, as in {@code PT30S}, and also read as a whole number with the unit
+     * {@code ns}, {@code us}, {@code ms}, {@code s}, {@code m}, {@code h} or {@code d}, as in {@code 30s}. A number without
+     * a unit is refused. Surrounding white space and a byte order mark are ignored.
+     */
+    Codec<Duration> DURATION_TEXT = of(TextValues::encode, TextValues::parseDuration);
+
+    private static ByteBuffer binary(String name, int length, byte[] bytes) {
+        boolean isText = bytes.length != length && bytes.length > 0 && TextValues.isText(bytes);
+        if (bytes.length < length || isText) {
+            String problem = "A number of " + length + " bytes was expected, and there are " + bytes.length;
+            String remedy = ". The data is text, but " + name + " is binary: write the number with " + name
+                    + ", or read it with " + name + "_TEXT";
+            throw new IllegalArgumentException(isText ? problem + remedy : problem);
         }
         return ByteBuffer.wrap(bytes);
     }

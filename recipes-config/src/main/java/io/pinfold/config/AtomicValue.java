@@ -55,7 +55,7 @@ public final class AtomicValue<T> implements AutoCloseable {
     private AtomicValue(RecipeClient client, String path, Codec<T> codec, T initial) {
         this.client = requireNonNull(client, () -> "The client for " + path + " is null");
         this.path = ZnodePath.check(path);
-        this.codec = new ApplicationCodec<>(codec);
+        this.codec = new ApplicationCodec<>(BinaryNumberCodec.wrap(codec, client, path, BinaryNumberCodec.Use.COUNTER));
         this.initial = initial;
         this.znode = new ValueZnode(client, path, codec.encode(initial));
         this.writer = new SharedWriter(client, znode);

@@ -212,9 +212,9 @@ public final class ConfigTree implements AutoCloseable {
      * @throws io.pinfold.BadArgumentsException if the key is not valid
      */
     public <T> ConfigValue<T> value(String key, Codec<T> codec, T fallback, Predicate<? super T> good) {
-        Codec<T> bound = new ApplicationCodec<>(codec);
+        Codec<T> bound = new ApplicationCodec<>(
+                BinaryNumberCodec.wrap(codec, client, keys.path(key), BinaryNumberCodec.Use.SETTING));
         requireNonNull(good, "good");
-        keys.path(key);
         return follow(key, bytes -> checked(bound.decode(bytes), good), fallback);
     }
 
