@@ -60,6 +60,34 @@ class PinfoldLockProviderTest {
     }
 
     @Test
+    @Tag("slow")
+    void extendedLockOutlivesTheCollectionOfItsFormerObject(PinfoldClient client) {
+        LockProvider locks = new PinfoldLockProvider(client, new RecipePaths("/extended"));
+        SimpleLock extended = locks.lock(lasting(Duration.ofMillis(1)))
+                .orElseThrow()
+                .extend(Duration.ofDays(1), Duration.ZERO)
+                .orElseThrow();
+
+        // A forgotten lock becomes free only through the cleaner. The second time, it has finished all earlier work.
+        LockProvider others = new PinfoldLockProvider(client, new RecipePaths("/forgotten"));
+        for (int round = 0; round < 2; round++) {
+            await().until(() -> others.lock(lasting(Duration.ofMillis(1))).isPresent());
+            await().until(
+                            () -> {
+                                System.gc();
+                                return others.lock(lasting(Duration.ofDays(1)));
+                            },
+                            Optional::isPresent)
+                    .orElseThrow()
+                    .unlock();
+        }
+
+        assertThat(locks.lock(lasting(Duration.ofDays(1)))).isEmpty();
+        extended.unlock();
+        awaitFreeLock(locks);
+    }
+
+    @Test
     void lostReplyDoesNotUseUpTheMinimumTimeWithoutARun(TestEnsemble ensemble) {
         PinfoldClient client = ensemble.client("unlucky");
         client.create("/unlucky/locked-until/job", null, CreateOptions.PERSISTENT.withParents());
