@@ -135,7 +135,7 @@ class LiveSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pool/maximum-pool-size", "limits/items"})
+    @ValueSource(strings = {"pool/maximum-pool-size", "limits/items", "idle", "items"})
     void invalidValueNeverReachesTheFile(String key, CapturedOutput log) {
         set(key, "7");
         try (ConfigurableApplicationContext running = start(servers)) {
@@ -194,6 +194,7 @@ class LiveSettingsTest {
                         "pinfold.config.root=" + root,
                         "pinfold.config.timeout=1m",
                         "pinfold.config.last-good=" + file,
+                        "limits.items=${items:1}",
                         "pool.jdbc-url=jdbc:h2:mem:",
                         "pool.pool-name=${spring.application.name}",
                         "pool.idle-timeout=${idle:60000}",

@@ -79,6 +79,11 @@ final class BeanDefaults {
     }
 
     private static @Nullable Object copyOf(@Nullable Object value) {
+        Object ofSameClass =
+                CollectionCopies.isOfJdk(value) ? CollectionCopies.of(value) : null; // others may be services
+        if (ofSameClass != null) {
+            return ofSameClass;
+        }
         if (value instanceof Map<?, ?> map) {
             Map<Object, Object> copy = CollectionFactory.createApproximateMap(map, map.size());
             copy.putAll(map);

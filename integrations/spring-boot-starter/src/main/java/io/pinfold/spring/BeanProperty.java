@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.util.ClassUtils;
@@ -44,7 +45,14 @@ record BeanProperty(
         }
     }
 
-    private static BeanProperty find(Class<?> type, String name) {
+    /** {@return whether the binder finds a setter, whose type may differ from that of the getter} */
+    static boolean isSettable(Class<?> type, String name) {
+        return methods(type, Set.of("set" + name), 1)
+                .anyMatch(
+                        each -> !Modifier.isPrivate(each.getModifiers()) && !Modifier.isProtected(each.getModifiers()));
+    }
+
+    static BeanProperty find(Class<?> type, String name) {
         Field field = BeanDefaults.fieldsOf(type).stream()
                 .filter(each -> uniform(each.getName()).equals(name))
                 .findFirst()
@@ -57,12 +65,18 @@ record BeanProperty(
 
     private static @Nullable Method accessor(
             Class<?> type, Set<String> names, int parameters, @Nullable Class<?> valueType) {
-        return Arrays.stream(ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS))
-                .filter(each -> names.contains(uniform(each.getName())) && each.getParameterCount() == parameters)
+        return methods(type, names, parameters)
                 .filter(each -> valueType == null || ClassUtils.isAssignable(each.getParameterTypes()[0], valueType))
                 .filter(each -> !Modifier.isStatic(each.getModifiers()) && each.trySetAccessible())
                 .findFirst()
                 .orElse(null);
+    }
+
+    private static Stream<Method> methods(Class<?> type, Set<String> names, int parameters) {
+        return Arrays.stream(ReflectionUtils.getUniqueDeclaredMethods(
+                type,
+                ReflectionUtils.USER_DECLARED_METHODS.and(
+                        each -> each.getParameterCount() == parameters && names.contains(uniform(each.getName())))));
     }
 
     private static String uniform(String name) {

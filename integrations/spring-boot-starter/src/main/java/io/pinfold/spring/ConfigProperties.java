@@ -1,21 +1,27 @@
 package io.pinfold.spring;
 
+import io.pinfold.ZnodePath;
 import io.pinfold.config.ConfigChange;
 import io.pinfold.config.ConfigEntry;
 import io.pinfold.config.ConfigSnapshot;
 import io.pinfold.config.ConfigTree;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.core.env.EnumerablePropertySource;
 
 /**
@@ -24,6 +30,8 @@ import org.springframework.core.env.EnumerablePropertySource;
  */
 final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
     static final String NAME = "pinfold";
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigProperties.class);
+    private static final Pattern FILE_NAME = Pattern.compile("(?i)\\.(ya?ml|properties)$");
 
     private final List<Consumer<List<String>>> listeners = new CopyOnWriteArrayList<>();
     private final ClientTls tls;
@@ -32,6 +40,7 @@ final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
     /** Keeps the properties from changing while they are being applied and judged. Guards the fields below. */
     private final Lock lock = new ReentrantLock();
 
+    private final Set<String> reportedFiles = new HashSet<>();
     private ConfigSnapshot snapshot;
     private BooleanSupplier isAccepted = () -> false;
 
@@ -41,6 +50,7 @@ final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
         this.snapshot = tree.snapshot();
         this.atStart = propertiesOf(snapshot);
         this.properties = atStart;
+        snapshot.keys().forEach(this::warnIfFile);
         tree.onChange(this::update);
     }
 
@@ -88,14 +98,30 @@ final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
     }
 
     private void update(ConfigChange change) {
-        List<String> names =
-                change.keys().stream().map(ConfigProperties::nameOf).toList();
         locked(() -> {
+            Map<String, String> before = properties;
             snapshot = change.after();
             properties = propertiesOf(snapshot);
+            change.keys().forEach(this::warnIfFile);
+            List<String> names = change.keys().stream()
+                    .map(ConfigProperties::nameOf)
+                    .filter(name -> before.containsKey(name) || properties.containsKey(name)) // not a mere parent
+                    .toList();
             listeners.forEach(each -> each.accept(names));
             saveIfAccepted();
         });
+    }
+
+    private void warnIfFile(String key) {
+        String path = key.isEmpty() ? snapshot.root() : ZnodePath.child(snapshot.root(), key);
+        if (!properties.containsKey(nameOf(key))) {
+            reportedFiles.remove(path);
+        } else if (FILE_NAME.matcher(path).find() && reportedFiles.add(path)) {
+            LOG.warn(
+                    "config-file-ignored path={} reason=A znode is one property, and is not read as a file."
+                            + " Give each property its own znode, such as pool/size for pool.size",
+                    path);
+        }
     }
 
     private static Map<String, String> propertiesOf(ConfigSnapshot snapshot) {

@@ -9,13 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggerGroup;
 import org.springframework.boot.logging.LoggerGroups;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
@@ -27,6 +30,7 @@ final class LiveLogLevels {
     private static final String PREFIX = "logging.level";
 
     private final Environment environment;
+    private final Placeholders placeholders;
     private final LoggingSystem logging;
     private final LoggerGroups groups;
     /** The levels that the properties had at the last update, by logger. */
@@ -34,14 +38,16 @@ final class LiveLogLevels {
     /** The levels that loggers had before a property changed them, for example from {@code logback.xml}. */
     private final Map<String, Optional<LogLevel>> original = new HashMap<>();
 
-    private LiveLogLevels(Environment environment, LoggingSystem logging, LoggerGroups groups) {
+    private LiveLogLevels(ConfigurableEnvironment environment, LoggingSystem logging, LoggerGroups groups) {
         this.environment = environment;
+        this.placeholders = new Placeholders(environment);
         this.logging = logging;
         this.groups = groups;
     }
 
     /** Has no effect if Spring Boot does not manage the logging. */
-    static void follow(ConfigProperties source, Environment environment, ConfigurableListableBeanFactory beans) {
+    static void follow(
+            ConfigProperties source, ConfigurableEnvironment environment, ConfigurableListableBeanFactory beans) {
         if (beans.getSingleton(LoggingApplicationListener.LOGGING_SYSTEM_BEAN_NAME) instanceof LoggingSystem logging
                 && beans.getSingleton(LoggingApplicationListener.LOGGER_GROUPS_BEAN_NAME)
                         instanceof LoggerGroups groups) {
@@ -52,7 +58,8 @@ final class LiveLogLevels {
     }
 
     private void updateFor(List<String> changed) {
-        if (changed.stream().anyMatch(name -> name.startsWith(PREFIX + '.'))) {
+        if (changed.stream().anyMatch(name -> name.startsWith(PREFIX + '.'))
+                || placeholders.refersToAny(ConfigurationPropertyName.of(PREFIX), changed)) {
             update();
         }
     }
@@ -85,7 +92,7 @@ final class LiveLogLevels {
     private Map<String, LogLevel> read() {
         Map<String, LogLevel> levels = new HashMap<>();
         Map<String, String> properties = Binder.get(environment)
-                .bind(PREFIX, Bindable.mapOf(String.class, String.class))
+                .bind(PREFIX, Bindable.mapOf(String.class, String.class), placeholders.recorder(BindHandler.DEFAULT))
                 .orElse(Map.of());
         properties.forEach((name, text) ->
                 parse(name, text).ifPresent(level -> loggersOf(name).forEach(logger -> levels.put(logger, level))));

@@ -2,9 +2,11 @@ package io.pinfold.spring;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -12,7 +14,11 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.boot.context.properties.ConstructorBound;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -24,27 +30,23 @@ import org.springframework.context.ConfigurableApplicationContext;
 final class LiveProperties {
     static final String BEAN = "pinfoldLiveProperties";
     private static final Logger LOG = LoggerFactory.getLogger(LiveProperties.class);
-    /** Is set while the thread binds a bean that is in use. */
-    private static final ThreadLocal<ChangedProperties> REBINDING = new ThreadLocal<>();
-
-    /** @param deleted the properties that the bean still has, although their znodes were deleted */
-    private record Bean(
-            ConfigurationPropertyName prefix,
-            BeanDefaults defaults,
-            ChangedProperties changed,
-            Set<ConfigurationPropertyName> deleted) {}
+    /** Is set while the thread binds an object after a change. */
+    private static final ThreadLocal<UnaryOperator<BindHandler>> REBINDING = new ThreadLocal<>();
 
     private record ImmutableBean(ConfigurationPropertyName prefix, Class<?> type) {}
 
     private final ConfigurableApplicationContext context;
     private final ConfigProperties source;
-    private final Map<String, Bean> beans = new ConcurrentHashMap<>();
+    private final Placeholders placeholders;
+    private final Map<String, LiveBean> beans = new ConcurrentHashMap<>();
     private final Map<String, ImmutableBean> immutableBeans = new ConcurrentHashMap<>();
-    private final Set<String> rejecting = new ConcurrentSkipListSet<>();
+    /** The beans that have rejected the present configuration, and whether that affects health. */
+    private final Map<String, Boolean> rejecting = new ConcurrentSkipListMap<>();
 
     LiveProperties(ConfigurableApplicationContext context, ConfigProperties source) {
         this.context = context;
         this.source = source;
+        this.placeholders = new Placeholders(context.getEnvironment());
     }
 
     /**
@@ -71,17 +73,32 @@ final class LiveProperties {
         if (found.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT) {
             immutableBeans.put(beanName, new ImmutableBean(prefix, bean.getClass()));
         } else if (!bean.getClass().isRecord()) {
-            ChangedProperties changed = new ChangedProperties(context.getEnvironment(), prefix);
-            beans.put(beanName, new Bean(prefix, new BeanDefaults(bean), changed, ConcurrentHashMap.newKeySet()));
+            LiveBean.Binding binding = (target, handler) -> bind(beanName, target, handler);
+            beans.put(beanName, new LiveBean(bean, prefix, context.getEnvironment(), placeholders, binding));
         }
     }
 
-    /** {@return the bean that restricts Spring Boot's binder to the changed properties of a bean that is in use} */
+    /** {@return the bean through which Spring Boot's binder is observed, and is restricted after a change} */
     ConfigurationPropertiesBindHandlerAdvisor advisor() {
         return handler -> {
-            ChangedProperties changed = REBINDING.get();
+            UnaryOperator<BindHandler> rebinding = REBINDING.get();
             REBINDING.remove(); // a setter may cause the first binding of another bean
-            return changed == null ? handler : changed.handler(handler);
+            BindHandler parent = placeholders.recorder(handler);
+            return rebinding == null ? firstBinding(new BindingTrace(parent, placeholders)) : rebinding.apply(parent);
+        };
+    }
+
+    private BindHandler firstBinding(BindingTrace trace) {
+        return new AbstractBindHandler(trace) {
+            @Override
+            public void onFinish(
+                    ConfigurationPropertyName name, Bindable<?> target, BindContext binding, @Nullable Object result)
+                    throws Exception {
+                super.onFinish(name, target, binding, result);
+                if (binding.getDepth() == 0) {
+                    beans.values().forEach(bean -> bean.afterFirstBinding(result, trace));
+                }
+            }
         };
     }
 
@@ -91,9 +108,12 @@ final class LiveProperties {
         source.onUpdate(this::bindAnew);
     }
 
-    /** {@return the beans that should follow the present configuration, but have rejected it} Immutable ones never follow. */
+    /** {@return the beans with setters that have rejected a change below their own prefix} */
     List<String> rejectingBeans() {
-        return rejecting.stream().filter(beans::containsKey).toList();
+        return rejecting.entrySet().stream()
+                .filter(Map.Entry::getValue)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** {@return whether the beans have seen the present configuration, and none has rejected it} */
@@ -105,62 +125,61 @@ final class LiveProperties {
         if (!context.isActive()) {
             return;
         }
+        List<ConfigurationPropertyName> names = namesOf(changed.stream());
+        List<ConfigurationPropertyName> deleted =
+                namesOf(changed.stream().filter(each -> !source.containsProperty(each)));
         beans.forEach((name, bean) -> {
-            boolean isAffected = false;
-            for (String each : changed) {
-                ConfigurationPropertyName property = ConfigurationPropertyName.adapt(each, '.');
-                if (bean.prefix().isAncestorOf(property)) {
-                    isAffected = true;
-                    if (!source.containsProperty(each)) {
-                        bean.deleted().add(property);
-                    }
-                }
-            }
-            if (isAffected) {
-                judge(name, bean.prefix(), () -> bind(name, bean));
+            boolean isDirect = names.stream().anyMatch(bean.prefix()::isAncestorOf);
+            if (isDirect || placeholders.refersToAny(bean.prefix(), changed)) {
+                judge(name, bean.prefix(), isDirect, () -> bean.update(deleted));
             }
         });
         immutableBeans.forEach((name, bean) -> {
-            if (changed.stream()
-                    .anyMatch(each -> bean.prefix().isAncestorOf(ConfigurationPropertyName.adapt(each, '.')))) {
-                judge(name, bean.prefix(), () -> ConstructorBound.from(context.getBeanFactory(), name, bean.type()));
+            if (names.stream().anyMatch(bean.prefix()::isAncestorOf)
+                    || placeholders.refersToAny(bean.prefix(), changed)) {
+                judge(
+                        name,
+                        bean.prefix(),
+                        false,
+                        () -> ConstructorBound.from(context.getBeanFactory(), name, bean.type()));
             }
         });
     }
 
-    private void judge(String name, ConfigurationPropertyName prefix, Runnable binding) {
+    private static List<ConfigurationPropertyName> namesOf(Stream<String> properties) {
+        return properties
+                .map(each -> ConfigurationPropertyName.adapt(each, '.'))
+                .toList();
+    }
+
+    private void judge(String name, ConfigurationPropertyName prefix, boolean affectsHealth, Runnable binding) {
         try {
             binding.run();
             rejecting.remove(name);
         } catch (RuntimeException e) {
-            rejecting.add(name);
-            LOG.warn("config-rejected bean={} prefix={}", name, prefix, e);
+            rejecting.merge(name, affectsHealth, Boolean::logicalOr);
+            List<String> withNewline = RejectionReason.finalNewlines(e, source, placeholders);
+            if (withNewline.isEmpty()) {
+                LOG.warn("config-rejected bean={} prefix={}", name, prefix, e);
+            } else {
+                LOG.warn(
+                        "config-rejected bean={} prefix={} reason=The likely cause is the newline at the end of {}."
+                                + " Write the value without it, for example with printf instead of echo",
+                        name,
+                        prefix,
+                        String.join(", ", withNewline),
+                        e);
+            }
         }
     }
 
-    /**
-     * Values are set before they are checked, so another object gets them first. Binding leaves the properties without a
-     * value alone, so the deleted ones are copied from that object.
-     */
-    private void bind(String name, Bean bean) {
+    private void bind(String name, Object target, UnaryOperator<BindHandler> handler) {
         BeanPostProcessor binder = context.getBean(ConfigurationPropertiesBindingPostProcessor.class);
-        Object live = bean.defaults().bean();
-        Object trial = bean.defaults().newInstance();
-        binder.postProcessBeforeInitialization(trial, name);
-        for (ConfigurationPropertyName property : List.copyOf(bean.deleted())) {
-            bean.deleted().remove(property);
-            BeanProperty.copy(trial, live, property, bean.prefix().getNumberOfElements());
-        }
+        REBINDING.set(handler);
         try {
-            binder.postProcessBeforeInitialization(live, name); // all setters, because one may depend on another
-            bean.changed().recordAll();
-        } catch (RuntimeException refusedInUse) {
-            REBINDING.set(bean.changed());
-            try {
-                binder.postProcessBeforeInitialization(live, name);
-            } finally {
-                REBINDING.remove();
-            }
+            binder.postProcessBeforeInitialization(target, name);
+        } finally {
+            REBINDING.remove();
         }
     }
 }

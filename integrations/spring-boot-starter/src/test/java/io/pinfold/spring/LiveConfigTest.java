@@ -77,6 +77,23 @@ class LiveConfigTest {
         }
     }
 
+    @Test
+    void rejectionThroughAPlaceholderLeavesHealthAsItWas(
+            PinfoldClient operator, @Autowired LiveProperties live, @Autowired Limits limits) {
+        ConfigTree config = ConfigTree.at(operator, "/config");
+        config.publish(Map.of("limits/first", Codec.TEXT.encode("${shared}")));
+        await().until(() -> !live.rejectingBeans().isEmpty());
+        config.publish(Map.of("shared", Codec.TEXT.encode("8")));
+        await().until(() -> limits.first == 8 && live.hasAcceptedAll());
+
+        config.publish(Map.of("shared", Codec.TEXT.encode("many")));
+        await().until(() -> !live.hasAcceptedAll());
+        assertThat(live.rejectingBeans()).isEmpty();
+
+        config.publish(Map.of("shared", Codec.TEXT.encode("9")));
+        await().until(live::hasAcceptedAll);
+    }
+
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     @EnableConfigurationProperties({Pool.class, Limits.class, Cart.class})

@@ -1,0 +1,89 @@
+package io.pinfold.spring;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+
+/** Records what the binder does in one binding of a bean, and changes nothing. Not thread-safe. */
+final class BindingTrace extends AbstractBindHandler {
+    /** The text of a setting, as in {@link Placeholders.Resolved}. */
+    record Setting(String text, boolean isRandom) {}
+
+    private final Placeholders placeholders;
+    /** For each name, the settings at or below it. */
+    private final Map<ConfigurationPropertyName, Map<ConfigurationPropertyName, Setting>> settings = new HashMap<>();
+
+    private final Map<ConfigurationPropertyName, Object> values = new HashMap<>();
+    private final Set<ConfigurationPropertyName> empty = new HashSet<>();
+    private final Set<Class<?>> nestedTypes = new HashSet<>();
+
+    BindingTrace(BindHandler parent, Placeholders placeholders) {
+        super(parent);
+        this.placeholders = placeholders;
+    }
+
+    @Override
+    public @Nullable Object onSuccess(
+            ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
+        if (recordSetting(name, context)) {
+            values.put(name, result);
+        } else if (context.getDepth() > 0) {
+            nestedTypes.add(result.getClass());
+        }
+        return super.onSuccess(name, target, context, result);
+    }
+
+    @Override
+    public void onFinish(
+            ConfigurationPropertyName name, Bindable<?> target, BindContext context, @Nullable Object result)
+            throws Exception {
+        ConfigurationProperty property = context.getConfigurationProperty();
+        if (property != null && name.equals(property.getName()) && !values.containsKey(name)) {
+            empty.add(name);
+        }
+        super.onFinish(name, target, context, result);
+    }
+
+    /** Records the setting with exactly this name. {@return whether the binder has just read such a setting} */
+    boolean recordSetting(ConfigurationPropertyName name, BindContext context) {
+        ConfigurationProperty property = context.getConfigurationProperty();
+        if (property == null || !name.equals(property.getName())) {
+            return false;
+        }
+        Placeholders.Resolved resolved = placeholders.resolve(property);
+        Setting setting = new Setting(resolved.text(), resolved.isRandom());
+        for (int length = 1; length <= name.getNumberOfElements(); length++) {
+            settings.computeIfAbsent(name.chop(length), first -> new HashMap<>())
+                    .put(name, setting);
+        }
+        return true;
+    }
+
+    /** {@return the settings at or below a name that the binder has used so far} */
+    Map<ConfigurationPropertyName, Setting> settingsOf(ConfigurationPropertyName name) {
+        return settings.getOrDefault(name, Map.of());
+    }
+
+    /** {@return the converted value of each setting that has one} */
+    Map<ConfigurationPropertyName, Object> values() {
+        return values;
+    }
+
+    /** {@return the settings that yield no value, as an empty text does for a number} The binder ignores them. */
+    Set<ConfigurationPropertyName> emptySettings() {
+        return empty;
+    }
+
+    /** {@return the classes of the objects that the binder has filled from several settings} */
+    Set<Class<?>> nestedTypes() {
+        return nestedTypes;
+    }
+}
