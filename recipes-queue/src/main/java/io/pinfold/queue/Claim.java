@@ -13,6 +13,7 @@ import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.NodeLease;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.queue.ClaimLifecycle.Result;
+import io.pinfold.queue.source.Item;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

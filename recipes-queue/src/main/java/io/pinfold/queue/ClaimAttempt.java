@@ -15,6 +15,7 @@ import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
 import io.pinfold.internal.Attempts;
 import io.pinfold.internal.SyncedRead;
+import io.pinfold.queue.source.Item;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,7 @@
 package io.pinfold.queue;
 
+import io.pinfold.queue.source.Item;
+
 /**
  * The content of a claimed item. Immutable.
  *

@@ -3,6 +3,7 @@ package io.pinfold.queue;
 import io.pinfold.Op;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
+import io.pinfold.queue.source.Item;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;

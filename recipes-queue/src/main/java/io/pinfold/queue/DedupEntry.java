@@ -4,6 +4,7 @@ import io.pinfold.ErrorCode;
 import io.pinfold.Stat;
 import io.pinfold.client.Node;
 import io.pinfold.framework.Failures;
+import io.pinfold.queue.source.Item;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;

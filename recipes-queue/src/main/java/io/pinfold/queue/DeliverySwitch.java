@@ -7,6 +7,7 @@ import io.pinfold.ReadResult;
 import io.pinfold.ZnodePath;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
+import io.pinfold.queue.source.SourceLayout;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -16,9 +17,6 @@ import java.util.function.Supplier;
  * Stateless.
  */
 record DeliverySwitch(QueueContext context) {
-    /** No marker of an item or a key has this name. */
-    static final String PAUSED = "paused";
-
     /**
      * {@return whether the queue was paused before a transaction} A pause that this client may not read counts, too.
      *
@@ -46,6 +44,6 @@ record DeliverySwitch(QueueContext context) {
     }
 
     String path() {
-        return ZnodePath.child(context.layout().claims(), PAUSED);
+        return ZnodePath.child(context.layout().claims(), SourceLayout.PAUSED);
     }
 }

@@ -3,6 +3,7 @@ package io.pinfold.queue;
 import io.pinfold.PinfoldException;
 import io.pinfold.framework.Failures;
 import io.pinfold.internal.Attempts;
+import io.pinfold.queue.source.ClaimableItems;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.Predicate;

@@ -15,6 +15,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.SyncedRead;
+import io.pinfold.queue.source.Item;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -3,23 +3,13 @@ package io.pinfold.queue;
 import io.pinfold.Op;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
+import io.pinfold.queue.source.Item;
+import io.pinfold.queue.source.SourceLayout;
 import java.util.List;
 import java.util.Optional;
 
 /** The paths of a queue and the format of its items. Immutable; its methods are pure functions. */
-interface Layout {
-    /** {@return the path of the queue} */
-    String root();
-
-    /** {@return the directory of the buckets, or of the items if there are no buckets} */
-    String items();
-
-    /** {@return whether all items are in one directory, which other programs may use at the same time} */
-    boolean isFlat();
-
-    /** {@return the path of a bucket} */
-    String bucket(int number);
-
+interface Layout extends SourceLayout {
     /** {@return the operation that checks a bucket before a put into it} */
     Op checkOfBucket(int number);
 
@@ -30,9 +20,6 @@ interface Layout {
         return ZnodePath.child(bucket(item.bucket()), name(item));
     }
 
-    /** {@return the directory of the markers, each of which excludes other consumers from an item or a key} */
-    String claims();
-
     default String marker(Item item) {
         return ZnodePath.child(claims(), item.marker());
     }
@@ -42,9 +29,6 @@ interface Layout {
 
     /** {@return the path of the short-lived znode that proves an acknowledgement, see {@link Settlement}} */
     String receipt(String guid);
-
-    /** {@return whether a child of the claims' directory is a marker} */
-    boolean isMarker(String name);
 
     /** {@return the directory of the other znodes} */
     String aside();

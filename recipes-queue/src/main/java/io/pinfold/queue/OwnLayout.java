@@ -3,10 +3,9 @@ package io.pinfold.queue;
 import io.pinfold.Op;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
+import io.pinfold.queue.source.Item;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.regex.Pattern;
 
 /**
  * Pinfold's own layout: everything is below the queue's znode, and the items are in buckets. Immutable.
@@ -37,8 +36,6 @@ import java.util.regex.Pattern;
  * @param root the path of the queue
  */
 record OwnLayout(String root) implements Layout {
-    private static final Pattern BUCKET = Pattern.compile("\\d{10}");
-
     OwnLayout {
         ZnodePath.check(root);
     }
@@ -147,22 +144,5 @@ record OwnLayout(String root) implements Layout {
     @Override
     public void check(PutOptions options) {
         // all options are supported
-    }
-
-    /** {@return the numbers of the buckets among these names, in order} */
-    static List<Integer> bucketNumbers(List<String> names) {
-        return names.stream()
-                .flatMapToInt(name -> bucketNumber(name).stream())
-                .sorted()
-                .boxed()
-                .toList();
-    }
-
-    /** {@return the number of a bucket; empty for other names} */
-    static OptionalInt bucketNumber(String name) {
-        if (!BUCKET.matcher(name).matches() || Long.parseLong(name) > Integer.MAX_VALUE) {
-            return OptionalInt.empty();
-        }
-        return OptionalInt.of(Integer.parseInt(name));
     }
 }

@@ -6,6 +6,7 @@ import io.pinfold.OpResult;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import io.pinfold.mistakes.MistakeLog;
+import io.pinfold.queue.source.Item;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -20,6 +20,7 @@ import io.pinfold.client.Watcher;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.queue.source.SourceEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -6,6 +6,8 @@ import io.pinfold.ZnodePath;
 import io.pinfold.client.Node;
 import io.pinfold.framework.Failures;
 import io.pinfold.internal.Futures;
+import io.pinfold.queue.source.Item;
+import io.pinfold.queue.source.SourceLayout;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -32,7 +34,7 @@ record QueueInspector(QueueContext context) {
             long delayed = all.stream().filter(item -> item.due() > now.join()).count();
             long buckets = all.stream().mapToInt(Item::bucket).distinct().count();
             Optional<Instant> since = oldest.join().map(Stat::ctime).map(Instant::ofEpochMilli);
-            boolean isPaused = markers.join().contains(DeliverySwitch.PAUSED);
+            boolean isPaused = markers.join().contains(SourceLayout.PAUSED);
             return new QueueView(all.size(), (int) delayed, claims.join(), since, (int) buckets, dead.join(), isPaused);
         });
     }
@@ -65,7 +67,7 @@ record QueueInspector(QueueContext context) {
 
     private CompletableFuture<List<QueueClaim>> claims(List<String> names) {
         List<String> markers = names.stream()
-                .filter(name -> context.layout().isMarker(name) && !name.equals(DeliverySwitch.PAUSED))
+                .filter(name -> context.layout().isMarker(name) && !name.equals(SourceLayout.PAUSED))
                 .toList();
         return Futures.map(markers, this::readClaim)
                 .thenApply(found -> found.stream().flatMap(Optional::stream).toList());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.client.ClientObserver;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.client.session.Call;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
@@ -19,9 +20,10 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 
-/** Consumers that work through a backlog, in simulated time. Several of them use a {@link BacklogPoller} instead of watches. */
+/** Consumers that work through a backlog, in simulated time. Several of them poll instead of watching. */
 @Tag("slow")
 class BusyQueueTest implements ClientObserver {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final String PATH = "/queue";
     private static final int WORKERS = 4;
 
@@ -90,7 +92,7 @@ class BusyQueueTest implements ClientObserver {
         producer.put("first", PutOptions.DEFAULT.withKey("key"));
         fill(client, 200); // opens the next bucket
         producer.put("second", PutOptions.DEFAULT.withKey("key").withPriority(0));
-        ensemble.advance(PollingPolicy.INTERVAL.plusMillis(150));
+        ensemble.advance(POLL_INTERVAL.plusMillis(150));
 
         assertTrue(handled.contains("urgent"));
         assertFalse(handled.contains("second"));
@@ -104,7 +106,7 @@ class BusyQueueTest implements ClientObserver {
         var held = queues.get(0).take();
 
         client.delete(held.path());
-        ensemble.advance(PollingPolicy.INTERVAL.plusMillis(150));
+        ensemble.advance(POLL_INTERVAL.plusMillis(150));
 
         assertEquals(LeaseState.LOST, held.state());
         assertPolling(ensemble);

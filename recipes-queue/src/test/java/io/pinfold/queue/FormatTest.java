@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.queue.source.Item;
+import io.pinfold.queue.source.SourceLayout;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -31,8 +33,8 @@ class FormatTest {
         assertEquals(Optional.empty(), ItemNameParser.parse(0, "queue-0000000001"));
         assertEquals(Optional.empty(), ItemNameParser.parse(0, "042.0._." + ID + ".-000000001"));
         assertEquals(Optional.empty(), ItemNameParser.parse(0, "042.0._." + ID + ".9999999999"));
-        assertEquals(OptionalInt.empty(), OwnLayout.bucketNumber("12"));
-        assertEquals(OptionalInt.of(12), OwnLayout.bucketNumber("0000000012"));
+        assertEquals(OptionalInt.empty(), SourceLayout.bucketNumber("12"));
+        assertEquals(OptionalInt.of(12), SourceLayout.bucketNumber("0000000012"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.pinfold.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.queue.source.Item;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

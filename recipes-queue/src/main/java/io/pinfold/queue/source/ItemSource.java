@@ -1,4 +1,4 @@
-package io.pinfold.queue;
+package io.pinfold.queue.source;
 
 import io.pinfold.PinfoldException;
 import io.pinfold.framework.Failures;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>In every state, a transient failure leads to {@code SYNCING}, and a refusal to {@code STOPPED}. Confined to the
  * queue's executor.
  */
-final class ItemSource {
+public final class ItemSource {
     enum State {
         STOPPED,
         /** The queue is being listed. An item may seem to be the first of its key because an earlier one is not known yet. */
@@ -32,7 +32,7 @@ final class ItemSource {
         POLLING
     }
 
-    interface Listener {
+    public interface Listener {
         /** {@link ItemSource#next} may have a different answer now. */
         void changed();
 
@@ -59,7 +59,7 @@ final class ItemSource {
     private QueueReader reader;
     private @Nullable QueueWatcher watcher;
 
-    ItemSource(SourceEnvironment environment, ClaimableItems claimable, Listener listener) {
+    public ItemSource(SourceEnvironment environment, ClaimableItems claimable, Listener listener) {
         this.environment = environment;
         this.retries = new Attempts(environment::later);
         this.claimable = claimable;
@@ -75,13 +75,13 @@ final class ItemSource {
     }
 
     /** Has no effect unless the source is stopped. */
-    void start() {
+    public void start() {
         if (state == State.STOPPED) {
             sync();
         }
     }
 
-    void stop() {
+    public void stop() {
         enter(State.STOPPED);
     }
 
@@ -92,7 +92,7 @@ final class ItemSource {
      *
      * @param mayStandBy see {@link ItemChooser#next}
      */
-    Optional<Item> next(boolean mayStandBy) {
+    public Optional<Item> next(boolean mayStandBy) {
         if (state == State.STOPPED || state == State.SYNCING) {
             return Optional.empty();
         }
@@ -105,16 +105,16 @@ final class ItemSource {
     }
 
     /** {@return whether the source knows that no item is free} */
-    boolean isExhausted() {
+    public boolean isExhausted() {
         return state == State.WATCHING && claimable.freeCount() == 0;
     }
 
     /** {@return whether the item after this one in its key is the next to claim, once this one is acknowledged} */
-    boolean isSuccessorNext(Item item) {
+    public boolean isSuccessorNext(Item item) {
         return laggingKeys.isSuccessorNext(item);
     }
 
-    void won(Item item) {
+    public void won(Item item) {
         if (state == State.POLLING) {
             claimable.markerAdded(item.marker());
         }
@@ -123,22 +123,22 @@ final class ItemSource {
     }
 
     /** {@return whether the copy explains why a claim of the item was rejected, or is going to be refreshed} */
-    boolean expectsConflict(Item item) {
+    public boolean expectsConflict(Item item) {
         return state == State.POLLING || claimable.isTaken(item);
     }
 
-    void lost(Item item, long rival) {
+    public void lost(Item item, long rival) {
         chooser.lost(item, rival);
         claimable.end(item);
     }
 
-    void abandoned(Item item) {
+    public void abandoned(Item item) {
         chooser.abandoned(item);
         claimable.end(item);
     }
 
     /** A claim of this consumer has ended. While the source is watching, the events have arrived before. */
-    void claimEnded(Item item, boolean isRemoved) {
+    public void claimEnded(Item item, boolean isRemoved) {
         if (state == State.POLLING) {
             if (isRemoved) {
                 claimable.itemRemoved(item);

@@ -1,4 +1,4 @@
-package io.pinfold.queue;
+package io.pinfold.queue.source;
 
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Subscription;
@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Everything that an {@link ItemSource} needs from outside. Replies, events and timers arrive on the queue's executor. */
-interface SourceEnvironment {
-    Layout layout();
+public interface SourceEnvironment {
+    SourceLayout layout();
 
     /** {@return a monotonic clock in nanoseconds} */
     long now();

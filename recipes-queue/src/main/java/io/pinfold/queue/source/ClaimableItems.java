@@ -1,4 +1,4 @@
-package io.pinfold.queue;
+package io.pinfold.queue.source;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * <p>An item is free if it is due, unclaimed, not being claimed by this process, and the first one of its key, if it
  * has one. A paused queue has no free items.
  */
-final class ClaimableItems {
+public final class ClaimableItems {
     private final BiFunction<Integer, String, Optional<Item>> parser;
     private final TreeMap<Integer, SortedItems> buckets = new TreeMap<>();
     private final TreeSet<Integer> emptyBuckets = new TreeSet<>();
@@ -36,7 +36,7 @@ final class ClaimableItems {
     private final SortedItems free = new SortedItems(Item.BY_PRIORITY);
 
     /** Creates an empty copy; the parser converts bucket and name to an item. */
-    ClaimableItems(BiFunction<Integer, String, Optional<Item>> parser) {
+    public ClaimableItems(BiFunction<Integer, String, Optional<Item>> parser) {
         this.parser = parser;
     }
 
@@ -57,7 +57,7 @@ final class ClaimableItems {
         return items;
     }
 
-    void bucketRemoved(int bucket) {
+    public void bucketRemoved(int bucket) {
         itemsOf(bucket).toList().forEach(this::forget);
         buckets.remove(bucket);
         emptyBuckets.remove(bucket);
@@ -90,7 +90,7 @@ final class ClaimableItems {
         parser.apply(bucket, name).ifPresent(this::itemRemoved);
     }
 
-    void itemRemoved(Item item) {
+    public void itemRemoved(Item item) {
         SortedItems items = buckets.get(item.bucket());
         if (items != null && items.remove(item)) {
             noteIfEmpty(item.bucket());
@@ -130,7 +130,7 @@ final class ClaimableItems {
     }
 
     /** {@return whether the marker has taken an item that was free} */
-    boolean markerAdded(String marker) {
+    public boolean markerAdded(String marker) {
         int freeBefore = free.size();
         if (markers.add(marker)) {
             reconsiderMarked(marker);
@@ -153,7 +153,7 @@ final class ClaimableItems {
     }
 
     /** Frees the items that are due at this time. The time is not kept, because the leader's clock can be set back. */
-    void timeIs(long leaderMillis) {
+    public void timeIs(long leaderMillis) {
         while (!delayed.isEmpty() && delayed.first().due() <= leaderMillis) {
             reconsider(delayed.pollFirst());
         }
@@ -162,13 +162,13 @@ final class ClaimableItems {
     // ---- what this process does ------------------------------------------------------------------------------------
 
     /** {@return whether the item was not busy before} It is busy until {@link #end}. */
-    boolean begin(Item item) {
+    public boolean begin(Item item) {
         free.remove(item);
         return busy.add(item);
     }
 
     /** The attempt to claim an item has ended. */
-    void end(Item item) {
+    public void end(Item item) {
         if (busy.remove(item) && knows(item)) {
             reconsider(item);
         }
@@ -176,7 +176,7 @@ final class ClaimableItems {
 
     // ---- what it shows ---------------------------------------------------------------------------------------------
 
-    int freeCount() {
+    public int freeCount() {
         return isPaused() ? 0 : free.size();
     }
 
@@ -230,7 +230,7 @@ final class ClaimableItems {
     }
 
     /** {@return the time when the next delayed item is due, by the leader's clock; empty if there is none} */
-    OptionalLong nextDue() {
+    public OptionalLong nextDue() {
         return delayed.isEmpty()
                 ? OptionalLong.empty()
                 : OptionalLong.of(delayed.first().due());
@@ -248,7 +248,7 @@ final class ClaimableItems {
     }
 
     /** {@return the closed buckets that are empty} */
-    List<Integer> usedUp() {
+    public List<Integer> usedUp() {
         return emptyBuckets.isEmpty() ? List.of() : List.copyOf(emptyBuckets.headSet(lastBucket()));
     }
 
@@ -304,7 +304,7 @@ final class ClaimableItems {
     }
 
     private boolean isPaused() {
-        return markers.contains(DeliverySwitch.PAUSED);
+        return markers.contains(SourceLayout.PAUSED);
     }
 
     private boolean isClaimable(Item item) {

@@ -1,4 +1,4 @@
-package io.pinfold.queue;
+package io.pinfold.queue.source;
 
 import io.pinfold.ConnectionLostException;
 import io.pinfold.PinfoldException;
@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  */
 final class QueueReader {
     private final SourceEnvironment environment;
-    private final Layout layout;
+    private final SourceLayout layout;
     private final ClaimableItems claimable;
     private final Consumer<PinfoldException> onFailure;
     /** A new session may see an older state of the queue, so its listings do not fit together with earlier ones. */
@@ -45,7 +45,7 @@ final class QueueReader {
             return CompletableFuture.completedFuture(List.of(0));
         }
         return await(environment.children(layout.items())).thenApply(names -> {
-            List<Integer> buckets = OwnLayout.bucketNumbers(names);
+            List<Integer> buckets = SourceLayout.bucketNumbers(names);
             claimable.bucketsListed(buckets);
             return buckets;
         });

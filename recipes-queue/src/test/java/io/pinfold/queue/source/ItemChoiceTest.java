@@ -1,9 +1,10 @@
-package io.pinfold.queue;
+package io.pinfold.queue.source;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.queue.OwnFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ class ItemChoiceTest {
     /** Always draws the largest number, which is the worst case for the first item. */
     private final ModelServer server = new ModelServer(limit -> limit - 1);
 
-    private final ClaimableItems claimable = new ClaimableItems(ItemNameParser::parse);
+    private final ClaimableItems claimable = new ClaimableItems(OwnFormat::parse);
     private final LaggingKeys keys = new LaggingKeys(claimable);
     private int changes;
     private final RaceAvoidance races = new RaceAvoidance(server, claimable, () -> changes++);

@@ -1,4 +1,4 @@
-package io.pinfold.queue;
+package io.pinfold.queue.source;
 
 import java.util.ArrayList;
 import java.util.Collections;

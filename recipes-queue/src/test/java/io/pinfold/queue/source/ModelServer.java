@@ -1,4 +1,4 @@
-package io.pinfold.queue;
+package io.pinfold.queue.source;
 
 import io.pinfold.PinfoldException;
 import io.pinfold.WatchEvent;
@@ -6,6 +6,7 @@ import io.pinfold.ZnodePath;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.Subscription;
 import io.pinfold.client.Watcher;
+import io.pinfold.queue.OwnFormat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +30,7 @@ final class ModelServer implements SourceEnvironment {
 
     private record Timer(long dueNanos, Runnable task) {}
 
-    private final Layout layout = new OwnLayout("/queue");
+    private final SourceLayout layout = OwnFormat.LAYOUT;
     private final IntUnaryOperator random;
     private final Map<String, Set<String>> children = new HashMap<>();
     private final Map<String, Integer> childVersions = new HashMap<>();
@@ -46,7 +47,7 @@ final class ModelServer implements SourceEnvironment {
 
     static Item item(int bucket, int priority, String key, int sequence) {
         String request = Item.request(priority, 0, key, new UUID(0, sequence).toString());
-        return ItemNameParser.parse(bucket, request + String.format(Locale.ROOT, "%010d", sequence))
+        return OwnFormat.parse(bucket, request + String.format(Locale.ROOT, "%010d", sequence))
                 .orElseThrow();
     }
 
@@ -136,7 +137,7 @@ final class ModelServer implements SourceEnvironment {
     }
 
     @Override
-    public Layout layout() {
+    public SourceLayout layout() {
         return layout;
     }
 

@@ -1,4 +1,4 @@
-package io.pinfold.queue;
+package io.pinfold.queue.source;
 
 import java.time.Duration;
 import java.util.HashSet;

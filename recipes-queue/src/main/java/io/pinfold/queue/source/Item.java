@@ -1,25 +1,25 @@
-package io.pinfold.queue;
+package io.pinfold.queue.source;
 
 import java.util.Comparator;
 
 /**
  * The parsed name of an item's znode: {@code PRIORITY.DUE.KEY.ID.SEQUENCE}. A consumer keeps one for each waiting item,
- * so the name itself is not stored; see {@link Layout#name}. Immutable.
+ * so the name itself is not stored; see {@code Layout.name}. Immutable.
  *
  * @param bucket the number of its directory
  * @param priority the priority; smaller numbers come first
  * @param due the time when it may be delivered, in milliseconds since 1970 by the leader's clock; 0 for at once
- * @param keyToken see {@link KeyToken}; {@value #NO_KEY} for none
+ * @param keyToken see {@code KeyToken}; {@value #NO_KEY} for none
  * @param id the GUID; in Curator's formats, the complete name
  * @param sequence the sequence number within the bucket
  */
-record Item(int bucket, int priority, long due, String keyToken, String id, int sequence) {
-    static final String NO_KEY = "_";
+public record Item(int bucket, int priority, long due, String keyToken, String id, int sequence) {
+    public static final String NO_KEY = "_";
 
     // A consumer may have to sort all items, so these avoid chains of comparators.
 
     /** The order of the puts. */
-    static final Comparator<Item> BY_ARRIVAL = Item::compareArrival;
+    public static final Comparator<Item> BY_ARRIVAL = Item::compareArrival;
     /** The order of delivery. */
     static final Comparator<Item> BY_PRIORITY =
             (a, b) -> a.priority == b.priority ? a.compareArrival(b) : Integer.compare(a.priority, b.priority);
@@ -27,18 +27,18 @@ record Item(int bucket, int priority, long due, String keyToken, String id, int 
     static final Comparator<Item> BY_DUE = Comparator.comparingLong(Item::due).thenComparing(BY_ARRIVAL);
 
     /** {@return the name for the creation, to which the server appends the sequence} */
-    static String request(int priority, long due, String keyToken, String id) {
+    public static String request(int priority, long due, String keyToken, String id) {
         return padded(priority, 3) + '.' + Long.toHexString(due) + '.' + keyToken + '.' + id + '.';
     }
 
     /** {@return a number with leading zeros} {@link String#format} is too slow for each claim. */
-    static String padded(int number, int length) {
+    public static String padded(int number, int length) {
         String digits = Integer.toString(number);
         return "0".repeat(Math.max(0, length - digits.length())) + digits;
     }
 
     /** {@return the name of the znode in Pinfold's own format} */
-    String name() {
+    public String name() {
         return request(priority, due, keyToken, id) + padded(sequence, 10);
     }
 
@@ -59,7 +59,7 @@ record Item(int bucket, int priority, long due, String keyToken, String id, int 
     /**
      * {@return the name of the marker that excludes other consumers: one for each item, or one for all items of a key}
      */
-    String marker() {
+    public String marker() {
         return hasKey() ? keyToken : id;
     }
 }

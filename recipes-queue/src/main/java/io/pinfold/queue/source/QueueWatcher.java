@@ -1,4 +1,4 @@
-package io.pinfold.queue;
+package io.pinfold.queue.source;
 
 import io.pinfold.WatchEvent;
 import io.pinfold.ZnodePath;
@@ -34,7 +34,7 @@ final class QueueWatcher {
 
     private final ClaimableItems claimable;
     private final Listener listener;
-    private final Layout layout;
+    private final SourceLayout layout;
     /** How the paths of items begin. */
     private final String belowItems;
 
@@ -107,7 +107,7 @@ final class QueueWatcher {
             onItem(0, parts[0], created);
             return;
         }
-        OptionalInt bucket = parts.length > 2 ? OptionalInt.empty() : OwnLayout.bucketNumber(parts[0]);
+        OptionalInt bucket = parts.length > 2 ? OptionalInt.empty() : SourceLayout.bucketNumber(parts[0]);
         if (bucket.isEmpty()) {
             return;
         }

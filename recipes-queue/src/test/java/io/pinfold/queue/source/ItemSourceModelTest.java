@@ -1,4 +1,4 @@
-package io.pinfold.queue;
+package io.pinfold.queue.source;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,7 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.ConnectionLostException;
 import io.pinfold.NoAuthException;
 import io.pinfold.PinfoldException;
-import io.pinfold.queue.ItemSource.State;
+import io.pinfold.queue.OwnFormat;
+import io.pinfold.queue.source.ItemSource.State;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,8 +35,8 @@ class ItemSourceModelTest {
     private static final class World implements ItemSource.Listener {
         final Random random;
         final ModelServer server;
-        final Layout layout;
-        final ClaimableItems claimable = new ClaimableItems(ItemNameParser::parse);
+        final SourceLayout layout;
+        final ClaimableItems claimable = new ClaimableItems(OwnFormat::parse);
         final ItemSource source;
         /** The items on the server, in the order of their arrival. */
         final List<Item> items = new ArrayList<>();
@@ -75,7 +76,7 @@ class ItemSourceModelTest {
                         : random.nextInt(10) == 0 ? "=key" + random.nextInt(3) : Item.NO_KEY;
                 Item item = ModelServer.item(bucket, isFirst && hasUrgentItems ? 0 : 500, key, puts);
                 items.add(item);
-                server.create(layout.item(item));
+                server.create(OwnFormat.item(item));
             }
         }
 
@@ -84,8 +85,8 @@ class ItemSourceModelTest {
                     .filter(any -> !waitingKeys.contains(any.keyToken()))
                     .limit(count)
                     .toList()) {
-                if (!server.exists(layout.marker(item))) {
-                    server.create(layout.marker(item));
+                if (!server.exists(OwnFormat.marker(item))) {
+                    server.create(OwnFormat.marker(item));
                     end(item, true);
                 }
             }
@@ -96,7 +97,7 @@ class ItemSourceModelTest {
             waitingKeys.add(key);
             Item item = new Item(puts / BUCKET_SIZE, priority, due, key, new UUID(1, puts).toString(), puts++);
             items.add(item);
-            server.create(layout.item(item));
+            server.create(OwnFormat.item(item));
             return item;
         }
 
@@ -118,7 +119,7 @@ class ItemSourceModelTest {
         }
 
         private boolean isFree(Item item) {
-            return server.exists(layout.item(item)) && !server.exists(layout.marker(item));
+            return server.exists(OwnFormat.item(item)) && !server.exists(OwnFormat.marker(item));
         }
 
         void claim(Item item) {
@@ -131,7 +132,7 @@ class ItemSourceModelTest {
                     .filter(other -> other.marker().equals(item.marker()))
                     .findFirst();
             assertEquals(first.orElseThrow(), item, "an item overtakes an earlier one of its key");
-            server.create(layout.marker(item));
+            server.create(OwnFormat.marker(item));
             source.won(item);
             assertFalse(claimable.isFree(item));
             held.add(item);
@@ -143,8 +144,8 @@ class ItemSourceModelTest {
                 end(item, removes);
                 source.claimEnded(item, removes);
                 isAsleep = false;
-                assertTrue(
-                        source.state() != State.WATCHING || reportedDeletions.contains(layout.item(item)) == removes);
+                assertTrue(source.state() != State.WATCHING
+                        || reportedDeletions.contains(OwnFormat.item(item)) == removes);
             }
         }
 
@@ -152,12 +153,12 @@ class ItemSourceModelTest {
             if (removes) {
                 remove(item);
             }
-            server.delete(layout.marker(item));
+            server.delete(OwnFormat.marker(item));
         }
 
         private void remove(Item item) {
             items.remove(item);
-            server.delete(layout.item(item));
+            server.delete(OwnFormat.item(item));
             if (item.bucket() < (puts - 1) / BUCKET_SIZE
                     && items.stream().noneMatch(other -> other.bucket() == item.bucket())) {
                 server.delete(layout.bucket(item.bucket()));
@@ -363,7 +364,7 @@ class ItemSourceModelTest {
         world.answerAll();
         world.rivalsTake(40);
         Item urgent = ModelServer.item(world.puts / BUCKET_SIZE, 0, Item.NO_KEY, world.puts);
-        world.server.create(world.layout.item(urgent));
+        world.server.create(OwnFormat.item(urgent));
         int checks = world.checksOfClaims;
 
         world.server.advance(PollingPolicy.INTERVAL);

@@ -1,8 +1,9 @@
-package io.pinfold.queue;
+package io.pinfold.queue.source;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.queue.OwnFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ClaimableItemsTest {
-    private final ClaimableItems claimable = new ClaimableItems(ItemNameParser::parse);
+    private final ClaimableItems claimable = new ClaimableItems(OwnFormat::parse);
 
     private static String guid(int n) {
         return String.format("00000000-0000-4000-8000-%012d", n);
@@ -166,7 +167,7 @@ class ClaimableItemsTest {
         claimable.itemAdded(0, plain(1));
         claimable.bucketAdded(1);
 
-        claimable.markerAdded(DeliverySwitch.PAUSED);
+        claimable.markerAdded(SourceLayout.PAUSED);
 
         assertEquals(List.of(), taken());
         assertEquals(List.of(), claimable.usedUp());

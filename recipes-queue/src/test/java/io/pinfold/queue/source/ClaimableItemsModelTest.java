@@ -1,7 +1,8 @@
-package io.pinfold.queue;
+package io.pinfold.queue.source;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.pinfold.queue.OwnFormat;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,7 +24,7 @@ class ClaimableItemsModelTest {
             .thenComparingInt(Item::sequence)
             .thenComparing(Item::name);
 
-    private final ClaimableItems claimable = new ClaimableItems(ItemNameParser::parse);
+    private final ClaimableItems claimable = new ClaimableItems(OwnFormat::parse);
     private final Set<Item> items = new TreeSet<>(ARRIVAL);
     private final TreeSet<Integer> buckets = new TreeSet<>();
     private final Set<String> markers = new HashSet<>();

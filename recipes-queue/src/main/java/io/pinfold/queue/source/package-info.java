@@ -1,0 +1,8 @@
+/**
+ * A consumer's copy of a queue, and its choice of the next item. Begin with {@link io.pinfold.queue.source.ItemSource}.
+ * This package is not exported, and does not depend on the rest of the queue.
+ */
+@NullMarked
+package io.pinfold.queue.source;
+
+import org.jspecify.annotations.NullMarked;
