@@ -438,7 +438,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         public void failed(Item item, PinfoldException cause) {
             abandon(item);
             if (cause.code() == ErrorCode.NO_NODE) { // the item was created by a program that does not allow claims
-                var unused = context.layOut().whenComplete((nothing, failure) -> pause());
+                var unused = new QueueSetup(context).layOut().whenComplete((nothing, failure) -> pause());
             } else {
                 setback(cause);
             }

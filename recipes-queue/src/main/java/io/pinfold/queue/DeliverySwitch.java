@@ -34,7 +34,9 @@ record DeliverySwitch(QueueContext context) {
         Supplier<CompletableFuture<Void>> create = () ->
                 context.async().multiOnce(pause, context.layout().producers()).thenApply(created -> null);
         CompletableFuture<Void> created = Failures.onRefusal(
-                create.get(), ErrorCode.NO_NODE, () -> context.layOut().thenCompose(done -> create.get()));
+                create.get(),
+                ErrorCode.NO_NODE,
+                () -> new QueueSetup(context).layOut().thenCompose(done -> create.get()));
         return Failures.ifRefused(created, ErrorCode.NODE_EXISTS, null);
     }
 

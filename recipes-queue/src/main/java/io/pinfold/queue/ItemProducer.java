@@ -137,7 +137,7 @@ final class ItemProducer {
     private void recover(Throwable failure) {
         PinfoldException cause = Failures.causeOf(failure);
         if (cause instanceof NoNodeException) {
-            var unused = context.layOut().whenComplete((nothing, refusal) -> {
+            var unused = new QueueSetup(context).layOut().whenComplete((nothing, refusal) -> {
                 if (refusal == null) {
                     retries.retrySoon(this::proceed);
                 } else {

@@ -74,7 +74,7 @@ final class LostReplyResolver {
 
     private void block() {
         CompletableFuture<Void> sent = send(mark.block()).thenApply(results -> null);
-        var unused = Failures.onRefusal(sent, ErrorCode.NO_NODE, context::layOut)
+        var unused = Failures.onRefusal(sent, ErrorCode.NO_NODE, new QueueSetup(context)::layOut)
                 .whenComplete((nothing, failure) -> {
                     PinfoldException cause = failure == null ? null : Failures.causeOf(failure);
                     retryIf(cause == null || Failures.mayPass(cause) || ProducerMark.isCountedAlready(cause.code()));

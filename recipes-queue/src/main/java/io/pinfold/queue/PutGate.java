@@ -68,7 +68,7 @@ final class PutGate {
      */
     CompletableFuture<Boolean> check(PendingPut first) {
         long begun = context.now();
-        CompletableFuture<Void> time = lacksTime(first) ? context.askTime() : completedFuture(null);
+        CompletableFuture<Void> time = lacksTime(first) ? new QueueSetup(context).askTime() : completedFuture(null);
         if (!items.isFor(first.size(), begun)) {
             return time.thenCombine(countItems(), (known, count) -> measured(items, count, PendingPut::size));
         }

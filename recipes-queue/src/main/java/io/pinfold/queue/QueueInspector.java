@@ -61,7 +61,9 @@ record QueueInspector(QueueContext context) {
     /** {@return the leader's time if it is needed, otherwise 0} */
     private CompletableFuture<Long> now(List<Item> items, Optional<Stat> oldest) {
         return oldest.isPresent() && items.stream().anyMatch(item -> item.due() > 0)
-                ? context.askTime().thenApply(done -> context.clock().atLeast(context.now()))
+                ? new QueueSetup(context)
+                        .askTime()
+                        .thenApply(done -> context.clock().atLeast(context.now()))
                 : CompletableFuture.completedFuture(0L);
     }
 
