@@ -28,8 +28,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Claims the items of an {@link ItemSource} for waiting callers, with at most one concurrent attempt for each caller. Items
- * that were delivered too often go to the dead letters instead.
+ * Claims items for waiting callers, with at most one concurrent attempt for each caller. A take has these steps:
+ *
+ * <ol>
+ *   <li>{@link #begin} adds the caller to the {@link Waiters}. It can withdraw until it has an item.
+ *   <li>The {@link ItemSource} chooses a free item. If there is none, {@link #askForItems} lets a server confirm that
+ *       before a caller's timeout may end its wait.
+ *   <li>A {@link ClaimAttempt} claims the item. If another consumer was faster, the source chooses again.
+ *   <li>{@link #deliver} hands the {@link Claim} to the first waiter. An item that was delivered too often, or cannot
+ *       be decoded, goes to the dead letters instead.
+ * </ol>
+ *
+ * <p>Each change of the waiters, the items or the claims calls {@link #pump}, which begins the steps that are due.
  *
  * <p>Confined to the queue's executor.
  */

@@ -1,6 +1,9 @@
 /**
  * A work queue with exactly-once puts and claims by leases, which also works with Apache Curator's queues.
  *
+ * <p>Applications begin with {@link io.pinfold.queue.WorkQueue}. To read the implementation, begin with {@code
+ * ItemProducer} for the steps of a put, and with {@code ClaimDispatcher} for those of a take.
+ *
  * <h2>How consumers share the items</h2>
  *
  * <p>A consumer normally watches the queue. To avoid conflicts, it chooses at random among the first items, and the range
