@@ -11,9 +11,9 @@ import io.pinfold.client.Session;
 import io.pinfold.framework.Failures;
 import io.pinfold.internal.Attempts;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -108,7 +108,7 @@ final class BatchSender {
     // ---- sending ---------------------------------------------------------------------------------------------------
 
     /** Sends a batch. The bucket must be known, and the gate must admit the first put. */
-    void send(Collection<PendingPut> waiting) {
+    void send(WaitingPuts waiting) {
         int into = newestBucket();
         List<PendingPut> puts = select(candidates(waiting));
         if (puts.isEmpty()) {
@@ -140,21 +140,22 @@ final class BatchSender {
     }
 
     /** A transaction that replaces one in doubt must not have other puts, because either of the two may take effect. */
-    private Collection<PendingPut> candidates(Collection<PendingPut> waiting) {
+    private Iterator<PendingPut> candidates(WaitingPuts waiting) {
         List<PendingPut> again = inDoubt == null || unbatchedPuts > 0
                 ? List.of()
                 : inDoubt.puts().stream().filter(waiting::contains).toList();
-        return again.isEmpty() ? waiting : again;
+        return again.isEmpty() ? waiting.stream().iterator() : again.iterator();
     }
 
     /** {@return the first puts that fit into one transaction, which can no longer be withdrawn} */
-    private List<PendingPut> select(Collection<PendingPut> candidates) {
+    private List<PendingPut> select(Iterator<PendingPut> candidates) {
         List<PendingPut> selected = new ArrayList<>();
         Set<String> dedupKeys = new HashSet<>();
         int items = 0;
         int bytes = 0;
         boolean isFirst = true;
-        for (PendingPut put : candidates) {
+        while (candidates.hasNext()) {
+            PendingPut put = candidates.next();
             items += put.size();
             bytes += put.bytes();
             boolean isDuplicate = put.dedupKey != null && !dedupKeys.add(put.dedupKey);

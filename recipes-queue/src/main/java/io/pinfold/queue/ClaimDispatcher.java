@@ -1,5 +1,7 @@
 package io.pinfold.queue;
 
+import static java.util.Objects.requireNonNull;
+
 import io.pinfold.ClientClosedException;
 import io.pinfold.ErrorCode;
 import io.pinfold.PinfoldException;
@@ -22,9 +24,9 @@ import io.pinfold.queue.source.Item;
 import io.pinfold.queue.source.ItemSource;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,9 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         /** The servers have refused a request, and only background work waits. */
         REFUSED
     }
+
+    /** How many acknowledgements in flight each step examines for a successor, which limits the cost of the step. */
+    private static final int MAX_RESERVED = 256;
 
     private final QueueContext context;
     private final ClaimableItems claimable;
@@ -111,12 +116,14 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
 
     /** {@return a wait for an item; its kind determines what else ends it} */
     PendingAcquire<ClaimDelivery<T>> begin(Kind kind) {
+        AtomicReference<Waiter<T>> self = new AtomicReference<>();
         PendingAcquire<ClaimDelivery<T>> turn = new PendingAcquire<>(
                 context.client(),
                 context.layout().root(),
                 ClaimDelivery::returnUnseen,
-                () -> context.step(this::withdrawn));
+                () -> withdraw(requireNonNull(self.get())));
         Waiter<T> waiter = new Waiter<>(turn, kind, lifetime.admission(kind.operation));
+        self.set(waiter);
         context.step(() -> enter(waiter));
         return turn;
     }
@@ -173,9 +180,13 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         }
     }
 
-    private void withdrawn() {
-        waiters.removeWithdrawn();
-        pump();
+    /** Any thread. Waits that end together are removed together, so that no item is claimed for one of them. */
+    private void withdraw(Waiter<T> waiter) {
+        waiters.withdraw(waiter);
+        context.step(() -> {
+            waiters.removeWithdrawn();
+            pump();
+        });
     }
 
     private void resume() {
@@ -211,9 +222,12 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
 
     /** Some waiters are left for the items that the acknowledgements in flight are about to set free. */
     private void startAttempts() {
-        long reserved =
-                heldClaims.acknowledging().filter(source::isSuccessorNext).count();
-        boolean mayStandBy = waiters.unanswered().isEmpty();
+        long reserved = heldClaims
+                .acknowledging()
+                .limit(MAX_RESERVED)
+                .filter(source::isSuccessorNext)
+                .count();
+        boolean mayStandBy = !waiters.needsAnswer();
         while (attempts + reserved < waiters.count()) {
             Optional<Item> item = source.next(mayStandBy);
             if (item.isEmpty()) {
@@ -230,11 +244,11 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
 
     /** Events of earlier changes arrive before the answer, so the answer shows that there is no item. */
     private void askForItems() {
-        List<Waiter<T>> asking = waiters.unanswered();
-        if (askingForItems || asking.isEmpty()) {
+        if (askingForItems || !waiters.needsAnswer()) {
             return;
         }
         askingForItems = true;
+        long arrivals = waiters.arrivals();
         var unused = context.async().sync(context.layout().items()).whenComplete((synced, failure) -> {
             askingForItems = false;
             if (failure != null) {
@@ -242,7 +256,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
                 return;
             }
             if (hasNothing()) {
-                waiters.answered(asking);
+                waiters.answered(arrivals);
             }
             pump();
         });

@@ -15,8 +15,10 @@ final class HeldClaims {
     private final Set<Claim> all = new LinkedHashSet<>();
     /** A damaged claim can share its item and its marker with a newer one. */
     private final Map<String, List<Claim>> byZnode = new HashMap<>();
-    /** The claims that are being acknowledged or returned. There may be thousands of others, which wait for a delay. */
-    private final Set<Claim> ending = new LinkedHashSet<>();
+    /** The claims that are being returned. There may be thousands of others, which wait for a delay. */
+    private final Set<Claim> returning = new LinkedHashSet<>();
+    /** The claims that are being acknowledged, if their items have a key. */
+    private final Set<Claim> acknowledging = new LinkedHashSet<>();
 
     void add(Claim claim) {
         all.add(claim);
@@ -26,16 +28,25 @@ final class HeldClaims {
     }
 
     void update(Claim claim) {
-        if (claim.isAcknowledging() || claim.isReturning()) {
-            ending.add(claim);
+        setMembership(returning, claim, claim.isReturning());
+        setMembership(
+                acknowledging,
+                claim,
+                claim.isAcknowledging() && claim.content().item().hasKey());
+    }
+
+    private static void setMembership(Set<Claim> claims, Claim claim, boolean isMember) {
+        if (isMember) {
+            claims.add(claim);
         } else {
-            ending.remove(claim);
+            claims.remove(claim);
         }
     }
 
     void remove(Claim claim) {
         all.remove(claim);
-        ending.remove(claim);
+        returning.remove(claim);
+        acknowledging.remove(claim);
         for (String path : claim.requiredZnodes()) {
             byZnode.computeIfPresent(path, (same, claims) -> claims.remove(claim) && claims.isEmpty() ? null : claims);
         }
@@ -46,12 +57,12 @@ final class HeldClaims {
      * done}
      */
     boolean isReturning() {
-        return ending.stream().anyMatch(Claim::isReturning);
+        return returning.stream().anyMatch(Claim::isReturning);
     }
 
-    /** {@return the items whose acknowledgements are in flight} */
+    /** {@return the items with a key whose acknowledgements are in flight} */
     Stream<Item> acknowledging() {
-        return ending.stream()
+        return acknowledging.stream()
                 .filter(Claim::isAcknowledging)
                 .map(claim -> claim.content().item());
     }

@@ -6,9 +6,6 @@ import io.pinfold.PinfoldException;
 import io.pinfold.framework.Failures;
 import io.pinfold.internal.Attempts;
 import io.pinfold.internal.shutdown.Shutdown;
-import java.util.ArrayDeque;
-import java.util.Collections;
-import java.util.Deque;
 
 /**
  * Puts items exactly once and in the order of their submission, with one transaction at a time. Items that arrive in the
@@ -41,8 +38,7 @@ final class ItemProducer {
     private final PutGate gate;
     private final BatchSender sender;
     private final Attempts retries;
-    /** The puts in the order of their submission. Those that are over are removed before each step. */
-    private final Deque<PendingPut> waiting = new ArrayDeque<>();
+    private final WaitingPuts waiting;
 
     private State state = State.OPEN;
     /** Whether a step is under way. */
@@ -52,7 +48,8 @@ final class ItemProducer {
         Buckets buckets = new Buckets(context);
         this.context = context;
         this.retries = new Attempts(context::later);
-        this.gate = new PutGate(context, options, buckets, Collections.unmodifiableCollection(waiting));
+        this.waiting = new WaitingPuts(context::step);
+        this.gate = new PutGate(context, options, buckets, waiting);
         this.sender =
                 new BatchSender(context, buckets, options.bucketSize(), gate, retries, this::proceed, this::recover);
     }
@@ -76,19 +73,25 @@ final class ItemProducer {
         });
     }
 
+    /** Lets a put stay only until its size check, see {@link PendingPut#expire}; any thread. */
+    void expire(PendingPut put) {
+        put.expire();
+        if (put.isExpired()) {
+            context.step(() -> waiting.expired(put));
+        }
+    }
+
     private void proceedIfIdle() {
-        if (isBusy) {
-            waiting.removeIf(PendingPut::isOver); // a step can last as long as an outage
-        } else {
+        if (!isBusy) {
             proceed();
         }
     }
 
     /** Begins the next step. */
     private void proceed() {
-        waiting.removeIf(PendingPut::isOver);
-        isBusy = !waiting.isEmpty();
-        if (waiting.isEmpty()) {
+        PendingPut first = waiting.first().orElse(null);
+        isBusy = first != null;
+        if (first == null) {
             if (state == State.CLOSED) {
                 leave();
             }
@@ -96,8 +99,8 @@ final class ItemProducer {
             awaitConnection();
         } else if (!sender.knowsBucket()) {
             sender.findBucket();
-        } else if (!gate.admits(waiting.element())) {
-            checkGate();
+        } else if (!gate.admits(first)) {
+            checkGate(first);
         } else {
             sender.send(waiting);
         }
@@ -115,8 +118,8 @@ final class ItemProducer {
         });
     }
 
-    private void checkGate() {
-        var unused = gate.check(waiting.element()).whenComplete((hasRoom, failure) -> {
+    private void checkGate(PendingPut first) {
+        var unused = gate.check(first).whenComplete((hasRoom, failure) -> {
             if (failure != null) {
                 recover(failure);
             } else if (hasRoom) {
@@ -128,7 +131,7 @@ final class ItemProducer {
     }
 
     private void awaitCapacity() {
-        waiting.removeIf(put -> (!put.waits || put.isExpired()) && put.done.complete(null));
+        waiting.refuseOffers();
         failUnsent(hasReached(State.CLOSING_WITHOUT_WAITS));
         context.later(gate.nextPollDelay(), this::proceed);
     }
@@ -147,7 +150,7 @@ final class ItemProducer {
         } else if (Failures.mayPass(cause)) {
             retries.retrySoon(this::proceed);
         } else {
-            waiting.forEach(put -> put.done.completeExceptionally(cause));
+            waiting.stream().toList().forEach(put -> put.done.completeExceptionally(cause));
             proceed();
         }
     }
@@ -170,8 +173,7 @@ final class ItemProducer {
     /** From now on, a put fails if the queue is full. */
     void stopWaitingForCapacity() {
         advanceTo(State.CLOSING_WITHOUT_WAITS);
-        waiting.removeIf(PendingPut::isOver);
-        failUnsent(!waiting.isEmpty() && wasFullSince(waiting.element().since));
+        failUnsent(waiting.first().filter(put -> wasFullSince(put.since)).isPresent());
     }
 
     /** Fails the puts that were not sent yet. */
@@ -199,14 +201,17 @@ final class ItemProducer {
 
     /** Fails all puts that were not sent, or only those that have waited too long for a closing queue. */
     private void failUnsent(boolean all) {
-        waiting.removeIf(put -> {
-            boolean isOverdue = state != State.OPEN && context.now() - put.since >= Shutdown.FINISH_TIMEOUT.toNanos();
-            boolean fails = !put.isDeadLetter && !put.isSent() && (all || isOverdue);
-            if (fails) {
-                put.done.completeExceptionally(closed());
-            }
-            return fails;
-        });
+        if (all || state != State.OPEN) {
+            waiting.stream()
+                    .takeWhile(put -> all || isOverdue(put.since))
+                    .filter(put -> !put.isDeadLetter && !put.isSent())
+                    .toList()
+                    .forEach(put -> put.done.completeExceptionally(closed()));
+        }
+    }
+
+    private boolean isOverdue(long sinceNanos) {
+        return context.now() - sinceNanos >= Shutdown.FINISH_TIMEOUT.toNanos();
     }
 
     private ClientClosedException closed() {

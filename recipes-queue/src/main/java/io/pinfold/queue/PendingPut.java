@@ -10,8 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A put of one or more items. The future completes once: with the receipts, or with empty if the queue is full and the
  * caller does not wait. Thread-safe: compare-and-set decides whether it is sent or withdrawn.
+ *
+ * <p>A test extends this class to count how often the producer visits a put.
  */
-final class PendingPut {
+class PendingPut {
     final String id;
     final PutOptions options;
     final @Nullable String dedupKey;
@@ -26,6 +28,7 @@ final class PendingPut {
     final boolean isDeadLetter;
 
     final long since;
+    private final int bytes;
 
     /**
      * The version of the entry of the dedup key if it outlived its item and is replaced, otherwise {@link
@@ -69,6 +72,7 @@ final class PendingPut {
         this.id = id;
         Part first = new Part(id, layout.write(envelope));
         this.parts = Stream.concat(Stream.of(first), others.stream()).toList();
+        this.bytes = parts.stream().mapToInt(part -> part.data().length).sum();
         this.options = options;
         this.dedupKey = envelope.dedupKey();
         this.isDeadLetter = envelope.deaths() > 0;
@@ -147,6 +151,6 @@ final class PendingPut {
     }
 
     int bytes() {
-        return parts.stream().mapToInt(part -> part.data().length).sum();
+        return bytes;
     }
 }

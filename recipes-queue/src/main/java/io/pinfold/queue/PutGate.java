@@ -4,10 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.pinfold.internal.Backoff;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +18,7 @@ final class PutGate {
 
     private final QueueContext context;
     private final Buckets buckets;
-    /** A view of the {@link ItemProducer}'s puts, in order. */
-    private final Collection<PendingPut> waiting;
+    private final WaitingPuts waiting;
 
     private final SizeBound sizeBound;
     private final int maxItems;
@@ -31,7 +28,7 @@ final class PutGate {
     /** When a check last found less capacity than the waiting puts need; null if none has. */
     private volatile @Nullable Long fullNanos;
 
-    PutGate(QueueContext context, QueueOptions<?> options, Buckets buckets, Collection<PendingPut> waiting) {
+    PutGate(QueueContext context, QueueOptions<?> options, Buckets buckets, WaitingPuts waiting) {
         this.context = context;
         this.buckets = buckets;
         this.waiting = waiting;
@@ -70,13 +67,14 @@ final class PutGate {
         long begun = context.now();
         CompletableFuture<Void> time = lacksTime(first) ? new QueueSetup(context).askTime() : completedFuture(null);
         if (!items.isFor(first.size(), begun)) {
-            return time.thenCombine(countItems(), (known, count) -> measured(items, count, PendingPut::size));
+            return time.thenCombine(
+                    countItems(), (known, count) -> measured(items, count, waiting.items(), PendingPut::size));
         }
         if (!bytes.isFor(first.bytes(), begun)) {
             return time.thenCombine(buckets.bytes(), (known, size) -> size)
                     // Otherwise slow checks of the two limits would outdate each other for ever.
                     .whenComplete((size, failure) -> items.extend(context.now() - begun))
-                    .thenApply(size -> measured(bytes, size, PendingPut::bytes));
+                    .thenApply(size -> measured(bytes, size, waiting.bytes(), PendingPut::bytes));
         }
         return time.thenApply(known -> true);
     }
@@ -86,17 +84,16 @@ final class PutGate {
      * can make a put wait or fail.
      */
     private CompletableFuture<Long> countItems() {
-        long needed = pending().mapToLong(PendingPut::size).sum();
-        return sizeBound.check(Math.min(maxItems / 2, maxItems - needed));
+        return sizeBound.check(Math.min(maxItems / 2, maxItems - waiting.items()));
     }
 
-    private boolean measured(CapacityAllowance allowance, long size, ToIntFunction<PendingPut> need) {
+    private boolean measured(CapacityAllowance allowance, long size, long totalNeed, ToIntFunction<PendingPut> need) {
         long now = context.now();
         allowance.seen(size, now);
-        if (pending().mapToLong(need::applyAsInt).sum() > allowance.free()) {
+        if (totalNeed > allowance.free()) {
             fullNanos = now;
         }
-        boolean hasRoom = pending().limit(1).allMatch(first -> allowance.isFor(need.applyAsInt(first), now));
+        boolean hasRoom = waiting.first().stream().allMatch(first -> allowance.isFor(need.applyAsInt(first), now));
         if (hasRoom) {
             pollDelays.reset();
         }
@@ -106,10 +103,6 @@ final class PutGate {
     /** {@return how long to wait before the next check of a full queue} */
     Duration nextPollDelay() {
         return pollDelays.next();
-    }
-
-    private Stream<PendingPut> pending() {
-        return waiting.stream().filter(put -> !put.isOver());
     }
 
     /** Counts the items of a committed batch against the allowances. */

@@ -233,7 +233,7 @@ final class PutSubmitter<T> {
         } catch (TimeoutException e) {
             boolean isBounded = queue.maxItems() > 0 || queue.maxBytes() > 0;
             if (isBounded && !context.isOffline() && !producer.wasFullSince(pending.since)) {
-                pending.expire();
+                producer.expire(pending);
             } else {
                 pending.abandon();
             }

@@ -5,13 +5,20 @@ import io.pinfold.framework.PendingAcquire;
 import io.pinfold.internal.shutdown.Admission;
 import io.pinfold.internal.shutdown.Admission.Operation;
 import io.pinfold.internal.shutdown.Admission.Verdict;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 
-/** The waits for an item. First come, first served. Confined to the queue's executor. */
+/**
+ * The waits for an item. First come, first served. There may be 100,000, so only closing and refusals visit them all.
+ * Confined to the queue's executor, except for {@link #withdraw}.
+ */
 final class Waiters<T> {
     /** What ends a wait, except for an item and the end of the queue. */
     enum Kind {
@@ -39,21 +46,40 @@ final class Waiters<T> {
 
     /** In the order of arrival. */
     private final Set<Waiter<T>> all = new LinkedHashSet<>();
-    /** Those that have not been told yet that there is no item, even if they are parked. */
+    /** Those without a timeout that have not been told yet that there is no item. */
     private final Set<Waiter<T>> untold = new LinkedHashSet<>();
+    /** Those with a timeout that still need the answer of a server, even if they are parked, with their arrival numbers. */
+    private final Map<Waiter<T>, Long> unanswered = new LinkedHashMap<>();
     /** Those that get no item because the client is closing. They are not in {@code all}. */
     private final Set<Waiter<T>> parked = new LinkedHashSet<>();
+    /** Those that have timed out or were cancelled, but have not been removed yet. */
+    private final Queue<Waiter<T>> withdrawn = new ConcurrentLinkedQueue<>();
+
+    private long arrivals;
 
     void add(Waiter<T> waiter) {
+        if (waiter.turn().isDone()) {
+            return; // its withdrawal may have been processed already
+        }
         all.add(waiter);
-        untold.add(waiter);
+        arrivals++;
+        if (waiter.kind().hasTimeout()) {
+            unanswered.put(waiter, arrivals);
+        } else {
+            untold.add(waiter);
+        }
+    }
+
+    /** Notes a wait for {@link #removeWithdrawn}; any thread. */
+    void withdraw(Waiter<T> waiter) {
+        withdrawn.add(waiter);
     }
 
     /** Forgets the waits that have timed out or were cancelled. */
     void removeWithdrawn() {
-        all.removeIf(waiter -> waiter.turn().isDone());
-        untold.removeIf(waiter -> waiter.turn().isDone());
-        parked.removeIf(waiter -> waiter.turn().isDone());
+        for (Waiter<T> waiter = withdrawn.poll(); waiter != null; waiter = withdrawn.poll()) {
+            remove(waiter);
+        }
     }
 
     /** Parks or fails those that may no longer get an item. A parked caller's timeout counts only if there is no item. */
@@ -64,10 +90,10 @@ final class Waiters<T> {
                 parked.add(waiter);
                 waiter.turn().withheld();
                 if (!waiter.kind().hasTimeout()) {
-                    answered(List.of(waiter));
+                    tell(waiter);
                 }
             } else {
-                untold.remove(waiter);
+                remove(waiter);
                 waiter.turn().fail(refusal);
             }
         }
@@ -81,7 +107,7 @@ final class Waiters<T> {
 
     /** {@return whether no wait needs an item, or an answer about the queue} */
     boolean isIdle() {
-        return all.isEmpty() && untold.isEmpty();
+        return all.isEmpty() && unanswered.isEmpty();
     }
 
     /** {@return the number of waits that may get an item} */
@@ -89,24 +115,41 @@ final class Waiters<T> {
         return all.size();
     }
 
-    /** {@return the callers with a timeout that still need the answer of a server} */
-    List<Waiter<T>> unanswered() {
-        return select(untold, waiter -> waiter.kind().hasTimeout());
+    /** {@return whether a caller with a timeout still needs the answer of a server} */
+    boolean needsAnswer() {
+        return !unanswered.isEmpty();
+    }
+
+    /** {@return the number of waits that have begun so far} */
+    long arrivals() {
+        return arrivals;
     }
 
     /** A listing, which may be out of date, shows no item. Callers without a timeout need no more. */
     void nothingListed() {
-        answered(select(untold, waiter -> !waiter.kind().hasTimeout()));
+        if (!untold.isEmpty()) {
+            List.copyOf(untold).forEach(this::tell);
+        }
     }
 
-    /** A server has answered that there is no item for these callers. */
-    void answered(List<Waiter<T>> waiters) {
-        waiters.forEach(untold::remove);
-        waiters.forEach(waiter -> waiter.turn().queued());
+    /** A server has answered that there is no item. It was asked after this number of {@link #arrivals}. */
+    void answered(long askedAfter) {
+        unanswered.entrySet().stream()
+                .takeWhile(entry -> entry.getValue() <= askedAfter)
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(this::tell);
+    }
+
+    private void tell(Waiter<T> waiter) {
+        untold.remove(waiter);
+        unanswered.remove(waiter);
+        waiter.turn().queued();
     }
 
     /** {@return the first one that still waits, which is removed} */
     Optional<Waiter<T>> poll() {
+        removeWithdrawn();
         Optional<Waiter<T>> first =
                 all.stream().filter(waiter -> !waiter.turn().isDone()).findFirst();
         first.ifPresent(this::remove);
@@ -122,6 +165,7 @@ final class Waiters<T> {
     private void remove(Waiter<T> waiter) {
         all.remove(waiter);
         untold.remove(waiter);
+        unanswered.remove(waiter);
         parked.remove(waiter);
     }
 

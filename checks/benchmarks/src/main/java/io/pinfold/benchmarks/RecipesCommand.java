@@ -64,6 +64,7 @@ final class RecipesCommand implements Callable<Integer> {
             FirstLockTrial.measure(comparison);
             ElectionTrials.measure(comparison);
             QueueTrials.measure(comparison);
+            PendingCallsTrial.measure(comparison);
             IdlePutTrial.measure(comparison);
             BacklogTrials.measure(comparison);
             KeyedQueueTrial.measure(comparison);

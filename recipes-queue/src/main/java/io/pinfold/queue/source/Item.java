@@ -52,7 +52,7 @@ public record Item(int bucket, int priority, long due, String keyToken, String i
         return equals(other) ? 0 : name().compareTo(other.name()); // znodes that were made by hand can share a number
     }
 
-    boolean hasKey() {
+    public boolean hasKey() {
         return !keyToken.equals(NO_KEY);
     }
 
