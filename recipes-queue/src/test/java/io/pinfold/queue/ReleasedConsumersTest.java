@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,11 +28,26 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Consumers of each release, compiled from the Git history with their own client, share a queue with current ones. */
+/**
+ * Released consumers, compiled from the Git history with their own client, share a queue with current ones. Each test
+ * uses the oldest and the newest release to which it applies, or all of them with {@code -Dpinfold.releases=all}.
+ */
 @Tag("long")
+@Tag("safety")
+@Tag("tunable")
 class ReleasedConsumersTest extends TwoClients {
+    /** The oldest release comes first. */
+    private static final List<String> RELEASES =
+            List.of("7d469975", "f29fdbe3", "47831256", "c1de3bed", "6adbcec1", "7e4a9296");
+
+    /** The class path of each release that has been compiled. */
+    private static final Map<String, URL[]> COMPILED = new HashMap<>();
+
+    @TempDir
+    static Path builds;
+
     private static final int KEYS = 1_000;
     private static final int ITEMS_PER_KEY = 4;
     private static final String CONSUMER = """
@@ -62,12 +78,25 @@ class ReleasedConsumersTest extends TwoClients {
         return Servers.Kind.PINFOLD;
     }
 
+    static List<String> releases() {
+        return selected(RELEASES);
+    }
+
+    static List<String> recentReleases() {
+        return selected(RELEASES.subList(RELEASES.indexOf("47831256"), RELEASES.size()));
+    }
+
+    private static List<String> selected(List<String> applicable) {
+        return "all".equals(System.getProperty("pinfold.releases"))
+                ? applicable
+                : List.of(applicable.get(0), applicable.get(applicable.size() - 1));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"7d469975", "f29fdbe3", "47831256", "c1de3bed", "6adbcec1", "7e4a9296"})
-    void eachItemIsDeliveredOnceInTheOrderOfItsKeyAndFailuresAreCountedTogether(String release, @TempDir Path directory)
-            throws Exception {
+    @MethodSource("releases")
+    void eachItemIsDeliveredOnceInTheOrderOfItsKeyAndFailuresAreCountedTogether(String release) throws Exception {
         WorkQueue<String> queue = open(WorkQueue.at(other, path, Codec.TEXT));
-        Class<?> released = open(compileRelease(release, directory)).loadClass("Released");
+        Class<?> released = open(load(release)).loadClass("Released");
         queue.pause();
         for (int round = 0; round < ITEMS_PER_KEY; round++) {
             for (int key = 0; key < KEYS; key++) {
@@ -101,13 +130,12 @@ class ReleasedConsumersTest extends TwoClients {
 
     /** Each key has a reminder for tomorrow, an item whose cancellation races with the consumers, and a last item. */
     @ParameterizedTest
-    @ValueSource(strings = {"47831256", "c1de3bed", "6adbcec1", "7e4a9296"})
-    void releasedConsumersSkipCancelledItemsAndContinueWithTheirKeys(String release, @TempDir Path directory)
-            throws Exception {
+    @MethodSource("recentReleases")
+    void releasedConsumersSkipCancelledItemsAndContinueWithTheirKeys(String release) throws Exception {
         int keys = 100;
         WorkQueue<String> queue =
                 open(WorkQueue.builder(other, path, Codec.TEXT).bucketSize(16).build());
-        Class<?> released = open(compileRelease(release, directory)).loadClass("Released");
+        Class<?> released = open(load(release)).loadClass("Released");
         for (int i = 0; i < 2; i++) {
             open((AutoCloseable) released.getMethod("consume", String.class, String.class, BiConsumer.class)
                     .invoke(null, "127.0.0.1:" + port, path, handler(byReleased)));
@@ -158,8 +186,14 @@ class ReleasedConsumersTest extends TwoClients {
         };
     }
 
-    private static URLClassLoader compileRelease(String release, Path directory)
-            throws IOException, InterruptedException {
+    private static synchronized URLClassLoader load(String release) throws IOException, InterruptedException {
+        if (!COMPILED.containsKey(release)) {
+            COMPILED.put(release, compileRelease(release, Files.createTempDirectory(builds, release)));
+        }
+        return new URLClassLoader(COMPILED.get(release), ClassLoader.getPlatformClassLoader());
+    }
+
+    private static URL[] compileRelease(String release, Path directory) throws IOException, InterruptedException {
         Path sources = Files.createDirectory(directory.resolve("sources"));
         Path classes = Files.createDirectory(directory.resolve("classes"));
         String extract = "git -C .. archive " + release + " core-client/src/main/java/io recipes-queue/src/main/java/io"
@@ -199,6 +233,6 @@ class ReleasedConsumersTest extends TwoClients {
                         Files.writeString(sources.resolve("Released.java"), CONSUMER)
                                 .toString());
         assertEquals(0, status, () -> errors.toString(StandardCharsets.UTF_8));
-        return new URLClassLoader(urls.toArray(new URL[0]), ClassLoader.getPlatformClassLoader());
+        return urls.toArray(new URL[0]);
     }
 }
