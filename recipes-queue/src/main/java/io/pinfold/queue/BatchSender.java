@@ -35,6 +35,7 @@ final class BatchSender {
     private static final int MAX_BYTES = 256 * 1024;
 
     private final QueueContext context;
+    private final QueueSetup setup;
     private final Buckets buckets;
     private final int bucketSize;
     private final PutGate gate;
@@ -69,6 +70,7 @@ final class BatchSender {
      */
     BatchSender(
             QueueContext context,
+            QueueSetup setup,
             Buckets buckets,
             int bucketSize,
             PutGate gate,
@@ -76,6 +78,7 @@ final class BatchSender {
             Runnable onDone,
             Consumer<Throwable> onFailure) {
         this.context = context;
+        this.setup = setup;
         this.buckets = buckets;
         this.bucketSize = bucketSize;
         this.gate = gate;
@@ -178,6 +181,7 @@ final class BatchSender {
 
     private void committed(PutBatch batch, List<OpResult> results) {
         retries.succeeded();
+        setup.used();
         closedBucket = -1;
         mark.counted(); // before a caller learns of it and closes the queue
         inDoubt = null;
@@ -208,6 +212,10 @@ final class BatchSender {
         }
         mark.notCounted();
         batch.puts().forEach(PendingPut::notPut);
+        if (cause.code() == ErrorCode.QUOTA_EXCEEDED && batch.puts().get(0).isDeadLetter) {
+            // Apache ZooKeeper admits all new directories if one fits. They would take the room for claims for good.
+            setup.undoIfUnused();
+        }
         if (cause instanceof TransactionFailedException refusal) {
             refused(batch, refusal);
         } else if (Failures.mayPass(cause)) {

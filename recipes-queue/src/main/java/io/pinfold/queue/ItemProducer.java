@@ -35,6 +35,7 @@ final class ItemProducer {
     }
 
     private final QueueContext context;
+    private final QueueSetup setup;
     private final PutGate gate;
     private final BatchSender sender;
     private final Attempts retries;
@@ -47,11 +48,12 @@ final class ItemProducer {
     ItemProducer(QueueContext context, QueueOptions<?> options) {
         Buckets buckets = new Buckets(context);
         this.context = context;
+        this.setup = new QueueSetup(context);
         this.retries = new Attempts(context::later);
         this.waiting = new WaitingPuts(context::step);
         this.gate = new PutGate(context, options, buckets, waiting);
-        this.sender =
-                new BatchSender(context, buckets, options.bucketSize(), gate, retries, this::proceed, this::recover);
+        this.sender = new BatchSender(
+                context, setup, buckets, options.bucketSize(), gate, retries, this::proceed, this::recover);
     }
 
     Layout layout() {
@@ -140,7 +142,7 @@ final class ItemProducer {
     private void recover(Throwable failure) {
         PinfoldException cause = Failures.causeOf(failure);
         if (cause instanceof NoNodeException) {
-            var unused = new QueueSetup(context).layOut().whenComplete((nothing, refusal) -> {
+            var unused = setup.layOut().whenComplete((nothing, refusal) -> {
                 if (refusal == null) {
                     retries.retrySoon(this::proceed);
                 } else {

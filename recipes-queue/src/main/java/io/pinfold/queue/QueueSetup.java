@@ -8,6 +8,8 @@ import io.pinfold.ZnodePath;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
+import io.pinfold.internal.Attempts;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -23,6 +25,9 @@ final class QueueSetup {
     private final QueueContext context;
     private final Layout layout;
 
+    /** Whether this object has created all directories, and no put has succeeded since. */
+    private boolean isUnused;
+
     QueueSetup(QueueContext context) {
         this.context = context;
         this.layout = context.layout();
@@ -32,15 +37,34 @@ final class QueueSetup {
      * {@return a future that completes when the queue's directories exist} Restores directories that somebody deleted.
      */
     CompletableFuture<Void> layOut() {
-        List<Op> all = Stream.of(layout.directories(), layout.reserve(), layout.firstBucket())
-                .flatMap(List::stream)
-                .map(path -> creation(path))
-                .toList();
+        List<Op> all = parts().map(this::creation).toList();
         CompletableFuture<Void> made = inTurn(layout.roots(), this::createRoot)
                 .thenCompose(
                         done -> IdempotentWrite.repeat(() -> context.reserve().grow(all)))
-                .thenApply(created -> null);
+                .thenRun(() -> isUnused = true);
         return Failures.onRefusal(made, ErrorCode.NODE_EXISTS, this::restore);
+    }
+
+    private Stream<String> parts() {
+        return Stream.of(layout.directories(), layout.reserve(), layout.firstBucket())
+                .flatMap(List::stream);
+    }
+
+    /** An item was put, so the directories stay. */
+    void used() {
+        isUnused = false;
+    }
+
+    /** Deletes the directories that this object has just created. The server refuses that if another client uses them. */
+    void undoIfUnused() {
+        if (isUnused) {
+            isUnused = false;
+            List<Op> deletions = parts().sorted(Comparator.reverseOrder())
+                    .map(path -> Op.delete(path, 0))
+                    .toList();
+            var unused =
+                    Attempts.repeat(context.runtime(), () -> context.async().multi(deletions));
+        }
     }
 
     private CompletableFuture<Void> restore() {

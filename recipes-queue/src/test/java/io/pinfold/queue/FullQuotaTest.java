@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.pinfold.ErrorCode;
 import io.pinfold.Op;
+import io.pinfold.PinfoldException;
 import io.pinfold.QuotaExceededException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.Session;
@@ -119,6 +121,31 @@ class FullQuotaTest {
 
             await().atMost(LONG).until(() -> queue.size() == 0);
             assertEquals(items, handled.size());
+            assertEquals(1, queue.deadLetters().size());
+        }
+    }
+
+    /** Apache ZooKeeper admits all directories of the dead letters in one transaction, as long as one of them fits. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void directoriesOfTheDeadLettersLeaveSpaceForAClaim(boolean isZooKeeper) throws Exception {
+        start(isZooKeeper);
+        try (PinfoldClient client = PinfoldClient.connect(address)) {
+            WorkQueue<String> queue = WorkQueue.builder(client, "/app/queue", Codec.TEXT)
+                    .redeliveryPause(Duration.ofHours(1))
+                    .build();
+            queue.putAll(Collections.nCopies(12, "item")); // 23 znodes in all
+            setQuota(client);
+            Delivery<String> first = queue.take(LONG).orElseThrow();
+
+            PinfoldException refusal = assertThrows(PinfoldException.class, () -> first.reject("no space"));
+            assertEquals(ErrorCode.QUOTA_EXCEEDED, refusal.code());
+            first.closeAsync().join();
+
+            for (int i = 0; i < 10; i++) {
+                queue.take(LONG).orElseThrow().ack();
+            }
+            queue.take(LONG).orElseThrow().reject("enough space");
             assertEquals(1, queue.deadLetters().size());
         }
     }
