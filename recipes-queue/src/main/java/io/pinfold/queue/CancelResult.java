@@ -6,7 +6,8 @@ public enum CancelResult {
     CANCELLED,
     /**
      * Nothing was changed, because a consumer holds the item, or has returned it with a delay that has not ended yet. A
-     * later call can cancel it if it returns to the queue.
+     * later call can cancel it if it returns to the queue. {@link WorkQueue#cancelWaiting} removes the successor of such
+     * an item nevertheless.
      */
     HELD,
     /**

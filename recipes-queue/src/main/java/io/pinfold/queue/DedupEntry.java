@@ -2,7 +2,6 @@ package io.pinfold.queue;
 
 import io.pinfold.ErrorCode;
 import io.pinfold.Stat;
-import io.pinfold.client.Node;
 import io.pinfold.framework.Failures;
 import io.pinfold.queue.source.Item;
 import java.nio.charset.StandardCharsets;
@@ -27,31 +26,33 @@ record DedupEntry(@Nullable Item item, int version) {
     static CompletableFuture<DedupEntry> read(QueueContext context, String key) {
         String path = context.layout().dedup(key);
         return Failures.ifRefused(
-                context.async().get(path, null).thenCompose(node -> read(context, path, node)),
+                context.async().get(path, null).thenCompose(node -> read(context, path, id(node.data()), node.stat())),
                 ErrorCode.NO_NODE,
                 FREE);
+    }
+
+    /** {@return the ID of the item, from the data of an entry} */
+    static String id(byte @Nullable [] data) {
+        return data == null ? "" : new String(data, StandardCharsets.UTF_8);
     }
 
     /**
      * The zxid of the entry is that of its item, and so determines the bucket. A restore gives all znodes new zxids, so only
      * a search of all buckets proves that an entry has outlived its item.
      */
-    private static CompletableFuture<DedupEntry> read(QueueContext context, String path, Node node) {
-        return search(context, path, node, OptionalLong.of(node.stat().mzxid()))
+    static CompletableFuture<DedupEntry> read(QueueContext context, String path, String id, Stat stat) {
+        return search(context, path, id, stat, OptionalLong.of(stat.mzxid()))
                 .thenCompose(entry -> entry.item() == null && entry.version() != NONE
-                        ? search(context, path, node, OptionalLong.empty())
+                        ? search(context, path, id, stat, OptionalLong.empty())
                         : CompletableFuture.completedFuture(entry));
     }
 
     private static CompletableFuture<DedupEntry> search(
-            QueueContext context, String path, Node node, OptionalLong zxid) {
-        byte[] data = node.data();
-        String id = data == null ? "" : new String(data, StandardCharsets.UTF_8);
+            QueueContext context, String path, String id, Stat stat, OptionalLong zxid) {
         return SharedSearches.find(context, new ItemSearch.Query(id, zxid))
                 .thenCompose(item -> item.isPresent()
-                        ? CompletableFuture.completedFuture(
-                                new DedupEntry(item.get(), node.stat().version()))
-                        : context.async().exists(path, null).thenApply(now -> withoutItem(node.stat(), now)));
+                        ? CompletableFuture.completedFuture(new DedupEntry(item.get(), stat.version()))
+                        : context.async().exists(path, null).thenApply(now -> withoutItem(stat, now)));
     }
 
     /** An entry without an item remains, because no consumer will delete it. */

@@ -92,7 +92,7 @@ final class ItemCanceller {
     }
 
     private CompletableFuture<CancelResult> delete(Item item, List<Op> removal) {
-        return commit(removal)
+        return commit(context, removal, removal)
                 .thenApply(done -> {
                     new Buckets(context).deleteIfUsedUp(item.bucket());
                     return CancelResult.CANCELLED;
@@ -112,9 +112,13 @@ final class ItemCanceller {
                 });
     }
 
-    /** Without room for the marker that resolves a lost reply, the deletion is sent alone, because it makes room. */
-    private CompletableFuture<Void> commit(List<Op> removal) {
-        return IdempotentWrite.once(context.async(), removal, layout.producers())
+    /**
+     * Without room for the marker that resolves a lost reply, the deletion is sent alone, because it makes room.
+     *
+     * @param removal those of the operations that need no room
+     */
+    static CompletableFuture<Void> commit(QueueContext context, List<Op> ops, List<Op> removal) {
+        return IdempotentWrite.once(context.async(), ops, context.layout().producers())
                 .<Void>thenApply(results -> null)
                 .exceptionallyCompose(failure -> FailureKind.of(failure) == FailureKind.NO_ROOM
                         ? context.async().multi(removal).thenApply(results -> null)

@@ -41,7 +41,7 @@ final class ItemProducer {
     private final Attempts retries;
     private final WaitingPuts waiting;
 
-    private State state = State.OPEN;
+    private volatile State state = State.OPEN;
     /** Whether a step is under way. */
     private boolean isBusy;
 
@@ -183,6 +183,13 @@ final class ItemProducer {
         advanceTo(State.CLOSED);
         failUnsent(true);
         proceedIfIdle();
+    }
+
+    /** Applies the rules of closing to a call that began at this time, and has not submitted its put yet; any thread. */
+    void ensureOpenFor(long sinceNanos) {
+        if (state == State.CLOSED || (state != State.OPEN && context.isOffline() && isOverdue(sinceNanos))) {
+            throw closed();
+        }
     }
 
     /** Deletes the producer's znode if no put is under way; any thread. */

@@ -39,6 +39,9 @@ class PendingPut {
     /** Whether it is sent even if the quota has no space for the {@link QuotaReserve}. */
     boolean skipsReserve;
 
+    /** Whether it may take more space than it frees, even if its transaction deletes znodes. */
+    boolean needsHeadroom;
+
     final CompletableFuture<@Nullable Receipt> done = new CompletableFuture<>();
     private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.WAITING);
     private volatile boolean isAbandoned;
@@ -95,7 +98,7 @@ class PendingPut {
 
     /** {@return whether its transaction deletes znodes, like that of a move, and so may need no space} */
     boolean deletes() {
-        return along.stream().anyMatch(Op.Delete.class::isInstance);
+        return !needsHeadroom && along.stream().anyMatch(Op.Delete.class::isInstance);
     }
 
     boolean isSent() {

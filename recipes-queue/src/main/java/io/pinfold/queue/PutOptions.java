@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param key items with the same key are delivered one at a time, in the order of their puts and regardless of
  *     priorities; {@code null} for none
  * @param dedupKey while an item with this key is in the queue or claimed, no other one can be put; {@code null} for
- *     none
+ *     none. Keys that begin with {@code "\0pinfold-slot-"} are reserved for {@link WorkQueue#replace}
  */
 public record PutOptions(
         int priority,

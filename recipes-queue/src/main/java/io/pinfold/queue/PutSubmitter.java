@@ -62,6 +62,18 @@ final class PutSubmitter<T> {
         return offer(item, options, timeout, along).orElseThrow(() -> notPut(timeout, "the queue is full"));
     }
 
+    /** Submits a put of a {@link SlotPut}, whose timeout began at {@link PendingPut#since}. */
+    Receipt put(PendingPut pending, Duration timeout) throws InterruptedException {
+        producer.submit(pending);
+        long elapsedNanos = timeout.equals(NO_TIMEOUT) ? 0 : context.now() - pending.since;
+        return await(pending, timeout, elapsedNanos).orElseThrow(() -> notPut(timeout, "the queue is full"));
+    }
+
+    /** See {@link ItemProducer#ensureOpenFor}. */
+    void ensureOpenFor(long sinceNanos) {
+        producer.ensureOpenFor(sinceNanos);
+    }
+
     /** {@return the receipt, or empty if the queue is still full after the timeout} */
     Optional<Receipt> offer(T item, PutOptions options, Duration timeout, Op... along) throws InterruptedException {
         return await(submitOne(item, options, waits(timeout), along), timeout);
@@ -109,7 +121,7 @@ final class PutSubmitter<T> {
         return submit(Collections.singletonList(item), options, waits, List.of(along));
     }
 
-    private static boolean waits(Duration timeout) {
+    static boolean waits(Duration timeout) {
         return Blocking.toNanos(requireNonNull(timeout, "timeout")) > 0;
     }
 
@@ -159,6 +171,22 @@ final class PutSubmitter<T> {
     }
 
     private PendingPut submit(List<T> items, PutOptions options, boolean waits, List<Op> along) {
+        List<byte[]> payloads = encodeAll(items);
+        Envelope first = Envelope.of(options, payloads.get(0));
+        List<PendingPut.Part> others = payloads.stream()
+                .skip(1)
+                .map(payload -> new PendingPut.Part(
+                        context.runtime().newGuid(), context.layout().write(Envelope.of(options, payload))))
+                .toList();
+        String id = context.runtime().newGuid();
+        PendingPut pending = new PendingPut(context.layout(), id, first, others, options, along, waits, context.now());
+        checkSize(pending);
+        producer.submit(pending);
+        return pending;
+    }
+
+    /** {@return the payloads, which fit into one transaction} */
+    List<byte[]> encodeAll(List<T> items) {
         List<byte[]> payloads = items.stream().map(this::encode).toList();
         long bytes = payloads.stream().mapToLong(payload -> payload.length).sum();
         if (bytes + (payloads.size() - 1L) * OVERHEAD > MAX_BYTES) {
@@ -170,14 +198,11 @@ final class PutSubmitter<T> {
                             + OVERHEAD
                             + " for each additional item");
         }
-        Envelope first = Envelope.of(options, payloads.get(0));
-        List<PendingPut.Part> others = payloads.stream()
-                .skip(1)
-                .map(payload -> new PendingPut.Part(
-                        context.runtime().newGuid(), context.layout().write(Envelope.of(options, payload))))
-                .toList();
-        String id = context.runtime().newGuid();
-        PendingPut pending = new PendingPut(context.layout(), id, first, others, options, along, waits, context.now());
+        return payloads;
+    }
+
+    /** Throws an exception if a put with its keys is too large for a transaction or for this queue. */
+    void checkSize(PendingPut pending) {
         if (pending.bytes() > MAX_BYTES + MAX_KEY_BYTES) {
             throw new BadArgumentsException(
                     root(),
@@ -191,18 +216,21 @@ final class PutSubmitter<T> {
                     "Cannot put " + pending.bytes() + " bytes into " + root() + ": its maxBytes is "
                             + queue.maxBytes());
         }
-        producer.submit(pending);
-        return pending;
     }
 
-    private Duration limit(Duration timeout) {
+    Duration limit(Duration timeout) {
         return waits(timeout) ? timeout : context.runtime().operationTimeout();
     }
 
     private Optional<Receipt> await(PendingPut pending, Duration timeout) throws InterruptedException {
+        return await(pending, timeout, 0);
+    }
+
+    private Optional<Receipt> await(PendingPut pending, Duration timeout, long elapsedNanos)
+            throws InterruptedException {
         Duration limit = limit(timeout);
         try {
-            return Optional.ofNullable(answer(pending, limit));
+            return Optional.ofNullable(answer(pending, limit.minusNanos(elapsedNanos)));
         } catch (CancellationException withdrawn) {
             ensureWasFull(pending.since, limit);
             return Optional.empty();
@@ -279,7 +307,7 @@ final class PutSubmitter<T> {
         }
     }
 
-    private OperationTimeoutException notPut(Duration waited, String reason) {
+    OperationTimeoutException notPut(Duration waited, String reason) {
         return new OperationTimeoutException(
                 root(), "Nothing was put into " + root() + " within " + waited.toMillis() + " ms: " + reason);
     }

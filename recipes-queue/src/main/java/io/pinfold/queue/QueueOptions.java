@@ -28,6 +28,24 @@ record QueueOptions<T>(
         return maxDeliveries <= 0 || number <= maxDeliveries;
     }
 
+    /** {@return the same options without a capacity} */
+    QueueOptions<T> unbounded() {
+        return new QueueOptions<>(
+                client,
+                layout,
+                codec,
+                acl,
+                0,
+                0,
+                maxDeliveries,
+                bucketSize,
+                redeliveryPause,
+                handlingTimeout,
+                interruptOnLoss,
+                consumer,
+                isDeadLetters);
+    }
+
     /** {@return the options of the dead letters: without bounds and a limit of deliveries} */
     QueueOptions<T> ofDeadLetters() {
         return new QueueOptions<>(

@@ -47,7 +47,7 @@ import java.util.concurrent.Flow;
  * expired.
  *
  * <p><b>Use.</b> Create one object for each process, and close it. After the first take it has two watches and the
- * names of all items in memory; after the first put it has one znode. Thread-safe.
+ * names of all items in memory; after the first put it has one or two znodes. Thread-safe.
  *
  * @param <T> the type of the items
  */
@@ -60,6 +60,11 @@ public final class WorkQueue<T> implements AutoCloseable {
     private final DeadLetterQueue<T> deadLetters;
     private final RecipeLifetime lifetime;
 
+    /** Puts the items that need no room, so that they do not wait behind others. It sends nothing until it is used. */
+    private final ItemProducer unboundedProducer;
+
+    private final PutSubmitter<T> unboundedSubmitter;
+
     WorkQueue(QueueOptions<T> queueOptions) {
         this.queueOptions = queueOptions;
         this.context = new QueueContext(queueOptions.client(), queueOptions.layout(), queueOptions.acl());
@@ -68,6 +73,8 @@ public final class WorkQueue<T> implements AutoCloseable {
         this.lifetime = LeaseRunner.newLifetime(context.runtime());
         this.dispatcher = new ClaimDispatcher<>(context, queueOptions, deadLetters, lifetime);
         this.submitter = new PutSubmitter<>(context, producer, queueOptions);
+        this.unboundedProducer = new ItemProducer(context, queueOptions.unbounded());
+        this.unboundedSubmitter = new PutSubmitter<>(context, unboundedProducer, queueOptions.unbounded());
     }
 
     /**
@@ -295,6 +302,103 @@ public final class WorkQueue<T> implements AutoCloseable {
      */
     public Receipt putWith(T item, PutOptions options, Duration timeout, Op... others) throws InterruptedException {
         return submitter.put(item, options, timeout, others);
+    }
+
+    // ---- replace by key --------------------------------------------------------------------------------------------
+
+    /**
+     * Puts an item, and removes the waiting item of its {@linkplain PutOptions#withKey key} in the same transaction. The
+     * last call wins; of overlapping calls, either may win. Waits through outages, without a limit.
+     *
+     * <p><b>After a successful call, the key is delivered again, even if its item was being handled</b>, unless it is
+     * cancelled or becomes a dead letter. An item that a consumer holds stays, and the new one follows it. The new item
+     * has its own ID, and its deliveries are counted from one.
+     *
+     * <p>Only the items of this method and of {@link #putUnlessWaiting} are replaced. The new item follows those that
+     * {@code put} or a move has added with the same key, but it may overtake pending calls of {@link #putAsync}.
+     *
+     * <p>Only the first item of a key waits while the queue is full, so a handler cannot deadlock on its own key. Each key
+     * can therefore exceed the capacity by one item, and a larger replacement does not wait for {@code maxBytes}. A full
+     * quota refuses the call like a put, and the waiting item stays. The client needs the DELETE permission.
+     *
+     * <p>If the key has an item, the call lists the bucket of that item, which is about 70 KB by default. Do not make it
+     * for every event of a fast stream.
+     *
+     * @param item the item
+     * @param options the key, which is required, the priority and the delay
+     * @return the receipt; a duplicate with the ID of the winner if an overlapping replacement has won
+     * @throws IllegalArgumentException if the options have no key, or have a dedup key
+     * @throws UnsupportedOperationException if the queue has one of Curator's formats
+     * @throws InterruptedException like for {@link #put(Object, PutOptions)}, which lists the other exceptions. A call
+     *     with an unknown outcome may take effect later, and so overlaps the following calls
+     */
+    public Receipt replace(T item, PutOptions options) throws InterruptedException {
+        return replace(item, options, PutSubmitter.NO_TIMEOUT);
+    }
+
+    /**
+     * Like {@link #replace(Object, PutOptions)}, but gives up like {@link #put(Object, PutOptions, Duration)}.
+     *
+     * @param item the item
+     * @param options the key, which is required, the priority and the delay
+     * @param timeout the maximum time to wait for the server and for free capacity. With zero, the call does not wait for
+     *     capacity, and the client's operation timeout applies
+     * @return the receipt
+     * @throws io.pinfold.OperationTimeoutException if nothing was changed in time, and nothing will be
+     * @throws io.pinfold.OutcomeUnknownException if the item was sent, but no answer arrived in time; repeat the call
+     * @throws InterruptedException if the thread is interrupted before the item was sent
+     */
+    public Receipt replace(T item, PutOptions options, Duration timeout) throws InterruptedException {
+        return new SlotPut<>(context, submitter, unboundedSubmitter, SlotPut.Mode.REPLACE, options, timeout).run(item);
+    }
+
+    /**
+     * Like {@link #replace(Object, PutOptions)}, but a waiting item wins. That item keeps its payload, its priority and
+     * its due time, so use {@code replace} to run a delayed item now. An item that has ever been claimed does not count as
+     * waiting here, because it may have no delivery left.
+     *
+     * <p>A handler reschedules its own key with this method, which does not overwrite an item that has arrived during
+     * its work. If the handler fails after the call, its redelivery adds no second successor. If it keeps failing before
+     * the call, the item becomes a dead letter and has no successor.
+     *
+     * @param item the item
+     * @param options the key, which is required, the priority and the delay
+     * @return the receipt; a duplicate with the ID of the waiting item if there was one
+     * @throws InterruptedException like for {@link #replace(Object, PutOptions)}, which lists the other exceptions
+     */
+    public Receipt putUnlessWaiting(T item, PutOptions options) throws InterruptedException {
+        return putUnlessWaiting(item, options, PutSubmitter.NO_TIMEOUT);
+    }
+
+    /**
+     * Like {@link #putUnlessWaiting(Object, PutOptions)}, but gives up like {@link #put(Object, PutOptions, Duration)}.
+     *
+     * @param item the item
+     * @param options the key, which is required, the priority and the delay
+     * @param timeout the maximum time to wait for the server and for free capacity. With zero, the call does not wait for
+     *     capacity, and the client's operation timeout applies
+     * @return the receipt
+     * @throws io.pinfold.OperationTimeoutException if nothing was changed in time, and nothing will be
+     * @throws io.pinfold.OutcomeUnknownException if the item was sent, but no answer arrived in time; repeat the call
+     * @throws InterruptedException if the thread is interrupted before the item was sent
+     */
+    public Receipt putUnlessWaiting(T item, PutOptions options, Duration timeout) throws InterruptedException {
+        return new SlotPut<>(context, submitter, unboundedSubmitter, SlotPut.Mode.UNLESS_WAITING, options, timeout)
+                .run(item);
+    }
+
+    /**
+     * Removes the items that {@link #replace} and {@link #putUnlessWaiting} have put with a key, except for one that a
+     * consumer holds. Items of {@code put} stay. The call fails like {@link #cancel}, and does not wait through outages.
+     *
+     * @param key the {@linkplain PutOptions#withKey key}
+     * @return {@code HELD} if a consumer holds an item of the key. Its successor is removed, but the item may be
+     *     redelivered and its handler may put another one, so repeat the call to end a recurring job. Otherwise {@code
+     *     CANCELLED}, or {@code GONE} if the key had no such item
+     * @throws UnsupportedOperationException if the queue has one of Curator's formats
+     */
+    public CancelResult cancelWaiting(String key) {
+        return Waiting.forChange(new SlotCanceller(newContext(), key)::start, path());
     }
 
     // ---- cancel ----------------------------------------------------------------------------------------------------
@@ -623,6 +727,7 @@ public final class WorkQueue<T> implements AutoCloseable {
         lifetime.close(() -> context.step(producer::stopWaitingForCapacity), this::release);
         context.step(() -> {
             producer.beginClosing();
+            unboundedProducer.beginClosing();
             dispatcher.stopTaking();
         });
         deadLetters.close();
@@ -630,8 +735,10 @@ public final class WorkQueue<T> implements AutoCloseable {
 
     private void release() {
         producer.leave(); // at once, because the client may be closed next
+        unboundedProducer.leave();
         context.step(() -> {
             producer.close();
+            unboundedProducer.close();
             dispatcher.release();
         });
     }

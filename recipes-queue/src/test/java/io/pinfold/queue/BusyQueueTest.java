@@ -100,6 +100,23 @@ class BusyQueueTest implements ClientObserver {
     }
 
     @SimulatedTest(members = 1)
+    void pollingConsumersNoticeTheReplacementOfADelayedItem(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> producer = open(client);
+        PutOptions urgent = PutOptions.DEFAULT.withKey("key").withPriority(0);
+        fill(client, 2_900);
+        producer.replace("tomorrow", urgent.withDelay(Duration.ofDays(1)));
+        fill(client, 200); // opens the next bucket
+        consumeUntilPolling(ensemble);
+
+        producer.replace("now", urgent);
+        ensemble.advance(POLL_INTERVAL.multipliedBy(2).plusMillis(150));
+
+        assertTrue(handled.contains("now"));
+        assertPolling(ensemble);
+    }
+
+    @SimulatedTest(members = 1)
     void holderLearnsThatAnOperatorDeletedItsClaim(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         fill(client, 2_000);
         consumeUntilPolling(ensemble);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
@@ -70,6 +71,27 @@ class FullQuotaTest {
         try (PinfoldClient client = PinfoldClient.connect(address)) {
             client.create("/app", null);
             fillAndDrain(client);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replacementsLeaveSpaceForAClaimAndCanBeCancelled(boolean isZooKeeper) throws Exception {
+        start(isZooKeeper);
+        try (PinfoldClient client = PinfoldClient.connect(address)) {
+            WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT);
+            PutOptions key = PutOptions.DEFAULT.withKey("kept");
+            queue.replace("old", key);
+            queue.replace("cancelled", key.withKey("cancelled"));
+            setQuota(client);
+            fill(queue);
+
+            assertThrows(QuotaExceededException.class, () -> queue.replace("new", key));
+            assertThrows(QuotaExceededException.class, () -> queue.putUnlessWaiting("new", key.withKey("new")));
+            assertTrue(queue.putUnlessWaiting("new", key).duplicate());
+
+            assertEquals("old", queue.take(LONG).orElseThrow().item());
+            assertEquals(CancelResult.CANCELLED, queue.cancelWaiting("cancelled"));
         }
     }
 

@@ -19,7 +19,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -168,6 +172,36 @@ class ReleasedConsumersTest extends TwoClients {
                     "key " + key);
         }
         assertEquals(List.of(), queue.inspect().claims());
+    }
+
+    /** Each handler waits until its item has a successor, which has been replaced once. */
+    @ParameterizedTest
+    @MethodSource("releases")
+    void releasedConsumersDeliverTheReplacementAfterTheHeldItem(String release) throws Exception {
+        WorkQueue<String> queue =
+                open(WorkQueue.builder(other, path, Codec.TEXT).bucketSize(4).build());
+        PutOptions key = PutOptions.DEFAULT.withKey("doc");
+        BlockingQueue<String> begun = new LinkedBlockingQueue<>();
+        Semaphore mayFinish = new Semaphore(0);
+        BiConsumer<String, Integer> handler = (item, count) -> {
+            begun.add(item + "/" + count);
+            mayFinish.acquireUninterruptibly();
+        };
+        Class<?> released = open(load(release)).loadClass("Released");
+        open((AutoCloseable) released.getMethod("consume", String.class, String.class, BiConsumer.class)
+                .invoke(null, "127.0.0.1:" + port, path, handler));
+
+        for (int i = 0; i < 10; i++) {
+            queue.putUnlessWaiting("tomorrow", key.withDelay(Duration.ofDays(1)));
+            queue.replace("version " + i, key);
+            mayFinish.release(i == 0 ? 0 : 1);
+            assertEquals("version " + i + "/1", begun.poll(1, TimeUnit.MINUTES));
+            assertEquals(1, other.children(path + "/dedup").size());
+        }
+        mayFinish.release();
+
+        awaitChildren(path + "/dedup", 0);
+        assertEquals(0, queue.size());
     }
 
     /** The first delivery of a few items fails. */

@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /*
- * What it shows:   reminders in a queue: delivered when they are due, by priority, and without duplicates.
+ * What it shows:   reminders in a queue: delivered when they are due, by priority, and without duplicates. One is rescheduled.
  * The guarantee:   no reminder is delivered before it is due by the leader's clock.
  * The failure:     the session of the process that set the reminders ends. They are delivered nevertheless.
  */
@@ -62,8 +62,11 @@ public final class DelayQueueSample {
                             + (second.duplicate() ? "refused" : "there"));
             check(second.id().equals(first.id()), "a key allows only one reminder");
             adas.put("the toast is ready", PutOptions.DEFAULT.withDelay(TOAST));
-            adas.put("the tea is ready", PutOptions.DEFAULT.withDelay(TEA));
+            PutOptions tea = PutOptions.DEFAULT.withKey("tea");
+            adas.replace("the tea is cold", tea.withDelay(Duration.ofHours(1)));
             say.accept("ada", "sets two more for later");
+            adas.replace("the tea is ready", tea.withDelay(TEA)); // the last call for a key wins
+            say.accept("ada", "moves the one for the tea to an earlier time");
 
             say.accept("fault", "ada's session ends");
             endSession.accept(ada);

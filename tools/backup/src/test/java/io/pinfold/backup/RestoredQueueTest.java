@@ -1,6 +1,7 @@
 package io.pinfold.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.framework.Codec;
 import io.pinfold.queue.CancelResult;
@@ -17,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -57,6 +59,31 @@ class RestoredQueueTest extends BackupScene {
                 assertEquals(new Receipt(ids.get(bucket), true), queue.put("again", key(bucket)));
                 assertEquals(CancelResult.CANCELLED, queue.cancelByDedupKey("order-" + bucket));
             }
+        }
+    }
+
+    @Test
+    void restoredItemsAreStillReplacedByTheirKey() throws Exception {
+        PutOptions key = PutOptions.DEFAULT.withKey("doc");
+        try (WorkQueue<String> queue = open()) {
+            queue.replace("held", key);
+            try (var held = queue.take()) {
+                queue.putAll(Collections.nCopies(BUCKET_SIZE, "other"), PutOptions.DEFAULT.withPriority(999));
+                queue.replace("successor of " + held.item(), key);
+                assertEquals(0, backup().exitCode());
+                held.ack();
+            }
+        }
+        client.deleteRecursively("/queue");
+        Run restore = run("restore", file().toString(), "--path", "/queue");
+        assertEquals(0, restore.exitCode(), restore::err);
+
+        try (WorkQueue<String> queue = open()) {
+            assertTrue(queue.putUnlessWaiting("dropped", key).duplicate());
+            queue.replace("new", key);
+
+            assertEquals(BUCKET_SIZE + 1, queue.size());
+            assertEquals("new", queue.take().item());
         }
     }
 

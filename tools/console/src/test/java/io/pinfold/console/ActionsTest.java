@@ -214,6 +214,22 @@ class ActionsTest {
     }
 
     @Test
+    void replacementIsShownAsARemovalAndAPut() throws Exception {
+        try (WorkQueue<String> queue = WorkQueue.at(client, "/reminders", Codec.TEXT)) {
+            queue.replace("a", PutOptions.DEFAULT.withKey("order"));
+            queue.replace("b", PutOptions.DEFAULT.withKey("order"));
+            queue.cancelWaiting("order");
+        }
+
+        awaitSentences(
+                "/reminders",
+                ".* put 1 item into /reminders",
+                ".* removed 1 item from /reminders",
+                ".* put 1 item into /reminders",
+                ".* removed 1 item from /reminders");
+    }
+
+    @Test
     void handOverIsKnownAlsoInALongQueue() {
         client.create("/crowd", new byte[0]);
         String holder = place(client, "/crowd/lock-", "ann");

@@ -325,6 +325,14 @@ final class TimedCalls {
                 filled,
                 queue -> queue.putAll(List.of("a"), DEFAULT, TIMEOUT));
         writes("WorkQueue.offer(T,PutOptions,Duration)", filled, queue -> queue.offer("a", DEFAULT, TIMEOUT));
+        writes(
+                "WorkQueue.replace(T,PutOptions,Duration)",
+                filled,
+                queue -> queue.replace("a", DEFAULT.withKey("k"), TIMEOUT));
+        writes(
+                "WorkQueue.putUnlessWaiting(T,PutOptions,Duration)",
+                filled,
+                queue -> queue.putUnlessWaiting("a", DEFAULT.withKey("k"), TIMEOUT));
         Setup<Delivery<String>> taken = client -> filled.with(client).take();
         writes("Delivery.ack(Duration,Op...)", taken, delivery -> delivery.ack(TIMEOUT));
         writes("Delivery.reject(String,Duration)", taken, delivery -> delivery.reject("invalid", TIMEOUT));
