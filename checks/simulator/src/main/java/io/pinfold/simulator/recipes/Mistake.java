@@ -58,6 +58,8 @@ public enum Mistake {
     CANCEL_BELIEVED(RecipeFamily.QUEUE),
     /** The locks for items differ from those of programs with Curator. */
     LOCKED_ELSEWHERE(RecipeFamily.QUEUE),
+    /** An item is cancelled and put again, instead of being replaced. */
+    CANCELLED_AND_PUT(RecipeFamily.REPLACE),
     /** A number is read and then written without a version check. */
     COUNTED_BLINDLY(RecipeFamily.COUNTER),
     /** A program with Curator writes its number without a version check. */

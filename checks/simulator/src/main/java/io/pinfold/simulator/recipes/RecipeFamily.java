@@ -24,6 +24,8 @@ public enum RecipeFamily {
     ELECTION(ElectionWorkload::new),
     /** The work queue. */
     QUEUE(QueueWorkload::new),
+    /** The replacement of queue items by their key. */
+    REPLACE(ReplaceWorkload::new),
     /** The counter and the id generator. */
     COUNTER(CounterWorkload::new),
     /** The configuration. */

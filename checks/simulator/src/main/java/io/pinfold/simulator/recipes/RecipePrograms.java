@@ -107,6 +107,6 @@ public final class RecipePrograms implements Workload {
 
     @Override
     public void end() {
-        families.values().forEach(family -> family.programs().end());
+        families.values().forEach(RecipeWorkload::end);
     }
 }

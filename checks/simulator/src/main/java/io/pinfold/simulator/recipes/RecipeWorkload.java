@@ -20,6 +20,11 @@ interface RecipeWorkload {
      */
     void requireDone();
 
+    /** Ends the programs' threads after the run. */
+    default void end() {
+        programs().end();
+    }
+
     /** {@return the number of successful operations, so that a test can check that the recipe was used} */
     long successes();
 

@@ -31,6 +31,8 @@
  *   <li>{@code election}: one leader; observers see the terms in order.
  *   <li>{@code queue}: each item is handled by one consumer at a time, and acknowledged once; order per key;
  *       deduplication; dead letters only after a rejection or too many deliveries.
+ *   <li>{@code replace}: a key is delivered again after each successful call; the last replacement wins; a key has at
+ *       most one item that was never claimed.
  *   <li>{@code counter}: each change happens exactly once, or once or never if its outcome is unknown; no id twice.
  *   <li>{@code config}: each snapshot is a state of the tree; listeners get all differences.
  *   <li>{@code group}, {@code registry}: views are states of the tree; one member per name.
