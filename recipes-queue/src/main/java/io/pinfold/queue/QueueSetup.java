@@ -77,7 +77,7 @@ final class QueueSetup {
     private CompletableFuture<Void> restore(String path) {
         CompletableFuture<Void> restored =
                 create(path).thenAccept(created -> LOG.warn("queue-part-restored path={} reason=it was missing", path));
-        return Failures.ifRefused(restored, ErrorCode.NODE_EXISTS, null);
+        return Failures.onRefusal(restored, ErrorCode.NODE_EXISTS, () -> CompletableFuture.completedFuture(null));
     }
 
     /** A new queue must not take the headroom of others. After any other failure, plain creations find the reason. */
@@ -103,7 +103,7 @@ final class QueueSetup {
                 create(path),
                 ErrorCode.NO_NODE,
                 () -> createWithParents(ZnodePath.parent(path)).thenCompose(done -> create(path)));
-        return Failures.ifRefused(created, ErrorCode.NODE_EXISTS, null);
+        return Failures.onRefusal(created, ErrorCode.NODE_EXISTS, () -> CompletableFuture.completedFuture(null));
     }
 
     private CompletableFuture<Void> create(String path) {
