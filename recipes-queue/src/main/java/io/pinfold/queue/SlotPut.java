@@ -2,14 +2,18 @@ package io.pinfold.queue;
 
 import static java.util.Objects.requireNonNull;
 
+import io.pinfold.ClientClosedException;
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
+import io.pinfold.OperationTimeoutException;
 import io.pinfold.PinfoldException;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.client.Blocking;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.Attempts;
 import io.pinfold.internal.Backoff;
+import io.pinfold.internal.Futures;
 import io.pinfold.queue.KeySlots.Slot;
 import io.pinfold.queue.KeySlots.View;
 import java.time.Duration;
@@ -33,14 +37,14 @@ import java.util.stream.Stream;
  *       slot. If a consumer or another producer was faster, the call begins again.
  * </ol>
  *
- * <p>Confined to the caller's thread.
+ * <p>Confined to the caller's thread, except for the two periodic checks, which run on the queue's executor.
  */
 final class SlotPut<T> {
     /** The index of a UUID's variant digit, which tells other producers the mode of the call that put an item. */
     private static final int MODE_INDEX = 19;
 
     /** How often a call that waits for a read looks whether the queue was closed. */
-    private static final long CLOSING_CHECK_NANOS = Duration.ofMillis(50).toNanos();
+    private static final Duration CLOSING_CHECK_INTERVAL = Duration.ofMillis(50);
 
     /** How often a call that waits for room looks whether its key has got an item. */
     private static final Duration SLOT_CHECK_INTERVAL = Duration.ofMillis(320);
@@ -209,36 +213,41 @@ final class SlotPut<T> {
 
     /** Repeats an idempotent request through outages. */
     private <R> R request(Supplier<CompletableFuture<R>> request) throws InterruptedException {
-        while (true) {
-            ensureMayContinue();
-            try {
-                return await(request.get());
-            } catch (PinfoldException e) {
-                if (!Failures.mayPass(e)) {
-                    throw e;
+        ensureMayContinue();
+        CompletableFuture<R> answer = new CompletableFuture<>();
+        var unused = Attempts.repeat(
+                        context.runtime(),
+                        failure -> !answer.isDone() && Failures.mayPass(Failures.causeOf(failure)),
+                        request)
+                .whenComplete((result, failure) -> Futures.complete(answer, result, failure));
+        checkClosingLater(answer);
+        try {
+            return timeout.equals(PutSubmitter.NO_TIMEOUT) ? Blocking.get(answer) : Blocking.get(answer, nanosLeft());
+        } catch (TimeoutException e) {
+            throw timedOut();
+        } catch (ExecutionException e) {
+            throw Failures.causeOf(e.getCause());
+        } finally {
+            answer.cancel(false);
+        }
+    }
+
+    private void checkClosingLater(CompletableFuture<?> answer) {
+        if (!answer.isDone()) {
+            context.later(CLOSING_CHECK_INTERVAL, () -> {
+                try {
+                    bounded.ensureOpenFor(since);
+                    checkClosingLater(answer);
+                } catch (ClientClosedException e) {
+                    answer.completeExceptionally(e);
                 }
-            }
-            pause();
+            });
         }
     }
 
-    /** The thread keeps the time itself, because the client with its timers may be closed. */
     private void pause() throws InterruptedException {
-        Waiting.inTime(
-                new CompletableFuture<>(),
-                Duration.ofNanos(Math.min(nanosLeft(), backoff.next().toNanos())));
-    }
-
-    private <R> R await(CompletableFuture<R> event) throws InterruptedException {
-        while (true) {
-            try {
-                return Blocking.get(event, Math.min(nanosLeft(), CLOSING_CHECK_NANOS));
-            } catch (TimeoutException e) {
-                ensureMayContinue();
-            } catch (ExecutionException e) {
-                throw Failures.causeOf(e.getCause());
-            }
-        }
+        long nanos = Math.min(nanosLeft(), backoff.next().toNanos());
+        Waiting.inTime(new CompletableFuture<>(), Duration.ofNanos(nanos));
     }
 
     private long nanosLeft() {
@@ -249,11 +258,15 @@ final class SlotPut<T> {
         Blocking.failIfInterrupted();
         bounded.ensureOpenFor(since);
         if (nanosLeft() <= 0) {
-            throw bounded.notPut(
-                    bounded.limit(timeout),
-                    context.isOffline()
-                            ? "no server has answered"
-                            : "the items of its key were still being read, or kept changing");
+            throw timedOut();
         }
+    }
+
+    private OperationTimeoutException timedOut() {
+        return bounded.notPut(
+                bounded.limit(timeout),
+                context.isOffline()
+                        ? "no server has answered"
+                        : "the items of its key were still being read, or kept changing");
     }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Replacing by key with races, lost messages, outages and closing. */
 class ReplaceInSimulationTest {
@@ -192,6 +193,42 @@ class ReplaceInSimulationTest {
         for (CompletableFuture<Receipt> call : calls) {
             assertNotEquals(finished, ensemble.await(call).id());
         }
+    }
+
+    @SimulatedTest(members = 1)
+    void exampleOfTheManualRunsOnceAndSchedulesItsNextRun(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> orders = open(client);
+        // Debounce: the order is delivered five seconds after its last change.
+        orders.replace("42", PutOptions.DEFAULT.withKey("42").withDelay(Duration.ofSeconds(5)));
+
+        // A job that reschedules itself. It does not overwrite a replacement that arrived during its work.
+        Handler.Throwing<String> tracker = order -> {
+            System.out.println("Tracking " + order.item());
+            PutOptions key = PutOptions.DEFAULT.withKey(order.item());
+            orders.putUnlessWaiting(order.item(), key.withDelay(Duration.ofHours(1)));
+        };
+        orders.consume(1, task -> ensemble.start(client, "handler", task::run), tracker);
+
+        ensemble.advance(Duration.ofSeconds(6));
+
+        assertEquals(1, orders.size());
+        assertEquals(1, orders.inspect().delayed());
+    }
+
+    /** The test kit recognizes a hanging test by its wait without a timeout. */
+    @Test
+    @Tag("slow")
+    void simulatedTestThatNeverEndsItsOutageFails() {
+        AssertionError hang = assertThrows(
+                AssertionError.class,
+                () -> SimulatedEnsemble.run(1, 1, ensemble -> {
+                    PinfoldClient client = ensemble.client("test");
+                    ensemble.faults().isolate(client);
+                    open(client).replace("item", KEY);
+                }));
+
+        assertTrue(hang.getMessage().contains("got no answer"), hang::toString);
     }
 
     private static void assertClosed(CompletableFuture<Receipt> call) {
