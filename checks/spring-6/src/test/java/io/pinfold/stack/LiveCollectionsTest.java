@@ -7,6 +7,7 @@ import io.pinfold.testing.junit.PinfoldTest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -172,6 +173,59 @@ class LiveCollectionsTest {
 
             assertThat(saved).isEmpty();
             assertThat(shop.routes).containsOnlyKeys("south").isInstanceOf(ConcurrentHashMap.class);
+        }
+    }
+
+    @ConfigurationProperties("shop")
+    static class Guarded extends Shop {
+        Guarded() {
+            routes = Collections.synchronizedMap(new HashMap<>());
+        }
+    }
+
+    @Test
+    void synchronizedCollectionKeepsItsClassAfterADeletion(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Guarded.class, "shop.sorted=b,a")) {
+            application.set("shop/sorted", "c");
+            application.set("shop/routes/north", "1");
+            application.delete("shop");
+
+            Shop shop = application.bean(Guarded.class);
+            assertThat(shop.sorted).containsExactly("a", "b").hasSameClassAs(new Guarded().sorted);
+            assertThat(shop.routes).isEmpty();
+            assertThat(shop.routes).hasSameClassAs(new Guarded().routes);
+        }
+    }
+
+    @ConfigurationProperties("shop")
+    @SuppressWarnings("DoubleBraceInitialization")
+    static class Anonymous extends Shop {
+        Anonymous() {
+            plain = new ArrayList<>() {
+                {
+                    add("default");
+                }
+            };
+            routes = new ConcurrentHashMap<>() {
+                {
+                    put("default", "0");
+                }
+            };
+        }
+    }
+
+    @Test
+    void anonymousCollectionFollowsItsSettingAndReturnsToItsDefault(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Anonymous.class)) {
+            Shop shop = application.bean(Anonymous.class);
+            application.set("shop/plain", "a");
+            application.set("shop/routes/north", "1");
+            assertThat(shop.plain).containsExactly("a");
+            assertThat(shop.routes).containsOnlyKeys("default", "north");
+
+            application.delete("shop");
+            assertThat(shop.plain).containsExactly("default");
+            assertThat(shop.routes).containsOnlyKeys("default").isInstanceOf(ConcurrentHashMap.class);
         }
     }
 

@@ -74,6 +74,7 @@ final class BeanDefaults {
         return !isValue(value)
                 && !value.getClass().isHidden()
                 && !field.isSynthetic()
+                && !CollectionCopies.needsConstructorArguments(value)
                 && (value.getClass().isNestmateOf(field.getDeclaringClass())
                         || field.isAnnotationPresent(NestedConfigurationProperty.class));
     }
@@ -120,7 +121,9 @@ final class BeanDefaults {
             Object constructed = ReflectionUtils.getField(field, instance);
             if (!(saved instanceof BeanDefaults nested)) {
                 Object value = copyOf(saved);
-                if (replaces(value, constructed) && ClassUtils.isAssignableValue(field.getType(), value)) {
+                if (replaces(value, constructed)
+                        && !isBetterThanCopy(field, constructed, value)
+                        && ClassUtils.isAssignableValue(field.getType(), value)) {
                     ReflectionUtils.setField(field, instance, value);
                 }
             } else if (!nested.isSharedWith(constructed)) {
@@ -132,6 +135,17 @@ final class BeanDefaults {
     @SuppressWarnings("ReferenceEquality")
     private boolean isSharedWith(@Nullable Object other) {
         return bean == other;
+    }
+
+    /** A deletion hands this value to the bean, and a copy of another class might not be thread-safe. */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isBetterThanCopy(Field field, @Nullable Object constructed, @Nullable Object copy) {
+        return (constructed instanceof Set || constructed instanceof Map)
+                && (CollectionCopies.isOpaqueWrapper(constructed)
+                        || CollectionCopies.isSynchronizedMap(constructed)
+                        || constructed.getClass().isNestmateOf(field.getDeclaringClass()))
+                && constructed != ReflectionUtils.getField(field, bean)
+                && constructed.equals(copy);
     }
 
     /** A mutable object of the bean may have been changed since, so that of the constructor is closer to the default. */

@@ -2,6 +2,7 @@ package io.pinfold.spring;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -32,6 +33,17 @@ final class CollectionCopies {
     static boolean isOpaqueWrapper(Object value) {
         return Collections.synchronizedCollection(List.of()).getClass().isInstance(value)
                 || Collections.newSetFromMap(new HashMap<>()).getClass().isInstance(value);
+    }
+
+    static boolean isSynchronizedMap(Object value) {
+        return Collections.synchronizedMap(Map.of()).getClass().isInstance(value);
+    }
+
+    /** An anonymous subclass is an example. The JDK's collections are corrupt if their constructor is bypassed. */
+    static boolean needsConstructorArguments(Object value) {
+        return isCollectionOrMap(value.getClass())
+                && Arrays.stream(value.getClass().getDeclaredConstructors())
+                        .allMatch(each -> each.getParameterCount() > 0);
     }
 
     /** {@return a shallow copy of the same class; null if there is none, as for an unmodifiable list} */
