@@ -27,6 +27,12 @@
       </properties>
     </profile>
     <profile>
+      <id>long</id>
+      <properties>
+        <test.jit>${test.jit.optimizing}</test.jit>
+      </properties>
+    </profile>
+    <profile>
       <id>extended</id>
       <properties>
         <test.jit>${test.jit.optimizing}</test.jit>

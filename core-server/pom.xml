@@ -147,6 +147,10 @@
               <skip>${test.variants.skipped}</skip>
               <groups>!long</groups>
               <reportNameSuffix>one-event-loop</reportNameSuffix>
+              <excludes><!-- These start no event loop. -->
+                <exclude>**/*$*</exclude>
+                <exclude>ArchitectureTest, DataDirectoryScannerTest, DigestMd5ServerTest, ZooKeeperKeysPageTest</exclude>
+              </excludes>
               <systemPropertyVariables>
                 <io.netty.availableProcessors>2</io.netty.availableProcessors>
               </systemPropertyVariables>

@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [quick, slow, long]
+        part: [quick, slow, safety]
     uses: ./.github/workflows/part.yml
     with:
       part: ${{ matrix.part }}
@@ -28,7 +28,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [newest-jdk, released-tests, search, containers]
+        part: [long, newest-jdk, released-tests, search, containers]
     uses: ./.github/workflows/part.yml
     with:
       part: ${{ matrix.part }}

@@ -40,7 +40,7 @@ final class Comparison implements AutoCloseable {
 
     void compare(Author author, int count) throws IOException {
         Long only = Long.getLong("pinfold.differential.seed");
-        long first = only != null ? only : System.nanoTime();
+        long first = only != null ? only : Long.getLong("pinfold.seed", 1);
         for (long seed = first; seed < first + (only != null ? 1 : count); seed++) {
             BitSet everything = new BitSet();
             everything.set(0, MOST_PARTS);

@@ -101,6 +101,7 @@ class RoundTripTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
+    @Tag("safety")
     void backupRestores(Shape shape) throws Exception {
         Original original = original(shape);
         String file = dir.resolve("backup").toString();
@@ -119,6 +120,7 @@ class RoundTripTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
+    @Tag("safety")
     void httpSnapshotRestores(Shape shape) throws Exception {
         Original original = original(shape);
         Path snapshot = snapshot(original.server());

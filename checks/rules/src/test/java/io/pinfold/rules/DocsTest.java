@@ -134,17 +134,27 @@ class DocsTest {
                         TEST_NAME
                                 .matcher(row)
                                 .results()
-                                .anyMatch(test -> test.group(2) != null && !isExtended(test.group(1), test.group(2))),
-                        "No test outside the extended tier is behind: " + row)));
+                                .anyMatch(test ->
+                                        test.group(2) != null && runsForEachCommit(test.group(1), test.group(2))),
+                        "No test that runs for each commit is behind: " + row)));
     }
 
-    /** {@return whether the class or the method has the tag} No semicolon separates an annotation from its declaration. */
-    private boolean isExtended(String testClass, String method) {
-        Pattern tagged =
-                Pattern.compile("@Tag\\(\"extended\"\\)[^;]*?\\b(class " + testClass + "|void " + method + ")\\b");
+    private boolean runsForEachCommit(String testClass, String method) {
         return sources.stream()
                 .filter(source -> source.endsWith(testClass + ".java"))
-                .anyMatch(source -> tagged.matcher(read(source)).find());
+                .map(source -> read(source))
+                .filter(code -> code.contains("void " + method + "("))
+                .map(code -> tagsOf(code, testClass, method))
+                .anyMatch(tags -> !tags.contains("extended") && (!tags.contains("long") || tags.contains("safety")));
+    }
+
+    /** {@return the tags of the class and the method} No semicolon separates an annotation from its declaration. */
+    private static Set<String> tagsOf(String code, String testClass, String method) {
+        return Pattern.compile("@Tag\\(\"(\\w+)\"\\)(?=[^;]*?\\b(class " + testClass + "|void " + method + ")\\b)")
+                .matcher(code)
+                .results()
+                .map(tag -> tag.group(1))
+                .collect(Collectors.toSet());
     }
 
     @Test

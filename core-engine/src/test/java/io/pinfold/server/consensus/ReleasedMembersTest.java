@@ -66,7 +66,7 @@ class ReleasedMembersTest {
     }
 
     static List<String> releases() {
-        return ReplicaBuilds.RELEASES;
+        return ReplicaBuilds.releasesToTest();
     }
 
     /** The released member replays the flag from the log, leads with it, and drops it with its first change. */

@@ -20,12 +20,19 @@ final class ReplicaBuilds {
     static final Path SOURCES = Path.of("src/main/java/io/pinfold/server/consensus");
 
     /** The commits whose members work together with current ones, oldest first. */
-    static final List<String> RELEASES =
+    private static final List<String> RELEASES =
             List.of("7d469975", "f29fdbe3", "47831256", "c1de3bed", "6adbcec1", "7e4a9296");
 
     private static final Map<String, ClassLoader> releasedLoaders = new TreeMap<>();
 
     private ReplicaBuilds() {}
+
+    /** {@return the oldest and the newest release, or all of them with {@code -Dpinfold.releases=all}} */
+    static List<String> releasesToTest() {
+        return "all".equals(System.getProperty("pinfold.releases"))
+                ? RELEASES
+                : List.of(RELEASES.get(0), RELEASES.get(RELEASES.size() - 1));
+    }
 
     /** {@return the oldest release, for which the scripts and the known bugs are written} */
     static ReplicaVersion released() {

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the {@link NoveltySearch}. {@code -Dsearch.minutes=60} goes on for longer, and {@code -Dsearch.seed=N} picks other histories. */
 class SearchTest {
@@ -19,10 +19,11 @@ class SearchTest {
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(5);
     private static final int BATCH = 100;
 
+    /** Its own seed keeps it from repeating the first histories of the longer search. */
     @Test
     @Tag("slow")
     void shortSearchFindsNoViolation() {
-        search(SmallCluster.silent(ReplicaVersion.current()), false, BATCH, Duration.ZERO);
+        search(SmallCluster.silent(ReplicaVersion.current()), false, ~SEED, BATCH, Duration.ZERO);
     }
 
     /** No consensus algorithm survives a voter that silently returns to an earlier state of its recorded directory. */
@@ -42,22 +43,23 @@ class SearchTest {
     @Tag("slow")
     @Tag("tunable")
     void eachMajorityServesWithEverythingThatWasCommitted() {
-        search(SmallCluster.silent(ReplicaVersion.current()), false, 2 * HISTORIES, DURATION);
+        search(SmallCluster.silent(ReplicaVersion.current()), false, SEED, 2 * HISTORIES, DURATION);
     }
 
     @ParameterizedTest
-    @FieldSource("io.pinfold.server.consensus.ReplicaBuilds#RELEASES")
+    @MethodSource("io.pinfold.server.consensus.ReplicaBuilds#releasesToTest")
     @Tag("long")
     @Tag("safety")
     @Tag("tunable")
     void releasedAndCurrentMembersWorkTogether(String release) {
         ReplicaVersion current = ReplicaVersion.current();
         ReplicaVersion released = ReplicaBuilds.released(release);
-        search(() -> new SmallCluster(current, () -> released, false), true, HISTORIES, DURATION);
+        search(() -> new SmallCluster(current, () -> released, false), true, SEED, HISTORIES, DURATION);
     }
 
-    private static void search(Supplier<SmallCluster> clusters, boolean isMixed, int histories, Duration duration) {
-        NoveltySearch search = new NoveltySearch(clusters, isMixed, SEED);
+    private static void search(
+            Supplier<SmallCluster> clusters, boolean isMixed, long seed, int histories, Duration duration) {
+        NoveltySearch search = new NoveltySearch(clusters, isMixed, seed);
         long start = System.nanoTime();
         long cpuStart = cpuNanos();
         long reported = start;

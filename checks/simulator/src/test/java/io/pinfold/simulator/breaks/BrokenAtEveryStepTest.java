@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * caller with the state that others see.
  *
  * <p>Without an option it chooses one request for each use and disturbance. {@code -Dpinfold.breaks.seeds=20} disturbs all of them
- * with that many seeds, and {@code -Dpinfold.breaks.only=job.*} selects recipes.
+ * with that many seeds, as the extended tier does with one, and {@code -Dpinfold.breaks.only=job.*} selects recipes.
  */
 @Tag("long")
 @Tag("safety")
@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BrokenAtEveryStepTest {
     private static final Logger LOG = LoggerFactory.getLogger(BrokenAtEveryStepTest.class);
+    private static final long FIRST_SEED = Long.getLong("pinfold.seed", 1);
     private static final int SEEDS = Integer.getInteger("pinfold.breaks.seeds", 0);
     /** Without an option, the disturbed request is one of these. */
     private static final int FIRST_REQUESTS = 16;
@@ -58,7 +59,7 @@ class BrokenAtEveryStepTest {
                 }
                 disturbed += request > 0 ? 1 : 0;
             }
-            for (int seed = 1; seed <= SEEDS; seed++) {
+            for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
                 for (int request = 1; request <= MOST_REQUESTS && run(recipe, disturbance, request, seed, broken); ) {
                     request++;
                     disturbed++;
@@ -74,7 +75,7 @@ class BrokenAtEveryStepTest {
     }
 
     /** {@return whether the call made enough requests to be disturbed} */
-    private static boolean run(String recipe, Disturbance disturbance, int request, int seed, List<String> broken) {
+    private static boolean run(String recipe, Disturbance disturbance, int request, long seed, List<String> broken) {
         AtomicBoolean reached = new AtomicBoolean();
         try {
             run(Trials.ALL.get(recipe).get(), disturbance, request, seed, reached);

@@ -40,10 +40,13 @@ class LifeTest {
         }
     }
 
-    /** A clone without the history of the project cannot build it. */
+    /**
+     * The first seed gets the newest release, and the others continue with the oldest. A clone without the history of the project
+     * cannot build them.
+     */
     private static ReleasedLibrary released(long seed) {
         try {
-            return ReleasedLibrary.load(seed);
+            return ReleasedLibrary.load(seed - FIRST_SEED - 1);
         } catch (IOException e) {
             return Assumptions.abort("The released library cannot be built: " + e.getMessage());
         }
