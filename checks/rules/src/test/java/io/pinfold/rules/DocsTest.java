@@ -85,7 +85,6 @@ class DocsTest {
             "checks/simulator/README.md",
             "core-client/README.md",
             "core-engine/README.md",
-            "integrations/embedded/README.md",
             "integrations/health/README.md",
             "samples/README.md",
             "tools/release/README.md");

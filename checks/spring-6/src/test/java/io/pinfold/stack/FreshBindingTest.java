@@ -24,6 +24,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 @PinfoldTest
 @Timeout(180)
 @Tag("slow")
+@Tag("tunable")
 class FreshBindingTest {
     private static final long SEED = Long.getLong("pinfold.seed", 1);
     private static final int STEPS = Integer.getInteger("pinfold.live.steps", 200);
