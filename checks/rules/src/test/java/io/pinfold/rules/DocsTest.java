@@ -142,14 +142,14 @@ class DocsTest {
         return sources.stream()
                 .filter(source -> source.endsWith(testClass + ".java"))
                 .map(source -> read(source))
-                .filter(code -> code.contains("void " + method + "("))
+                .filter(code -> code.contains(" " + method + "("))
                 .map(code -> tagsOf(code, testClass, method))
                 .anyMatch(tags -> !tags.contains("extended") && (!tags.contains("long") || tags.contains("safety")));
     }
 
     /** {@return the tags of the class and the method} No semicolon separates an annotation from its declaration. */
     private static Set<String> tagsOf(String code, String testClass, String method) {
-        return Pattern.compile("@Tag\\(\"(\\w+)\"\\)(?=[^;]*?\\b(class " + testClass + "|void " + method + ")\\b)")
+        return Pattern.compile("@Tag\\(\"(\\w+)\"\\)(?=[^;]*?\\b(class " + testClass + "|" + method + ")\\b)")
                 .matcher(code)
                 .results()
                 .map(tag -> tag.group(1))
