@@ -65,13 +65,13 @@ class ReleasedMembersTest {
         assertEquals(2, script.cluster.member(1).api.leader());
     }
 
-    static List<String> releases() {
-        return ReplicaBuilds.releasesToTest();
+    static List<String> releasesBeforeTheFlag() {
+        return ReplicaBuilds.releasesToTestUpTo("6adbcec1");
     }
 
     /** The released member replays the flag from the log, leads with it, and drops it with its first change. */
     @ParameterizedTest
-    @MethodSource("releases")
+    @MethodSource("releasesBeforeTheFlag")
     void releasedMemberReadsTheFlagAndKeepsAllMembers(String release) {
         Script mixed =
                 new Script(new SmallCluster(ReplicaVersion.current(), () -> ReplicaBuilds.released(release), true));

@@ -29,9 +29,14 @@ final class ReplicaBuilds {
 
     /** {@return the oldest and the newest release, or all of them with {@code -Dpinfold.releases=all}} */
     static List<String> releasesToTest() {
+        return releasesToTestUpTo(RELEASES.get(RELEASES.size() - 1));
+    }
+
+    /** {@return the same choice, without the releases after this one} */
+    static List<String> releasesToTestUpTo(String newest) {
         return "all".equals(System.getProperty("pinfold.releases"))
-                ? RELEASES
-                : List.of(RELEASES.get(0), RELEASES.get(RELEASES.size() - 1));
+                ? RELEASES.subList(0, RELEASES.indexOf(newest) + 1)
+                : List.of(RELEASES.get(0), newest);
     }
 
     /** {@return the oldest release, for which the scripts and the known bugs are written} */
