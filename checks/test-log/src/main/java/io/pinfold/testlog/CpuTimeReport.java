@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.TestExecutionResult;
@@ -25,6 +26,8 @@ import org.junit.platform.launcher.TestIdentifier;
 public final class CpuTimeReport implements TestExecutionListener {
     private static final Path STATISTICS = Path.of("/proc/self/stat");
     private static final double TICKS_PER_SECOND = 100;
+    /** The segment types of ordinary and of parameterized classes. */
+    private static final Set<String> CLASS_SEGMENTS = Set.of("class", "class-template");
 
     private final @Nullable String report = System.getProperty("test.costs");
     private final Map<TestIdentifier, Cost> running = new HashMap<>();
@@ -67,7 +70,7 @@ public final class CpuTimeReport implements TestExecutionListener {
     /** Some tests launch nested classes, whose cost is part of their own. */
     private static boolean isTopLevelClass(TestIdentifier test) {
         UniqueId.Segment last = test.getUniqueIdObject().getLastSegment();
-        return last.getType().equals("class") && !last.getValue().contains("$");
+        return CLASS_SEGMENTS.contains(last.getType()) && !last.getValue().contains("$");
     }
 
     private void chargeRunningClasses() {
