@@ -273,9 +273,10 @@ final class GroupTrials {
 
         @Override
         public Object call(PinfoldClient client) throws Exception {
-            Registration registration = ServiceRegistry.at(client, "/services").register(INSTANCE);
-            Waiting.forever(registration.update(instance -> instance.withEnabled(false)));
-            registration.close();
+            try (Registration registration =
+                    ServiceRegistry.at(client, "/services").register(INSTANCE)) {
+                Waiting.forever(registration.update(instance -> instance.withEnabled(false)));
+            }
             return true;
         }
 

@@ -3,7 +3,10 @@ package io.pinfold.simulator.breaks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.Waiting;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +51,10 @@ final class Use implements Trial {
     /** A change that is complete if the call returns, and has no effect if it fails, unless the outcome is unknown. */
     static Use changing(Step<?> preparation, Object before, Object after, Step<?> state, Call call) {
         return new Use(preparation, call, (told, other) -> {
+            if (told.failure() instanceof OutcomeUnknownException) {
+                // The change may still be under way, and must not fall between two requests that read the state.
+                Waiting.atMost(new CompletableFuture<>(), Duration.ofSeconds(1));
+            }
             Object now = state.by(other);
             if (told.isDone()) {
                 assertEquals(after, now, () -> "told " + told);
