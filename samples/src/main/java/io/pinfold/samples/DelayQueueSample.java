@@ -56,17 +56,14 @@ public final class DelayQueueSample {
             PutOptions once = PutOptions.DEFAULT.withDedupKey("dentist");
             Receipt first = adas.put("call the dentist", once);
             Receipt second = adas.put("call the dentist", once);
-            say.accept(
-                    "ada",
-                    "sets reminders, one of them twice: the second one is "
-                            + (second.duplicate() ? "refused" : "there"));
+            String outcome = second.duplicate() ? "refused" : "there";
+            say.accept("ada", "sets reminders, one of them twice: the second one is " + outcome);
             check(second.id().equals(first.id()), "a key allows only one reminder");
             adas.put("the toast is ready", PutOptions.DEFAULT.withDelay(TOAST));
             PutOptions tea = PutOptions.DEFAULT.withKey("tea");
             adas.replace("the tea is cold", tea.withDelay(Duration.ofHours(1)));
-            say.accept("ada", "sets two more for later");
             adas.replace("the tea is ready", tea.withDelay(TEA)); // the last call for a key wins
-            say.accept("ada", "moves the one for the tea to an earlier time");
+            say.accept("ada", "sets two more for later, and moves the one for the tea to an earlier time");
 
             say.accept("fault", "ada's session ends");
             endSession.accept(ada);
