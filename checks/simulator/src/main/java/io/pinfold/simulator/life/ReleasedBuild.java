@@ -7,6 +7,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ record ReleasedBuild(Path project, String commit) {
         try {
             extract(sources);
             compile(sources, unfinished);
-            Files.move(unfinished, jar);
+            Files.move(unfinished, jar, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(sources);
             Files.deleteIfExists(unfinished);
