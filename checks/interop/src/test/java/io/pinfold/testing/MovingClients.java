@@ -59,9 +59,11 @@ final class MovingClients implements AutoCloseable {
         ZooKeeper client = clients.get(number);
         try {
             while (!isOver) {
-                write(client, "/c" + number + "-" + answered.get(number).get(), CreateMode.PERSISTENT);
-                answered.get(number).incrementAndGet();
-                if (number != 0 && write(client, LOCK, CreateMode.EPHEMERAL)) {
+                String path = "/c" + number + "-" + answered.get(number).get();
+                if (write(client, path, CreateMode.PERSISTENT) != Answer.NONE) {
+                    answered.get(number).incrementAndGet();
+                }
+                if (number != 0 && write(client, LOCK, CreateMode.EPHEMERAL) == Answer.CREATED) {
                     problem.compareAndSet("", "client " + number + " has the lock of client 0");
                 }
             }
@@ -70,19 +72,26 @@ final class MovingClients implements AutoCloseable {
         }
     }
 
-    /** {@return whether this created it, and nobody did before} After a lost connection, the client may have done so itself. */
-    private boolean write(ZooKeeper client, String path, CreateMode mode) throws KeeperException, InterruptedException {
+    private enum Answer {
+        CREATED,
+        /** After a lost connection, the client may have created the znode itself. */
+        EXISTS,
+        /** The writing ended before the server answered. */
+        NONE
+    }
+
+    private Answer write(ZooKeeper client, String path, CreateMode mode) throws KeeperException, InterruptedException {
         while (!isOver) {
             try {
                 client.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, mode);
-                return true;
+                return Answer.CREATED;
             } catch (KeeperException.NodeExistsException e) {
-                return false;
+                return Answer.EXISTS;
             } catch (KeeperException.ConnectionLossException e) {
                 // again: the session goes on
             }
         }
-        return false;
+        return Answer.NONE;
     }
 
     void write(String path) throws KeeperException, InterruptedException {
