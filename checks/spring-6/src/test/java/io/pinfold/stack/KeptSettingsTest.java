@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
@@ -220,6 +222,53 @@ class KeptSettingsTest {
             application.set("shop/limit", "1");
 
             assertThat(application.bean(Shop.class).base).isEqualTo("right");
+        }
+    }
+
+    @ConfigurationProperties("shop")
+    static class Derived {
+        Server server = new Server();
+        String base;
+        String address;
+        boolean isSealed;
+
+        public String getBase() {
+            return base;
+        }
+
+        public void setBase(String base) {
+            this.base = base;
+        }
+
+        public Server getServer() {
+            return server;
+        }
+
+        public void setServer(Server server) {
+            if (isSealed) {
+                throw new IllegalStateException("The server is in use");
+            }
+            this.server = server;
+            address = base + server.url;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"${random.uuid}, ''", "host, /altered"})
+    void setterOfANestedObjectIsCalledAlthoughAllItsPropertiesAreKept(
+            String url, String suffix, PinfoldClient client, CapturedOutput log) {
+        try (var application = new LiveApplication(client, Derived.class, "shop.base=a:", "shop.server.url=" + url)) {
+            Derived shop = application.bean(Derived.class);
+            shop.server.url += suffix;
+            String kept = shop.server.url;
+
+            application.set("shop/base", "b:");
+            assertThat(shop.address).isEqualTo("b:" + kept);
+
+            shop.isSealed = true;
+            application.set("shop/base", "c:");
+            assertThat(List.of(shop.base, shop.server.url)).containsExactly("c:", kept);
+            assertThat(log.getAll()).doesNotContain("config-rejected");
         }
     }
 

@@ -106,7 +106,8 @@ final class LiveBean {
 
     private Rebinding bindInUse(Rebinding trial) {
         try {
-            Rebinding done = bind(defaults.bean(), trial, UnaryOperator.identity());
+            Rebinding done =
+                    bind(defaults.bean(), trial, rebinding -> new EnclosingSetters(rebinding, kept, defaults.bean()));
             changed.recordAll();
             return done;
         } catch (RuntimeException refusedInUse) {
@@ -114,12 +115,12 @@ final class LiveBean {
         }
     }
 
-    private Rebinding bind(Object target, @Nullable Rebinding trial, UnaryOperator<BindHandler> restriction) {
+    private Rebinding bind(Object target, @Nullable Rebinding trial, UnaryOperator<BindHandler> outerHandler) {
         AtomicReference<Rebinding> used = new AtomicReference<>();
         binding.bind(target, parent -> {
             Rebinding handler = new Rebinding(new BindingTrace(parent, placeholders), kept, target, trial);
             used.set(handler);
-            return restriction.apply(handler);
+            return outerHandler.apply(handler);
         });
         return requireNonNull(used.get(), "Spring Boot has not asked for a bind handler");
     }
