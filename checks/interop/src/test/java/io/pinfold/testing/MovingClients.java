@@ -126,7 +126,10 @@ final class MovingClients implements AutoCloseable {
             Set<String> names = new HashSet<>(client.getChildren("/", false));
             for (int number = 0; number < clients.size(); number++) {
                 for (int i = 0; i < answered.get(number).get(); i++) {
-                    assertTrue(names.contains("c" + number + "-" + i), "lost: write " + i + " of client " + number);
+                    assertTrue(
+                            names.contains("c" + number + "-" + i),
+                            "lost: write " + i + " of client " + number + "; the clients had these numbers of answers: "
+                                    + answered);
                 }
             }
             assertEquals(
