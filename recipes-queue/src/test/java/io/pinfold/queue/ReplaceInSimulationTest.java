@@ -173,6 +173,28 @@ class ReplaceInSimulationTest {
         assertEquals(List.of("strong"), QueueContract.drain(open(client)));
     }
 
+    /** The key has a waiting item at every moment, so no order of the two calls explains {@code GONE}. */
+    @SimulatedTest(members = 1)
+    @Tag("slow")
+    void cancellationFindsAnItemThatIsBeingReplaced(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = open(client);
+        WorkQueue<String> rival = open(ensemble.client("rival"));
+        rival.replace("first", KEY);
+        Duration before = ensemble.elapsed();
+        rival.replace("second", KEY);
+        int steps = 20;
+        Duration step = ensemble.elapsed().minus(before).dividedBy(steps);
+
+        for (int i = 0; i < steps; i++) {
+            rival.replace("old", KEY);
+            CompletableFuture<Receipt> replacement = start(ensemble, () -> rival.replace("new", KEY));
+            ensemble.advance(step.multipliedBy(i));
+
+            assertEquals(CancelResult.CANCELLED, queue.cancelWaiting("doc"), "at step " + i);
+            ensemble.await(replacement);
+        }
+    }
+
     @SimulatedTest
     @Tag("slow")
     void finishedItemOnALaggingMemberDoesNotCountAsWaiting(SimulatedEnsemble ensemble) throws Exception {
