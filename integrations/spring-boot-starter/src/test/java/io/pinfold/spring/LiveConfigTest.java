@@ -79,10 +79,17 @@ class LiveConfigTest {
 
     @Test
     void rejectionThroughAPlaceholderLeavesHealthAsItWas(
-            PinfoldClient operator, @Autowired LiveProperties live, @Autowired Limits limits) {
+            PinfoldClient operator, @Autowired LiveProperties live, @Autowired Limits limits, @Autowired Pool pool) {
         ConfigTree config = ConfigTree.at(operator, "/config");
         config.publish(Map.of("limits/first", Codec.TEXT.encode("${shared}")));
         await().until(() -> !live.rejectingBeans().isEmpty());
+
+        config.publish(Map.of("shared", Codec.TEXT.encode("few"), "pool/version", Codec.INT_TEXT.encode(1)));
+        await().until(() -> pool.version == 1);
+        config.publish(Map.of("pool/version", Codec.INT_TEXT.encode(2)));
+        await().until(() -> pool.version == 2); // all beans have now seen the previous change
+        assertThat(live.rejectingBeans()).hasSize(1);
+
         config.publish(Map.of("shared", Codec.TEXT.encode("8")));
         await().until(() -> limits.first == 8 && live.hasAcceptedAll());
 
@@ -133,6 +140,7 @@ class LiveConfigTest {
     @ConfigurationProperties("pool")
     static class Pool {
         private volatile int size = 1;
+        private volatile int version;
 
         public int getSize() {
             return size;
@@ -140,6 +148,10 @@ class LiveConfigTest {
 
         public void setSize(int size) {
             this.size = size;
+        }
+
+        public void setVersion(int version) {
+            this.version = version;
         }
     }
 }
