@@ -54,9 +54,6 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         REFUSED
     }
 
-    /** How many acknowledgements in flight each step examines for a successor, which limits the cost of the step. */
-    private static final int MAX_RESERVED = 256;
-
     private final QueueContext context;
     private final ClaimableItems claimable;
     private final ItemSource source;
@@ -70,6 +67,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
     private final DeadLetterQueue<T> deadLetters;
     private final Waiters<T> waiters = new Waiters<>();
     private final HeldClaims heldClaims = new HeldClaims();
+    private final ExpectedSuccessors successors;
     private final Attempts retries;
 
     private final BackgroundWork work;
@@ -88,6 +86,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         this.retries = new Attempts(context::later);
         this.claimable = new ClaimableItems(context.layout()::parse);
         this.source = new ItemSource(context, claimable, this);
+        this.successors = new ExpectedSuccessors(source::isSuccessorNext);
         this.dueTimer = new DueTimer(context, claimable, this::pump, this::timeRefused);
         this.shutdown = LeaseRunner.shutdown(context.runtime());
         this.lifetime = lifetime;
@@ -222,11 +221,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
 
     /** Some waiters are left for the items that the acknowledgements in flight are about to set free. */
     private void startAttempts() {
-        long reserved = heldClaims
-                .acknowledging()
-                .limit(MAX_RESERVED)
-                .filter(source::isSuccessorNext)
-                .count();
+        long reserved = successors.count();
         boolean mayStandBy = !waiters.needsAnswer();
         while (attempts + reserved < waiters.count()) {
             Optional<Item> item = source.next(mayStandBy);
@@ -330,6 +325,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
     @Override
     public void claimChanged(Claim claim) {
         heldClaims.update(claim);
+        successors.update(claim);
         pump();
     }
 
@@ -348,6 +344,7 @@ final class ClaimDispatcher<T> implements ItemSource.Listener, Claim.Listener {
         context.markers().claimEnded(claim.lease().fencingToken());
         context.markers().end(claim.markerPath());
         heldClaims.remove(claim);
+        successors.remove(claim);
         source.claimEnded(claim.content().item(), isItemRemoved);
         context.reserve().claimEnded(); // before another attempt, which may need it
         leave(State.REFUSED); // the quota admits changes again

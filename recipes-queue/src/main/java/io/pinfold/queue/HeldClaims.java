@@ -1,6 +1,5 @@
 package io.pinfold.queue;
 
-import io.pinfold.queue.source.Item;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -8,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** The claims of this consumer that have not ended. Confined to the queue's executor. */
 final class HeldClaims {
@@ -17,8 +15,6 @@ final class HeldClaims {
     private final Map<String, List<Claim>> byZnode = new HashMap<>();
     /** The claims that are being returned. There may be thousands of others, which wait for a delay. */
     private final Set<Claim> returning = new LinkedHashSet<>();
-    /** The claims that are being acknowledged, if their items have a key. */
-    private final Set<Claim> acknowledging = new LinkedHashSet<>();
 
     void add(Claim claim) {
         all.add(claim);
@@ -28,25 +24,16 @@ final class HeldClaims {
     }
 
     void update(Claim claim) {
-        setMembership(returning, claim, claim.isReturning());
-        setMembership(
-                acknowledging,
-                claim,
-                claim.isAcknowledging() && claim.content().item().hasKey());
-    }
-
-    private static void setMembership(Set<Claim> claims, Claim claim, boolean isMember) {
-        if (isMember) {
-            claims.add(claim);
+        if (claim.isReturning()) {
+            returning.add(claim);
         } else {
-            claims.remove(claim);
+            returning.remove(claim);
         }
     }
 
     void remove(Claim claim) {
         all.remove(claim);
         returning.remove(claim);
-        acknowledging.remove(claim);
         for (String path : claim.requiredZnodes()) {
             byZnode.computeIfPresent(path, (same, claims) -> claims.remove(claim) && claims.isEmpty() ? null : claims);
         }
@@ -58,13 +45,6 @@ final class HeldClaims {
      */
     boolean isReturning() {
         return returning.stream().anyMatch(Claim::isReturning);
-    }
-
-    /** {@return the items with a key whose acknowledgements are in flight} */
-    Stream<Item> acknowledging() {
-        return acknowledging.stream()
-                .filter(Claim::isAcknowledging)
-                .map(claim -> claim.content().item());
     }
 
     /** Tells the claims that need a znode that it was deleted. */

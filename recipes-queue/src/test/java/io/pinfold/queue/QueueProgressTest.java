@@ -14,6 +14,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 
 /** Every item, key and consumer is served under lasting load, with handlers that take time and fail. */
@@ -61,6 +63,27 @@ class QueueProgressTest implements ClientObserver {
         for (int item = 0; item < checked; item++) {
             int position = handled.indexOf(Integer.toString(item));
             assertTrue(position >= 0 && position <= item + bound, "item " + item + " has the position " + position);
+        }
+    }
+
+    @SimulatedTest(members = 1)
+    void busyKeyLosesNoRoundAmongHundredsOfAcknowledgements(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        int workers = 400;
+        WorkQueue<String> queue = open(client);
+        ensemble.await(CompletableFuture.allOf(IntStream.range(0, 7 * workers)
+                .mapToObj(i -> i >= workers - 1 && i < workers + 5 ? "busy" : "key-" + i)
+                .map(key -> queue.putAsync(key, PutOptions.DEFAULT.withKey(key)))
+                .toArray(CompletableFuture<?>[]::new)));
+        List<Runnable> round = new ArrayList<>();
+        var unused = queue.consume(workers, round::add, delivery -> handled.add(delivery.item()));
+
+        for (int rounds = 1; rounds <= 6; rounds++) {
+            ensemble.until(() -> round.size() == workers);
+            List<Runnable> handlers = List.copyOf(round);
+            round.clear();
+            handlers.forEach(Runnable::run);
+            assertEquals(rounds, Collections.frequency(handled, "busy"));
         }
     }
 
