@@ -1,5 +1,7 @@
 package io.pinfold.testing;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +12,10 @@ import io.pinfold.server.ServerConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -116,6 +122,34 @@ class KerberosMembersTest {
                 + realm.jaasOfMember(KerberosRealm.MEMBER);
 
         assertApart(realm.member(1, ports, null, "localhost", lines), realm.member(2, ports, null));
+    }
+
+    @Test
+    void hostWithoutAPrincipalIsStoredWhileKerberosIsOptional() throws Exception {
+        int thirdPort = FreePort.pick();
+        Path jaas = realm.jaasOfMember(KerberosRealm.MEMBER);
+        String optional = "quorum.auth.learnerRequireSasl=false\nquorum.auth.serverRequireSasl=false\n";
+        Map<Integer, PinfoldServer> running = new HashMap<>();
+        try {
+            for (String host : List.of("localhost", "127.0.0.1")) {
+                for (int id = 1; id <= 3; id++) {
+                    Path data = Files.createDirectories(directory.resolve("renamed-" + id));
+                    Files.writeString(data.resolve("myid"), id + "\n");
+                    String lines = optional + "dataDir=" + data + "\nserver.3=" + host + ":" + thirdPort + ":1";
+                    Optional.ofNullable(running.remove(id)).ifPresent(PinfoldServer::close);
+                    running.put(id, PinfoldServer.start(realm.member(id, ports, jaas, host, lines)));
+                    await().until(() ->
+                            running.size() < 3 || running.values().stream().allMatch(PinfoldServer::isServing));
+                }
+            }
+            try (PinfoldClient client = PinfoldClient.connect(running.get(1).connectString())) {
+                await().until(
+                                () -> new String(client.get("/zookeeper/config").data(), UTF_8),
+                                stored -> !stored.contains("=localhost:"));
+            }
+        } finally {
+            running.values().forEach(PinfoldServer::close);
+        }
     }
 
     private ServerConfig afterStep(int id, int step) throws Exception {

@@ -80,6 +80,11 @@ public final class KerberosMembers implements AutoCloseable {
         });
     }
 
+    /** {@return whether {@link #calling} authenticates only every second connection} */
+    public boolean alternates() {
+        return !options.learnerRequires;
+    }
+
     /** {@return the authentication of an incoming connection} */
     public MemberProof called() {
         return new MemberProof.Called(keytab, threads, this::hostOf);

@@ -8,6 +8,7 @@ import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ProbeResult;
 import io.pinfold.server.consensus.ProbeResult.Outcome;
 import io.pinfold.server.engine.members.KnownMembers;
+import io.pinfold.server.kerberos.KerberosMembers;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -75,8 +76,23 @@ final class AddressProber {
                         .noneMatch(proof.names());
     }
 
-    /** @param onError gets the reason why the member does not answer at this address; an empty one if it does */
+    /**
+     * While Kerberos is optional, an address works if the member answers there either with it or without it.
+     *
+     * @param onError gets the reason why the member does not answer at this address; an empty one if it does
+     */
     private void attempt(ClusterMember at, long process, Consumer<String> onError) {
+        KerberosMembers kerberos = security.kerberos();
+        attemptOnce(at, process, error -> {
+            if (!error.isEmpty() && kerberos != null && kerberos.alternates()) {
+                attemptOnce(at, process, onError);
+            } else {
+                onError.accept(error);
+            }
+        });
+    }
+
+    private void attemptOnce(ClusterMember at, long process, Consumer<String> onError) {
         CompletableFuture<String> error = new CompletableFuture<>();
         var unused = error.thenAcceptAsync(onError, node.loop());
         node.beside(() -> {
