@@ -22,8 +22,19 @@ final class Manual {
 
     /** {@return the first command in the prose that begins with a text} */
     static String command(String beginning) throws IOException {
-        String page = page();
+        return commandIn(page(), beginning);
+    }
+
+    /** {@return the first command in the changelog that begins with a text} */
+    static String upgradeCommand(String beginning) throws IOException {
+        return commandIn(Files.readString(Sandbox.PROJECT.resolve("CHANGELOG.md")), beginning);
+    }
+
+    private static String commandIn(String page, String beginning) {
         int start = page.indexOf("`" + beginning) + 1;
+        if (start == 0) {
+            throw new AssertionError("No command on the page begins with " + beginning);
+        }
         return page.substring(start, page.indexOf('`', start));
     }
 
