@@ -28,6 +28,8 @@ final class BeanDefaults {
     private static final SpringObjenesis OBJENESIS = new SpringObjenesis();
 
     private final Object bean;
+    /** If the object is a collection that cannot be constructed, a clone with its default elements. */
+    private final @Nullable Object template;
     /** Has copies of maps and collections, and a {@code BeanDefaults} for each nested object with properties. */
     private final Map<Field, @Nullable Object> values = new LinkedHashMap<>();
 
@@ -37,6 +39,7 @@ final class BeanDefaults {
 
     private BeanDefaults(Object bean, Set<Object> seen) {
         this.bean = bean;
+        this.template = CollectionCopies.needsConstructorArguments(bean) ? CollectionCopies.cloneOf(bean) : null;
         seen.add(bean);
         for (Field field : fieldsOf(ClassUtils.getUserClass(bean))) {
             Object value = ReflectionUtils.getField(field, bean);
@@ -74,9 +77,15 @@ final class BeanDefaults {
         return !isValue(value)
                 && !value.getClass().isHidden()
                 && !field.isSynthetic()
-                && !CollectionCopies.needsConstructorArguments(value)
                 && (value.getClass().isNestmateOf(field.getDeclaringClass())
-                        || field.isAnnotationPresent(NestedConfigurationProperty.class));
+                        || field.isAnnotationPresent(NestedConfigurationProperty.class))
+                && !isSavedAsCopy(field, value);
+    }
+
+    /** A plain copy stands in for a collection that cannot be constructed, if the field can hold it. */
+    private static boolean isSavedAsCopy(Field field, Object value) {
+        return CollectionCopies.needsConstructorArguments(value)
+                && field.getType().isInstance(copyOf(value));
     }
 
     private static @Nullable Object copyOf(@Nullable Object value) {
@@ -110,7 +119,9 @@ final class BeanDefaults {
         try {
             instance = BeanUtils.instantiateClass(type);
         } catch (BeanInstantiationException e) {
-            instance = OBJENESIS.newInstance(type); // its constructor has parameters
+            // Its constructor has parameters.
+            Object clone = template == null ? null : CollectionCopies.cloneOf(template);
+            instance = clone != null ? clone : OBJENESIS.newInstance(type);
         }
         restoreIn(instance);
         return instance;
@@ -126,7 +137,8 @@ final class BeanDefaults {
                         && ClassUtils.isAssignableValue(field.getType(), value)) {
                     ReflectionUtils.setField(field, instance, value);
                 }
-            } else if (!nested.isSharedWith(constructed)) {
+            } else if (constructed == null
+                    || !(nested.isSharedWith(constructed) || CollectionCopies.needsConstructorArguments(constructed))) {
                 ReflectionUtils.setField(field, instance, nested.newInstance());
             }
         });

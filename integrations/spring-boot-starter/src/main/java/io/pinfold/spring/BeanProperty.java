@@ -79,7 +79,7 @@ record BeanProperty(
                         each -> each.getParameterCount() == parameters && names.contains(uniform(each.getName())))));
     }
 
-    private static String uniform(String name) {
+    static String uniform(String name) {
         return name.replace("_", "").toLowerCase(Locale.ROOT);
     }
 

@@ -8,8 +8,6 @@ import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
-import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -23,19 +21,20 @@ import org.springframework.core.env.Environment;
  */
 final class ChangedProperties {
     private final Environment environment;
+    private final Placeholders placeholders;
     private final ConfigurationPropertyName prefix;
     /** For each property of the bean, the settings at or below its name from which it was bound. */
     private final Map<ConfigurationPropertyName, Map<ConfigurationPropertyName, String>> applied;
 
     /** Is created before the first binding of the bean. */
-    ChangedProperties(Environment environment, ConfigurationPropertyName prefix) {
+    ChangedProperties(Environment environment, Placeholders placeholders, ConfigurationPropertyName prefix) {
         this.environment = environment;
+        this.placeholders = placeholders;
         this.prefix = prefix;
         this.applied = read();
     }
 
     private Map<ConfigurationPropertyName, Map<ConfigurationPropertyName, String>> read() {
-        PlaceholdersResolver placeholders = new PropertySourcesPlaceholdersResolver(environment);
         Map<ConfigurationPropertyName, Map<ConfigurationPropertyName, String>> settings = new HashMap<>();
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
             if (source instanceof IterableConfigurationPropertySource names) {
@@ -43,20 +42,12 @@ final class ChangedProperties {
                     ConfigurationProperty setting = source.getConfigurationProperty(name);
                     if (setting != null) {
                         settings.computeIfAbsent(name.chop(prefix.getNumberOfElements() + 1), first -> new HashMap<>())
-                                .putIfAbsent(name, textOf(setting, placeholders));
+                                .putIfAbsent(name, placeholders.resolve(setting).text());
                     }
                 }
             }
         }
         return settings;
-    }
-
-    private static String textOf(ConfigurationProperty setting, PlaceholdersResolver placeholders) {
-        try {
-            return String.valueOf(placeholders.resolvePlaceholders(setting.getValue()));
-        } catch (IllegalArgumentException circular) {
-            return String.valueOf(setting.getValue()); // the binder reports it if the bean uses this setting
-        }
     }
 
     /** Records that a binding has called all setters. */

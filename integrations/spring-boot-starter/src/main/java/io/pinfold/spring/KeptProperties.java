@@ -2,7 +2,9 @@ package io.pinfold.spring;
 
 import io.pinfold.spring.BindingTrace.Setting;
 import io.pinfold.spring.PropertyLocator.Location;
+import java.lang.reflect.Field;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,14 +13,23 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 
 /**
  * Decides which properties of a bean a new binding leaves alone. All other setters are called, because one may depend on
- * another. A property is kept only if its settings are unchanged, and it is random, is a collection without a setter, or was
- * altered by the application after the last binding.
+ * another. A property is kept only if its settings are unchanged, and it is a random collection, is a collection without a
+ * setter, or was altered by the application after the last binding. Other random values are set again as they were drawn.
  *
  * <p>The first binding may run in another thread; the later ones run one at a time.
  */
 final class KeptProperties {
     /** What the binder gave to a property. */
-    private record Bound(Map<ConfigurationPropertyName, Setting> settings, ValueSnapshot value) {}
+    private record Bound(
+            Map<ConfigurationPropertyName, Set<Setting>> settings,
+            ValueSnapshot value,
+            @Nullable Object random) {
+        /** A setter may have changed a collection or an array in place, so it must not get the same one again. */
+        boolean hasRandomElements() {
+            return random != null
+                    && (random.getClass().isArray() || CollectionCopies.isCollectionOrMap(random.getClass()));
+        }
+    }
 
     /** A property before a change, without the fields of its elements, which requests may be writing. */
     private record Before(ValueSnapshot value, boolean isAltered) {}
@@ -27,22 +38,49 @@ final class KeptProperties {
     private final PropertyLocator locator;
     private final Map<ConfigurationPropertyName, Bound> bound = new ConcurrentHashMap<>();
     private final Map<ConfigurationPropertyName, Before> before = new HashMap<>();
+    /** Until the init methods have run, the properties with all fields of their elements. */
+    private final Map<ConfigurationPropertyName, ValueSnapshot> beforeInit = new ConcurrentHashMap<>();
 
     KeptProperties(Object bean, ConfigurationPropertyName prefix) {
         this.bean = bean;
         this.locator = new PropertyLocator(prefix);
     }
 
-    /** Records a successful binding, before any init method runs. The kept properties still count as altered afterwards. */
+    /** Records the binding that precedes the init methods. */
+    void afterFirstBinding(BindingTrace trace) {
+        afterBinding(trace, Set.of());
+        Map<Class<?>, List<Field>> fields = ValueSnapshot.allFields(trace.nestedTypes());
+        bound.keySet().forEach(name -> beforeInit.put(name, new ValueSnapshot(valueOf(name), fields)));
+    }
+
+    /** Whatever an init method has stored in an element is an alteration, because nothing would compute it again. */
+    void afterInitMethods() {
+        beforeInit.forEach((name, value) -> {
+            if (!value.matches(valueOf(name))) {
+                bound.computeIfPresent(name, (same, last) -> new Bound(last.settings(), value, last.random()));
+            }
+        });
+        beforeInit.clear();
+    }
+
+    private @Nullable Object valueOf(ConfigurationPropertyName name) {
+        Location location = locate(bean, name);
+        return location == null ? null : location.value();
+    }
+
+    /** Records a successful binding. The kept properties still count as altered afterwards. */
     void afterBinding(BindingTrace trace, Set<ConfigurationPropertyName> kept) {
         bound.keySet().retainAll(kept);
+        Map<Class<?>, List<Field>> fields = ValueSnapshot.propertyFields(trace.nestedTypes());
         for (ConfigurationPropertyName setting : trace.values().keySet()) {
             Location location = locator.locate(bean, setting);
             if (location != null && !bound.containsKey(location.name())) {
                 ConfigurationPropertyName name = location.name();
                 Object value =
                         locator.withFieldOf(location, trace.values().get(name)).value();
-                bound.put(name, new Bound(trace.settingsOf(name), new ValueSnapshot(value, trace.nestedTypes())));
+                bound.put(
+                        name,
+                        new Bound(trace.settingsOf(name), new ValueSnapshot(value, fields), trace.randomValueOf(name)));
             }
         }
     }
@@ -57,7 +95,7 @@ final class KeptProperties {
                 before.put(
                         name,
                         new Before(
-                                new ValueSnapshot(value, Set.of()),
+                                new ValueSnapshot(value, Map.of()),
                                 !last.value().matches(value)));
             }
         });
@@ -106,6 +144,15 @@ final class KeptProperties {
         return last != null && last.settings().equals(trace.settingsOf(name));
     }
 
+    /** {@return the random value that a property got from the same settings, if its setter can take it again} */
+    @Nullable
+    Object drawnValue(ConfigurationPropertyName name, BindingTrace trace) {
+        Bound last = bound.get(name);
+        return last == null || last.random() == null || last.hasRandomElements() || !isUnchanged(name, trace)
+                ? null
+                : last.random();
+    }
+
     boolean isAltered(ConfigurationPropertyName name) {
         Before state = before.get(name);
         return state != null && state.isAltered();
@@ -127,7 +174,8 @@ final class KeptProperties {
             }
             return false;
         }
-        boolean isRandom = trace.settingsOf(name).values().stream().anyMatch(Setting::isRandom);
+        Bound last = bound.get(name);
+        boolean isRandom = last != null && last.hasRandomElements() && location.isReadable();
         return (isRandom || !location.members().hasSetter() || isAltered(name)) && !isOverwritten(name);
     }
 }

@@ -53,7 +53,7 @@ final class LiveBean {
         this.placeholders = placeholders;
         this.binding = binding;
         this.defaults = new BeanDefaults(bean);
-        this.changed = new ChangedProperties(environment, prefix);
+        this.changed = new ChangedProperties(environment, placeholders, prefix);
         this.kept = new KeptProperties(bean, prefix);
     }
 
@@ -65,8 +65,12 @@ final class LiveBean {
     @SuppressWarnings("ReferenceEquality")
     void afterFirstBinding(@Nullable Object target, BindingTrace trace) {
         if (target == defaults.bean()) {
-            kept.afterBinding(trace, Set.of());
+            kept.afterFirstBinding(trace);
         }
+    }
+
+    void afterInitMethods() {
+        kept.afterInitMethods();
     }
 
     /** Applies the present configuration, from which some properties were deleted. Throws an exception if it is rejected. */
@@ -84,6 +88,9 @@ final class LiveBean {
             Rebinding done = bindInUse(trial);
             if (done.kept().stream().anyMatch(kept::isOverwritten)) {
                 done = bindInUse(trial); // a later setter builds on a kept property, and has now done so twice
+            }
+            if (trial.findMergingSetters(done)) {
+                done = bindInUse(trial);
             }
             kept.afterBinding(done.trace(), done.kept());
         } catch (RuntimeException rejected) {

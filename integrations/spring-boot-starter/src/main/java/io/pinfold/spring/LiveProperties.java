@@ -60,6 +60,15 @@ final class LiveProperties {
                 remember(bean, beanName);
                 return bean;
             }
+
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String beanName) {
+                LiveBean live = beans.get(beanName);
+                if (live != null) {
+                    live.afterInitMethods();
+                }
+                return bean;
+            }
         };
     }
 

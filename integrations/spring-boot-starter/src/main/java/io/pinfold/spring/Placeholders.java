@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
@@ -24,7 +25,8 @@ final class Placeholders {
     /**
      * A setting with its placeholders resolved.
      *
-     * @param text has the names of random values in their place, so that two readings are equal
+     * @param text has the names of random values in their place, so that two readings are equal. If a random value
+     *     chooses a property, nothing shows whether that property has changed, and no two readings are equal
      * @param references the properties to which it refers, directly or through others, whether or not they exist
      */
     record Resolved(String text, boolean isRandom, Set<ConfigurationPropertyName> references) {}
@@ -100,7 +102,8 @@ final class Placeholders {
         } catch (IllegalArgumentException circular) {
             // The binder reports it, and a change of any property on the way may correct it.
         }
-        return new Resolved(text, lookups.hasRandom, lookups.names);
+        return new Resolved(
+                lookups.hasRandomName ? UUID.randomUUID().toString() : text, lookups.hasRandom, lookups.names);
     }
 
     /** An application may also define a property such as {@code random.seed} itself. */
@@ -118,6 +121,7 @@ final class Placeholders {
     private final class Lookups extends PropertySource<Object> {
         private final Set<ConfigurationPropertyName> names = new HashSet<>();
         private boolean hasRandom;
+        private boolean hasRandomName;
 
         Lookups() {
             super(Lookups.class.getName());
@@ -127,8 +131,9 @@ final class Placeholders {
         public @Nullable Object getProperty(String property) {
             if (isRandom(property)) {
                 hasRandom = true;
-                return property;
+                return "<" + property + ">";
             }
+            hasRandomName |= property.split(":", 2)[0].contains("<random."); // a default follows the colon
             names.add(ConfigurationPropertyName.adapt(property, '.'));
             return null;
         }

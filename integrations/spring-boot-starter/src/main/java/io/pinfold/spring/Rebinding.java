@@ -30,6 +30,10 @@ final class Rebinding extends AbstractBindHandler {
     /** The unchanged collections of which there is no copy. Their setters get them as they are. */
     private final Set<ConfigurationPropertyName> reused = new HashSet<>();
 
+    private final Map<ConfigurationPropertyName, CollectionReplacement> replacements = new HashMap<>();
+    /** In the binding of the trial object, the collections whose setters have turned out to merge. */
+    private final Set<ConfigurationPropertyName> merging = new HashSet<>();
+
     /**
      * Creates the handler.
      *
@@ -52,6 +56,27 @@ final class Rebinding extends AbstractBindHandler {
         return kept;
     }
 
+    /**
+     * Finds the setters that have carried over old elements in a binding of the bean. Further bindings with this trial refill
+     * their collections in place.
+     *
+     * @return whether there are any
+     */
+    boolean findMergingSetters(Rebinding done) {
+        done.replacements.forEach((name, replacement) -> {
+            Object fresh = locateInUse(name) == null ? valueOf(name) : null;
+            if (replacement.hasMerged(done.valueOf(name), fresh)) {
+                merging.add(name);
+            }
+        });
+        return !merging.isEmpty();
+    }
+
+    private @Nullable Object valueOf(ConfigurationPropertyName name) {
+        Location location = properties.locate(root, name);
+        return location == null ? null : location.value();
+    }
+
     @Override
     @SuppressWarnings("unchecked") // a copy has the class of the original
     public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
@@ -68,7 +93,7 @@ final class Rebinding extends AbstractBindHandler {
             originals.put(name, original);
         }
         Location location = locateInUse(name);
-        if (location == null || original == null) {
+        if (location == null || original == null || (trial != null && trial.merging.contains(name))) {
             return original;
         }
         trace.recordSetting(name, context);
@@ -106,12 +131,17 @@ final class Rebinding extends AbstractBindHandler {
     @Override
     public @Nullable Object onSuccess(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
-        Object value = super.onSuccess(name, target, context, result);
+        Location location = locateInUse(name);
+        Object drawn = null;
+        if (location != null) {
+            trace.recordSetting(name, context);
+            drawn = properties.drawnValue(name, trace);
+        }
+        Object value = super.onSuccess(name, target, context, Objects.requireNonNullElse(drawn, result));
         Object original = originals.get(name);
         if (original != null) {
             return collectionToSet(name, original, value);
         }
-        Location location = locateInUse(name);
         if (location != null && !isConstructorParameter(target, location) && properties.keeps(location, trace)) {
             kept.add(name);
             return null;
@@ -129,6 +159,9 @@ final class Rebinding extends AbstractBindHandler {
         }
         if (trial == null && hasSetter && bound == original && locateInUse(name) == null) {
             return Objects.requireNonNullElse(CollectionCopies.of(original), original); // so that a replacement shows
+        }
+        if (trial != null && hasSetter && bound != null && bound != original && !reused.contains(name)) {
+            replacements.put(name, new CollectionReplacement(original, bound));
         }
         return reused.contains(name) ? original : bound;
     }

@@ -1,9 +1,11 @@
 package io.pinfold.spring;
 
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,18 +21,40 @@ import org.springframework.util.ReflectionUtils;
 
 /** The contents of a value at one moment. It shows later changes, even those made in place. Immutable. */
 final class ValueSnapshot {
-    private final Set<Class<?>> openedTypes;
+    private final Map<Class<?>, List<Field>> openedTypes;
     /** Is null if the value could not be read. */
     private final @Nullable List<@Nullable Object> contents;
 
     /**
      * Reads a value. It looks into collections, maps, arrays and atomic variables.
      *
-     * @param openedTypes the classes whose fields count too. Other objects may be services, and are compared with {@code equals}
+     * @param openedTypes the fields that count too, by class. Other objects may be services, and are compared with {@code equals}
      */
-    ValueSnapshot(@Nullable Object value, Set<Class<?>> openedTypes) {
+    ValueSnapshot(@Nullable Object value, Map<Class<?>, List<Field>> openedTypes) {
         this.openedTypes = openedTypes;
         this.contents = read(value);
+    }
+
+    static Map<Class<?>, List<Field>> allFields(Set<Class<?>> types) {
+        Map<Class<?>, List<Field>> fields = new HashMap<>();
+        types.forEach(type -> fields.put(type, BeanDefaults.fieldsOf(type)));
+        return fields;
+    }
+
+    /** {@return the fields that the binder can fill} Others may be caches. */
+    static Map<Class<?>, List<Field>> propertyFields(Set<Class<?>> types) {
+        Map<Class<?>, List<Field>> fields = allFields(types);
+        fields.forEach((type, all) -> all.removeIf(field -> !isProperty(type, field, types)));
+        return fields;
+    }
+
+    private static boolean isProperty(Class<?> type, Field field, Set<Class<?>> nestedTypes) {
+        String name = BeanProperty.uniform(field.getName());
+        boolean isContainer =
+                CollectionCopies.isCollectionOrMap(field.getType()) || nestedTypes.contains(field.getType());
+        return type.isRecord()
+                || BeanProperty.isSettable(type, name)
+                || (isContainer && BeanProperty.find(type, name).getter() != null);
     }
 
     boolean matches(@Nullable Object value) {
@@ -73,8 +97,8 @@ final class ValueSnapshot {
             return Stream.ofNullable(reference.get()).toList();
         } else if (value instanceof AtomicInteger || value instanceof AtomicLong || value instanceof AtomicBoolean) {
             return List.of(value.toString());
-        } else if (openedTypes.contains(value.getClass())) {
-            return BeanDefaults.fieldsOf(value.getClass()).stream()
+        } else if (openedTypes.containsKey(value.getClass())) {
+            return openedTypes.get(value.getClass()).stream()
                     .map(field -> ReflectionUtils.getField(field, value))
                     .toList();
         }
