@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.junit.PinfoldTest;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -73,6 +76,53 @@ class CustomCollectionsTest {
             shop.isSealed = true;
             application.set("shop/users", "cy");
             assertThat(shop.users).containsExactly("cy");
+        }
+    }
+
+    @ConfigurationProperties("shop")
+    static class Adding {
+        List<String> paths = List.of();
+        List<String> hosts = new ArrayList<>();
+        String ownHost;
+
+        public List<String> getPaths() {
+            return paths;
+        }
+
+        public void setPaths(List<String> more) {
+            paths = Stream.concat(paths.stream(), more.stream()).toList();
+        }
+
+        public List<String> getHosts() {
+            return hosts;
+        }
+
+        public void setHosts(List<String> others) {
+            hosts = new ArrayList<>(others);
+            Stream.ofNullable(ownHost).forEach(hosts::add);
+        }
+
+        public void setOwnHost(String ownHost) {
+            this.ownHost = ownHost;
+        }
+    }
+
+    @Test
+    void setterThatAppendsToAnImmutableListRunsOnceForEachChange(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Adding.class, "shop.paths=a")) {
+            application.set("shop/paths", "b");
+            assertThat(application.bean(Adding.class).paths).containsExactly("a", "b");
+        }
+    }
+
+    @Test
+    void setterThatAddsAnElementDoesNotCountAsMerging(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Adding.class, "shop.own-host=own")) {
+            Adding shop = application.bean(Adding.class);
+            application.set("shop/hosts", "a");
+            application.set("shop/paths", "once");
+            assertThat(shop.hosts).containsExactly("a", "own");
+            assertThat(shop.paths).containsExactly("once");
         }
     }
 

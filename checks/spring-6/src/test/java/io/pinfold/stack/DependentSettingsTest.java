@@ -80,6 +80,11 @@ class DependentSettingsTest {
     static class Rule {
         String regex;
         Pattern compiled;
+        boolean isStrict;
+
+        public void setStrict(boolean strict) {
+            isStrict = strict;
+        }
 
         public void setRegex(String regex) {
             this.regex = regex;
@@ -119,6 +124,16 @@ class DependentSettingsTest {
             shop.rules.get(0).setRegex("altered");
             application.set("shop/cost", "3");
             assertThat(shop.rules.get(0).regex).isEqualTo("altered");
+        }
+    }
+
+    @Test
+    void flagWhoseFieldBeginsWithIsCountsAsAProperty(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Lazy.class, "shop.rules[0].strict=true")) {
+            Lazy shop = application.bean(Lazy.class);
+            shop.rules.get(0).setStrict(false);
+            application.set("shop/cost", "1");
+            assertThat(shop.rules.get(0).isStrict).isFalse();
         }
     }
 

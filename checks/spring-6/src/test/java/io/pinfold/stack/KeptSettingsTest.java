@@ -56,7 +56,7 @@ class KeptSettingsTest {
 
     @ConfigurationProperties(value = "shop", ignoreUnknownFields = false)
     static class Shop implements Validator {
-        final Server primary = new Server();
+        Server primary = new Server();
         List<Server> servers;
         int[] ports;
         Identity identity;
@@ -81,6 +81,10 @@ class KeptSettingsTest {
 
         public Server getPrimary() {
             return primary;
+        }
+
+        public void setPrimary(Server primary) {
+            this.primary = primary;
         }
 
         public List<Server> getServers() {
@@ -255,19 +259,19 @@ class KeptSettingsTest {
 
     @ParameterizedTest
     @CsvSource({"${random.uuid}, ''", "host, /altered"})
-    void setterOfANestedObjectIsCalledAlthoughAllItsPropertiesAreKept(
+    void setterThatDerivesAValueGetsTheNestedObjectAsItWasBound(
             String url, String suffix, PinfoldClient client, CapturedOutput log) {
         try (var application = new LiveApplication(client, Derived.class, "shop.base=a:", "shop.server.url=" + url)) {
             Derived shop = application.bean(Derived.class);
+            String bound = shop.server.url;
             shop.server.url += suffix;
-            String kept = shop.server.url;
 
             application.set("shop/base", "b:");
-            assertThat(shop.address).isEqualTo("b:" + kept);
+            assertThat(shop.address).isEqualTo("b:" + bound);
 
             shop.isSealed = true;
             application.set("shop/base", "c:");
-            assertThat(List.of(shop.base, shop.server.url)).containsExactly("c:", kept);
+            assertThat(List.of(shop.base, shop.server.url)).containsExactly("c:", bound);
             assertThat(log.getAll()).doesNotContain("config-rejected");
         }
     }

@@ -17,11 +17,13 @@ import org.springframework.util.ObjectUtils;
 final class CollectionReplacement {
     private final Object original;
     private final List<Object> given;
+    private final boolean hasSameSettings;
 
     /** Is created before the call, because the setter may add to its argument. */
-    CollectionReplacement(Object original, Object argument) {
+    CollectionReplacement(Object original, Object argument, boolean hasSameSettings) {
         this.original = original;
         this.given = elementsOf(argument);
+        this.hasSameSettings = hasSameSettings;
     }
 
     /**
@@ -33,7 +35,7 @@ final class CollectionReplacement {
     @SuppressWarnings("ReferenceEquality")
     boolean hasMerged(@Nullable Object stored, @Nullable Object fresh) {
         List<Object> present = elementsOf(stored);
-        if (stored == original || present.equals(given)) {
+        if (stored == original || present.equals(given) || (hasSameSettings && present.equals(elementsOf(original)))) {
             return false;
         }
         List<Object> expected = elementsOf(fresh);

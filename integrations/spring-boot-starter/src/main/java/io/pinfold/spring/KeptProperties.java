@@ -132,6 +132,20 @@ final class KeptProperties {
         });
     }
 
+    /** {@return the properties of a nested object that the binder does not set while their settings are unchanged} */
+    List<ConfigurationPropertyName> withheldBelow(ConfigurationPropertyName nested) {
+        return bound.entrySet().stream()
+                .filter(each -> isAltered(each.getKey()) || each.getValue().hasRandomElements())
+                .map(Map.Entry::getKey)
+                .filter(nested::isAncestorOf)
+                .toList();
+    }
+
+    /** Lets the next binding set a property as if its settings had changed. */
+    void forget(ConfigurationPropertyName name) {
+        bound.remove(name);
+    }
+
     /** {@return whether the last binding has used a setting} */
     boolean wasBound(ConfigurationPropertyName setting) {
         Location location = locator.locate(bean, setting);

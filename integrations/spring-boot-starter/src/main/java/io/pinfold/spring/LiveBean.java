@@ -100,21 +100,21 @@ final class LiveBean {
     }
 
     private Rebinding bindTrial(Object trialObject) {
+        UnaryOperator<BindHandler> observer = rebinding -> new DerivingSetters(rebinding, kept, trialObject);
         try {
-            return bind(trialObject, null, UnaryOperator.identity());
+            return bind(trialObject, null, observer);
         } catch (RuntimeException rejected) {
             if (!(NestedExceptionUtils.getMostSpecificCause(rejected) instanceof BindValidationException)
                     || !kept.forgetAlteredIn(trialObject)) {
                 throw rejected;
             }
-            return bind(trialObject, null, UnaryOperator.identity());
+            return bind(trialObject, null, observer);
         }
     }
 
     private Rebinding bindInUse(Rebinding trial) {
         try {
-            Rebinding done =
-                    bind(defaults.bean(), trial, rebinding -> new EnclosingSetters(rebinding, kept, defaults.bean()));
+            Rebinding done = bind(defaults.bean(), trial, UnaryOperator.identity());
             changed.recordAll();
             return done;
         } catch (RuntimeException refusedInUse) {

@@ -160,8 +160,13 @@ final class Rebinding extends AbstractBindHandler {
         if (trial == null && hasSetter && bound == original && locateInUse(name) == null) {
             return Objects.requireNonNullElse(CollectionCopies.of(original), original); // so that a replacement shows
         }
-        if (trial != null && hasSetter && bound != null && bound != original && !reused.contains(name)) {
-            replacements.put(name, new CollectionReplacement(original, bound));
+        // With another class, the binder has created it because the original cannot be refilled.
+        if (trial != null
+                && hasSetter
+                && bound != null
+                && bound != original
+                && bound.getClass() == original.getClass()) {
+            replacements.put(name, new CollectionReplacement(original, bound, properties.isUnchanged(name, trace)));
         }
         return reused.contains(name) ? original : bound;
     }

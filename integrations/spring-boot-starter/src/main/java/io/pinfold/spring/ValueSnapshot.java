@@ -54,6 +54,7 @@ final class ValueSnapshot {
                 CollectionCopies.isCollectionOrMap(field.getType()) || nestedTypes.contains(field.getType());
         return type.isRecord()
                 || BeanProperty.isSettable(type, name)
+                || (name.startsWith("is") && BeanProperty.isSettable(type, name.substring(2)))
                 || (isContainer && BeanProperty.find(type, name).getter() != null);
     }
 
