@@ -84,7 +84,8 @@ class EnsembleKillTest {
             }
         });
         for (int i = 0; i < CLIENTS; i++) {
-            clients.add(LoadClient.start("client" + i, members.connectString(), history, progress));
+            clients.add(
+                    LoadClient.start("client" + i, members.connectString(), Duration.ofSeconds(20), history, progress));
         }
         awaitProgress(STRIDE);
     }

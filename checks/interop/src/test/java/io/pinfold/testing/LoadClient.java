@@ -40,20 +40,30 @@ final class LoadClient {
     private int writes;
     private int creates;
 
-    private LoadClient(String name, String connectString, RegisterHistory history, AtomicInteger progress) {
+    private LoadClient(
+            String name,
+            String connectString,
+            Duration sessionTimeout,
+            RegisterHistory history,
+            AtomicInteger progress) {
         this.name = name;
         this.history = history;
         this.progress = progress;
         this.client = PinfoldClient.builder(connectString)
-                .sessionTimeout(Duration.ofSeconds(20))
+                .sessionTimeout(sessionTimeout)
                 .build();
         client.create("/live/" + name, null, CreateMode.EPHEMERAL);
         this.session = client.session().id();
     }
 
     /** Starts a client that records its operations and counts the successful ones. */
-    static LoadClient start(String name, String connectString, RegisterHistory history, AtomicInteger progress) {
-        LoadClient load = new LoadClient(name, connectString, history, progress);
+    static LoadClient start(
+            String name,
+            String connectString,
+            Duration sessionTimeout,
+            RegisterHistory history,
+            AtomicInteger progress) {
+        LoadClient load = new LoadClient(name, connectString, sessionTimeout, history, progress);
         Thread thread = new Thread(load::run, name);
         thread.setDaemon(true);
         thread.start();

@@ -32,6 +32,8 @@ class OperatorsDayTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int STEPS = Integer.getInteger("pinfold.day.steps", 20);
     private static final int WRITES = 50;
+    /** A session must outlast a power cut, after which three JVMs start at once, even on a slow machine. */
+    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(60);
 
     private final long seed = Long.getLong("pinfold.seed", 1);
     private final Random random = new Random(seed);
@@ -52,12 +54,15 @@ class OperatorsDayTest {
     void dataSurviveWhatOperatorsDo(@TempDir Path directory) throws Exception {
         RegisterHistory history = new RegisterHistory(LoadClient.FIRST);
         try (MemberProcesses members = MemberProcesses.start(directory, 3);
-                PinfoldClient client = PinfoldClient.connect(members.connectString())) {
+                PinfoldClient client = PinfoldClient.builder(members.connectString())
+                        .sessionTimeout(SESSION_TIMEOUT)
+                        .build()) {
             client.create("/load", null);
             client.create("/live", null);
             client.create("/day", null);
             client.create(LoadClient.REGISTER, LoadClient.FIRST.getBytes(StandardCharsets.UTF_8));
-            LoadClient load = LoadClient.start("load", members.connectString(), history, new AtomicInteger());
+            LoadClient load =
+                    LoadClient.start("load", members.connectString(), SESSION_TIMEOUT, history, new AtomicInteger());
             try {
                 for (int i = 0; i < STEPS; i++) {
                     write(client);
