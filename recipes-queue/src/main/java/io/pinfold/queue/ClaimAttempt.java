@@ -271,8 +271,13 @@ final class ClaimAttempt {
             problem = String.valueOf(e.getMessage());
             envelope = new Envelope(null, null, 0, problem, data);
         }
-        ClaimedItem content =
-                new ClaimedItem(item, envelope, context.layout().deliveries(stat), stat.ctime(), stat.version());
+        ClaimedItem content = new ClaimedItem(
+                item,
+                envelope,
+                context.layout().deliveries(stat),
+                stat.ctime(),
+                stat.version(),
+                stat.numChildren() > 1);
         ClaimZnodes znodes = new ClaimZnodes(session, claimPath, marker, own.czxid());
         if (session.id() != own.ephemeralOwner()) {
             if (problem == null) {

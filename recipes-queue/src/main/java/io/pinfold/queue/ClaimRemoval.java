@@ -10,6 +10,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.internal.Futures;
 import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +91,9 @@ final class ClaimRemoval {
                 return;
             }
             PinfoldException cause = Failures.causeOf(failure);
-            if (cause instanceof TransactionFailedException refusal
+            if (cause.code() == ErrorCode.BAD_VERSION && uncount instanceof Op.SetData outdated) {
+                renew(outdated);
+            } else if (cause instanceof TransactionFailedException refusal
                     && refusal.failedOp() == znodes.size()
                     && cause.code() != ErrorCode.NO_ROOM) { // with a full disk nobody else could claim the item
                 uncount = null; // somebody deleted or changed the item, or does not permit this change
@@ -100,6 +103,15 @@ final class ClaimRemoval {
             } else {
                 again(cause);
             }
+        });
+    }
+
+    /** If the data are the same, an overlapping claim has been uncounted, and this one still has to be. */
+    private void renew(Op.SetData outdated) {
+        var unused = context.async().get(outdated.path(), null).whenComplete((item, failure) -> {
+            boolean isSame = item != null && Arrays.equals(item.data(), outdated.data());
+            uncount = isSame ? Op.set(outdated.path(), outdated.data(), item.version()) : null;
+            check();
         });
     }
 

@@ -10,5 +10,7 @@ import io.pinfold.queue.source.Item;
  * @param deliveries the number of deliveries, including this one
  * @param putMillis the time of the put
  * @param version the version of the data
+ * @param hasLeftoverClaim whether the znode of an earlier claim still exists, because only its marker was deleted
  */
-record ClaimedItem(Item item, Envelope envelope, int deliveries, long putMillis, int version) {}
+record ClaimedItem(
+        Item item, Envelope envelope, int deliveries, long putMillis, int version, boolean hasLeftoverClaim) {}

@@ -15,6 +15,7 @@ final class DeadLetterQueue<T> {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
 
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+    private static final Duration LEFTOVER_PAUSE = Duration.ofSeconds(1);
     private static final int MAX_CAUSES = 5;
 
     private final QueueOptions<T> options;
@@ -58,11 +59,17 @@ final class DeadLetterQueue<T> {
     }
 
     /**
-     * Moves an item here that has had all its deliveries.
+     * Moves an item here that has had all its deliveries. While an earlier claim is left over, it is unknown whether that
+     * one counts, so the item is released after a pause instead.
      *
      * @param failure what the handler of the last delivery threw; null if that is not known
      */
     CompletableFuture<?> moveExhausted(Claim claim, @Nullable Throwable failure) {
+        if (claim.content().hasLeftoverClaim()) {
+            LOG.warn("queue-item-not-rejected item={} reason=an earlier claim has not ended yet", claim.itemPath());
+            claim.giveBack(LEFTOVER_PAUSE);
+            return CompletableFuture.completedFuture(null);
+        }
         StringBuilder reason = new StringBuilder(
                 options.maxDeliveries() + " deliveries ended without an acknowledgement, a rejection or a move");
         Throwable cause = failure;

@@ -1,0 +1,41 @@
+package io.pinfold.queue;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.Codec;
+import io.pinfold.testing.junit.SimulatedTest;
+import io.pinfold.testing.kit.SimulatedEnsemble;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** An operator deletes the marker of a claim while a full disk keeps its consumer from removing the rest. */
+class LeftoverClaimTest {
+    private static WorkQueue<String> open(PinfoldClient client) {
+        return WorkQueue.builder(client, "/queue", Codec.TEXT).maxDeliveries(1).build();
+    }
+
+    @SimulatedTest(members = 1)
+    void itemThatNoHandlerReceivedIsNoDeadLetter(SimulatedEnsemble ensemble, PinfoldClient client, PinfoldClient other)
+            throws Exception {
+        WorkQueue<String> queue = open(other);
+        queue.put("item");
+        List<Runnable> neverRun = new ArrayList<>();
+        var unused = open(client).consume(1, neverRun::add, delivery -> {});
+        ensemble.until(() -> !neverRun.isEmpty());
+
+        ensemble.faults().setDiskFull(1, true);
+        ensemble.advance(Duration.ofSeconds(2));
+        other.children("/queue/claims").forEach(marker -> other.delete("/queue/claims/" + marker));
+        ensemble.advance(Duration.ofSeconds(15));
+        ensemble.faults().setDiskFull(1, false);
+        List<String> handled = new ArrayList<>();
+        var unusedOther = queue.consume(1, delivery -> handled.add(delivery.item()));
+        ensemble.advance(Duration.ofMinutes(2));
+
+        assertEquals(List.of("item"), handled);
+        assertEquals(0, queue.size());
+        assertEquals(0, queue.deadLetters().size());
+    }
+}
