@@ -109,6 +109,10 @@ final class ClaimRemoval {
     /** If the data are the same, an overlapping claim has been uncounted, and this one still has to be. */
     private void renew(Op.SetData outdated) {
         var unused = context.async().get(outdated.path(), null).whenComplete((item, failure) -> {
+            if (failure != null && Failures.mayPass(Failures.causeOf(failure))) {
+                again(failure);
+                return;
+            }
             boolean isSame = item != null && Arrays.equals(item.data(), outdated.data());
             uncount = isSame ? Op.set(outdated.path(), outdated.data(), item.version()) : null;
             check();
