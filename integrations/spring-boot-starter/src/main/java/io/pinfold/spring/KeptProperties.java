@@ -50,21 +50,23 @@ final class KeptProperties {
     void afterFirstBinding(BindingTrace trace) {
         afterBinding(trace, Set.of());
         Map<Class<?>, List<Field>> fields = ValueSnapshot.allFields(trace.nestedTypes());
-        bound.keySet().forEach(name -> beforeInit.put(name, new ValueSnapshot(valueOf(name), fields)));
+        bound.keySet().forEach(name -> beforeInit.put(name, new ValueSnapshot(valueOf(bean, name), fields)));
     }
 
     /** Whatever an init method has stored in an element is an alteration, because nothing would compute it again. */
     void afterInitMethods() {
         beforeInit.forEach((name, value) -> {
-            if (!value.matches(valueOf(name))) {
+            if (!value.matches(valueOf(bean, name))) {
                 bound.computeIfPresent(name, (same, last) -> new Bound(last.settings(), value, last.random()));
             }
         });
         beforeInit.clear();
     }
 
-    private @Nullable Object valueOf(ConfigurationPropertyName name) {
-        Location location = locate(bean, name);
+    /** {@return the value of a property, in the bean or in a trial object} */
+    @Nullable
+    Object valueOf(Object root, ConfigurationPropertyName name) {
+        Location location = locate(root, name);
         return location == null ? null : location.value();
     }
 

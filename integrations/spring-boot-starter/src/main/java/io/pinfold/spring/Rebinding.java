@@ -64,17 +64,12 @@ final class Rebinding extends AbstractBindHandler {
      */
     boolean findMergingSetters(Rebinding done) {
         done.replacements.forEach((name, replacement) -> {
-            Object fresh = locateInUse(name) == null ? valueOf(name) : null;
-            if (replacement.hasMerged(done.valueOf(name), fresh)) {
+            Object fresh = locateInUse(name) == null ? properties.valueOf(root, name) : null;
+            if (replacement.hasMerged(properties.valueOf(done.root, name), fresh)) {
                 merging.add(name);
             }
         });
         return !merging.isEmpty();
-    }
-
-    private @Nullable Object valueOf(ConfigurationPropertyName name) {
-        Location location = properties.locate(root, name);
-        return location == null ? null : location.value();
     }
 
     @Override
