@@ -11,7 +11,7 @@
 
   <properties>
     <pinfold.version>0.8.0-SNAPSHOT</pinfold.version>
-    <quarkus.version>3.33.5.1</quarkus.version>
+    <quarkus.version>3.33.2</quarkus.version>
     <surefire.version>3.5.4</surefire.version>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
