@@ -60,14 +60,14 @@ final class DeadLetterQueue<T> {
 
     /**
      * Moves an item here that has had all its deliveries. While an earlier claim is left over, it is unknown whether that
-     * one counts, so the item is released after a pause instead.
+     * one counts, so the item is postponed instead, unless that would lose the exception of its handler.
      *
      * @param failure what the handler of the last delivery threw; null if that is not known
      */
     CompletableFuture<?> moveExhausted(Claim claim, @Nullable Throwable failure) {
-        if (claim.content().hasLeftoverClaim()) {
+        if (failure == null && claim.content().hasLeftoverClaim()) {
             LOG.warn("queue-item-not-rejected item={} reason=an earlier claim has not ended yet", claim.itemPath());
-            claim.giveBack(LEFTOVER_PAUSE);
+            claim.postpone(LEFTOVER_PAUSE);
             return CompletableFuture.completedFuture(null);
         }
         StringBuilder reason = new StringBuilder(

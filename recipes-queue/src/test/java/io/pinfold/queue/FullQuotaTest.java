@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -92,6 +94,27 @@ class FullQuotaTest {
 
             assertEquals("old", queue.take(LONG).orElseThrow().item());
             assertEquals(CancelResult.CANCELLED, queue.cancelWaiting("cancelled"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void itemWithALeftoverClaimDoesNotBlockTheOthers(boolean isZooKeeper) throws Exception {
+        start(isZooKeeper);
+        try (PinfoldClient client = PinfoldClient.connect(address)) {
+            WorkQueue<String> queue = WorkQueue.builder(client, "/app/queue", Codec.TEXT)
+                    .maxDeliveries(1)
+                    .build();
+            queue.put("exhausted");
+            Delivery<String> first = queue.take();
+            client.create(first.path() + "-leftover", null);
+            first.closeAsync().get();
+            setQuota(client);
+            fill(queue);
+
+            CountDownLatch handled = new CountDownLatch(3);
+            var unused = queue.consume(1, delivery -> handled.countDown());
+            assertTrue(handled.await(LONG.toSeconds(), TimeUnit.SECONDS));
         }
     }
 

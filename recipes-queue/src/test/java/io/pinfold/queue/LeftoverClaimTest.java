@@ -39,6 +39,27 @@ class LeftoverClaimTest {
         assertTrue(dropped.isDone());
     }
 
+    @SimulatedTest(members = 1)
+    void deadLetterKeepsTheExceptionOfItsHandler(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue =
+                WorkQueue.builder(client, "/queue", Codec.TEXT).maxDeliveries(3).build();
+        queue.put("item");
+        Delivery<String> first = queue.take();
+        String leftover = client.create(first.path() + "-leftover", null).path();
+        first.nack();
+        List<Runnable> handlers = new ArrayList<>();
+        var unused = queue.consume(1, handlers::add, delivery -> {
+            throw new IllegalStateException("out of stock");
+        });
+        ensemble.until(() -> !handlers.isEmpty());
+
+        client.delete(leftover);
+        handlers.get(0).run();
+
+        String reason = queue.deadLetters().take().reason().orElseThrow();
+        assertTrue(reason.contains("out of stock"), reason);
+    }
+
     /** {@return the queue of the other client} */
     private static WorkQueue<String> leaveClaimBehind(
             SimulatedEnsemble ensemble, PinfoldClient client, PinfoldClient other) throws Exception {
