@@ -80,6 +80,56 @@ class CustomCollectionsTest {
     }
 
     @ConfigurationProperties("shop")
+    static class Debugging extends Merging {
+        boolean debug;
+        int bindings;
+
+        public void setDebug(boolean debug) {
+            this.debug = debug;
+            bindings++;
+        }
+
+        @Override
+        public void setUsers(Set<String> more) {
+            super.setUsers(more);
+            if (debug) {
+                users.add("tester");
+            }
+        }
+    }
+
+    @Test
+    void mergingSetterKeepsNoElementThatItNoLongerAdds(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Debugging.class, "shop.users=ann", "shop.debug=true")) {
+            application.set("shop/debug", "false");
+            assertThat(application.bean(Debugging.class).users).containsExactly("ann");
+        }
+    }
+
+    @Test
+    void knownMergingSetterDoesNotUndoAnAlteration(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Merging.class, "shop.users=ann")) {
+            Merging shop = application.bean(Merging.class);
+            application.set("shop/users", "bob");
+            shop.users.add("guest");
+            application.set("shop/zone", "a");
+            assertThat(shop.users).containsExactly("bob", "guest");
+        }
+    }
+
+    @Test
+    void knownMergingSetterNeedsNoSecondBinding(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Debugging.class, "shop.users=ann", "shop.debug=false")) {
+            Debugging shop = application.bean(Debugging.class);
+            application.set("shop/users", "bob");
+            int before = shop.bindings;
+            application.set("shop/users", "cy");
+            assertThat(shop.users).containsExactly("cy");
+            assertThat(shop.bindings).isEqualTo(before + 1);
+        }
+    }
+
+    @ConfigurationProperties("shop")
     static class Adding {
         List<String> paths = List.of();
         List<String> hosts = new ArrayList<>();
@@ -116,7 +166,7 @@ class CustomCollectionsTest {
     }
 
     @Test
-    void setterThatAddsAnElementDoesNotCountAsMerging(PinfoldClient client) {
+    void setterThatAddsAnElementDoesNotRepeatLaterBindings(PinfoldClient client) {
         try (var application = new LiveApplication(client, Adding.class, "shop.own-host=own")) {
             Adding shop = application.bean(Adding.class);
             application.set("shop/hosts", "a");

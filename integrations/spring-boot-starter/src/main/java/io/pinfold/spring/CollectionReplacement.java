@@ -35,8 +35,11 @@ final class CollectionReplacement {
     @SuppressWarnings("ReferenceEquality")
     boolean hasMerged(@Nullable Object stored, @Nullable Object fresh) {
         List<Object> present = elementsOf(stored);
-        if (stored == original || present.equals(given) || (hasSameSettings && present.equals(elementsOf(original)))) {
+        if (stored == original || present.equals(given)) {
             return false;
+        }
+        if (fresh == null && hasSameSettings && present.equals(elementsOf(original))) {
+            return false; // the value has not changed, and nothing shows that it should have
         }
         List<Object> expected = elementsOf(fresh);
         Set<Object> removed = new HashSet<>(elementsOf(original));

@@ -4,6 +4,7 @@ import io.pinfold.spring.PropertyLocator.Location;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
@@ -30,13 +31,15 @@ final class DerivingSetters extends AbstractBindHandler {
     }
 
     private final KeptProperties properties;
+    private final Object bean;
     private final Object trialObject;
     /** The binder calls a setter after {@link #onSuccess}, so its effects are visible at the next property. */
     private @Nullable Call pending;
 
-    DerivingSetters(BindHandler rebinding, KeptProperties properties, Object trialObject) {
+    DerivingSetters(BindHandler rebinding, KeptProperties properties, Object bean, Object trialObject) {
         super(rebinding);
         this.properties = properties;
+        this.bean = bean;
         this.trialObject = trialObject;
     }
 
@@ -57,14 +60,28 @@ final class DerivingSetters extends AbstractBindHandler {
         return super.onSuccess(name, target, context, result);
     }
 
-    private static Map<Field, ValueSnapshot> otherFields(Location location) {
+    /** The setter may configure another object, such as a client, so the fields of those objects count too. */
+    private Map<Field, ValueSnapshot> otherFields(Location location) {
         Map<Field, ValueSnapshot> fields = new HashMap<>();
         for (Field field : BeanDefaults.fieldsOf(location.owner().getClass())) {
             if (!field.equals(location.members().field())) {
-                fields.put(field, new ValueSnapshot(ReflectionUtils.getField(field, location.owner()), Map.of()));
+                Object value = ReflectionUtils.getField(field, location.owner());
+                Set<Class<?>> opened = value == null || BeanDefaults.isValue(value) || isShared(location, field, value)
+                        ? Set.of()
+                        : Set.of(value.getClass());
+                fields.put(field, new ValueSnapshot(value, ValueSnapshot.allFields(opened)));
             }
         }
         return fields;
+    }
+
+    /** {@return whether the bean has the same object} It may be a service that is large, or that other threads change. */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isShared(Location location, Field field, Object value) {
+        Location inUse = properties.locate(bean, location.name());
+        return inUse != null
+                && field.getDeclaringClass().isInstance(inUse.owner())
+                && ReflectionUtils.getField(field, inUse.owner()) == value;
     }
 
     private void examinePendingCall() {

@@ -41,6 +41,8 @@ final class LiveBean {
     private final KeptProperties kept;
     /** The properties that the bean still has, although their settings are gone. */
     private final Set<ConfigurationPropertyName> deleted = new HashSet<>();
+    /** The collections whose setters have carried over old elements. */
+    private final Set<ConfigurationPropertyName> merging = new HashSet<>();
 
     /** Is created before the first binding of the bean. */
     LiveBean(
@@ -89,7 +91,7 @@ final class LiveBean {
             if (done.kept().stream().anyMatch(kept::isOverwritten)) {
                 done = bindInUse(trial); // a later setter builds on a kept property, and has now done so twice
             }
-            if (trial.findMergingSetters(done)) {
+            if (merging.addAll(trial.findMergingSetters(done))) {
                 done = bindInUse(trial);
             }
             kept.afterBinding(done.trace(), done.kept());
@@ -100,7 +102,8 @@ final class LiveBean {
     }
 
     private Rebinding bindTrial(Object trialObject) {
-        UnaryOperator<BindHandler> observer = rebinding -> new DerivingSetters(rebinding, kept, trialObject);
+        UnaryOperator<BindHandler> observer =
+                rebinding -> new DerivingSetters(rebinding, kept, defaults.bean(), trialObject);
         try {
             return bind(trialObject, null, observer);
         } catch (RuntimeException rejected) {
@@ -114,7 +117,8 @@ final class LiveBean {
 
     private Rebinding bindInUse(Rebinding trial) {
         try {
-            Rebinding done = bind(defaults.bean(), trial, UnaryOperator.identity());
+            Rebinding done =
+                    bind(defaults.bean(), trial, rebinding -> new EnclosingSetters(rebinding, kept, defaults.bean()));
             changed.recordAll();
             return done;
         } catch (RuntimeException refusedInUse) {
@@ -125,7 +129,8 @@ final class LiveBean {
     private Rebinding bind(Object target, @Nullable Rebinding trial, UnaryOperator<BindHandler> outerHandler) {
         AtomicReference<Rebinding> used = new AtomicReference<>();
         binding.bind(target, parent -> {
-            Rebinding handler = new Rebinding(new BindingTrace(parent, placeholders), kept, target, trial);
+            Rebinding handler =
+                    new Rebinding(new BindingTrace(parent, placeholders), kept, target, trial, Set.copyOf(merging));
             used.set(handler);
             return outerHandler.apply(handler);
         });

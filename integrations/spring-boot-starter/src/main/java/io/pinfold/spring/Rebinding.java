@@ -24,6 +24,7 @@ final class Rebinding extends AbstractBindHandler {
     private final KeptProperties properties;
     private final Object root;
     private final @Nullable Rebinding trial;
+    private final Set<ConfigurationPropertyName> merging;
     private final Set<ConfigurationPropertyName> kept = new HashSet<>();
     /** What the getters of collections have returned. */
     private final Map<ConfigurationPropertyName, Object> originals = new HashMap<>();
@@ -31,21 +32,26 @@ final class Rebinding extends AbstractBindHandler {
     private final Set<ConfigurationPropertyName> reused = new HashSet<>();
 
     private final Map<ConfigurationPropertyName, CollectionReplacement> replacements = new HashMap<>();
-    /** In the binding of the trial object, the collections whose setters have turned out to merge. */
-    private final Set<ConfigurationPropertyName> merging = new HashSet<>();
 
     /**
      * Creates the handler.
      *
      * @param root the object that is bound
      * @param trial the binding of the trial object, unless this is that binding
+     * @param merging the collections that are refilled in place, because their setters merge
      */
-    Rebinding(BindingTrace trace, KeptProperties properties, Object root, @Nullable Rebinding trial) {
+    Rebinding(
+            BindingTrace trace,
+            KeptProperties properties,
+            Object root,
+            @Nullable Rebinding trial,
+            Set<ConfigurationPropertyName> merging) {
         super(trace);
         this.trace = trace;
         this.properties = properties;
         this.root = root;
         this.trial = trial;
+        this.merging = merging;
     }
 
     BindingTrace trace() {
@@ -56,20 +62,16 @@ final class Rebinding extends AbstractBindHandler {
         return kept;
     }
 
-    /**
-     * Finds the setters that have carried over old elements in a binding of the bean. Further bindings with this trial refill
-     * their collections in place.
-     *
-     * @return whether there are any
-     */
-    boolean findMergingSetters(Rebinding done) {
+    /** {@return the collections whose setters have carried over old elements in a binding of the bean with this trial} */
+    Set<ConfigurationPropertyName> findMergingSetters(Rebinding done) {
+        Set<ConfigurationPropertyName> found = new HashSet<>();
         done.replacements.forEach((name, replacement) -> {
             Object fresh = locateInUse(name) == null ? properties.valueOf(root, name) : null;
             if (replacement.hasMerged(properties.valueOf(done.root, name), fresh)) {
-                merging.add(name);
+                found.add(name);
             }
         });
-        return !merging.isEmpty();
+        return found;
     }
 
     @Override
@@ -88,13 +90,16 @@ final class Rebinding extends AbstractBindHandler {
             originals.put(name, original);
         }
         Location location = locateInUse(name);
-        if (location == null || original == null || (trial != null && trial.merging.contains(name))) {
+        if (location == null || original == null) {
             return original;
         }
         trace.recordSetting(name, context);
         if (properties.keeps(location, trace)) {
             kept.add(name);
             return null;
+        }
+        if (trial != null && merging.contains(name)) {
+            return original;
         }
         boolean isUnchanged = properties.isUnchanged(name, trace) && !properties.isOverwritten(name);
         // A setter that only adds to its collection relies on the binder to remove the old elements.

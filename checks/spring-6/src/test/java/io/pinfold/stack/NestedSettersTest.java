@@ -1,0 +1,95 @@
+package io.pinfold.stack;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.testing.junit.PinfoldTest;
+import jakarta.annotation.PostConstruct;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** The setter of a nested object still does its work after an init method has altered that object. */
+@PinfoldTest
+@ExtendWith(OutputCaptureExtension.class)
+@Timeout(180)
+@Tag("slow")
+class NestedSettersTest {
+    static class Login {
+        String user;
+        String password;
+        int attempts;
+
+        public void setUser(String user) {
+            this.user = user;
+        }
+
+        public void setPassword(String password) {
+            this.password = password;
+        }
+    }
+
+    @ConfigurationProperties("shop")
+    static class Inheriting {
+        Login login = new Login();
+        int attempts;
+
+        public int getAttempts() {
+            return attempts;
+        }
+
+        public void setAttempts(int attempts) {
+            this.attempts = attempts;
+        }
+
+        public Login getLogin() {
+            return login;
+        }
+
+        public void setLogin(Login login) {
+            this.login = login;
+            login.attempts = attempts;
+        }
+
+        @PostConstruct
+        void erasePassword() {
+            login.password = null;
+        }
+    }
+
+    @Test
+    void setterIsCalledAlthoughAllPropertiesOfItsArgumentAreKept(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Inheriting.class, "shop.login.password=secret")) {
+            Inheriting shop = application.bean(Inheriting.class);
+            application.set("shop/attempts", "3");
+            assertThat(shop.login.attempts).isEqualTo(3);
+            assertThat(shop.login.password).isNull();
+        }
+    }
+
+    static class Connector {
+        String header;
+    }
+
+    @ConfigurationProperties("shop")
+    static class Connecting extends Inheriting {
+        final Connector connector = new Connector();
+
+        @Override
+        public void setLogin(Login login) {
+            super.setLogin(login);
+            connector.header = login.user + ":" + login.password;
+        }
+    }
+
+    @Test
+    void setterThatConfiguresAnotherObjectGetsNoErasedPassword(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Connecting.class, "shop.login.password=secret")) {
+            application.set("shop/login/user", "ann");
+            assertThat(application.bean(Connecting.class).connector.header).isEqualTo("ann:secret");
+        }
+    }
+}
