@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.junit.PinfoldTest;
 import jakarta.annotation.PostConstruct;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,12 +63,11 @@ class NestedSettersTest {
     }
 
     @Test
-    void setterIsCalledAlthoughAllPropertiesOfItsArgumentAreKept(PinfoldClient client) {
+    void setterIsCalledAlthoughAllPropertiesOfItsArgumentWereAltered(PinfoldClient client) {
         try (var application = new LiveApplication(client, Inheriting.class, "shop.login.password=secret")) {
             Inheriting shop = application.bean(Inheriting.class);
             application.set("shop/attempts", "3");
             assertThat(shop.login.attempts).isEqualTo(3);
-            assertThat(shop.login.password).isNull();
         }
     }
 
@@ -90,6 +91,47 @@ class NestedSettersTest {
         try (var application = new LiveApplication(client, Connecting.class, "shop.login.password=secret")) {
             application.set("shop/login/user", "ann");
             assertThat(application.bean(Connecting.class).connector.header).isEqualTo("ann:secret");
+        }
+    }
+
+    @ConfigurationProperties("shop")
+    static class Publishing extends Inheriting {
+        static final AtomicReference<String> PUBLISHED = new AtomicReference<>();
+
+        @Override
+        public void setLogin(Login login) {
+            this.login = login;
+            publish(login);
+        }
+
+        private static void publish(Login login) {
+            PUBLISHED.set(login.password);
+        }
+    }
+
+    @Test
+    void setterWithAnEffectOutsideTheBeanGetsNoErasedPassword(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Publishing.class, "shop.login.password=secret")) {
+            application.set("shop/login/user", "ann");
+            assertThat(Publishing.PUBLISHED).hasValue("secret");
+        }
+    }
+
+    @ConfigurationProperties("shop")
+    static class Storing extends Inheriting {
+        @Override
+        public void setLogin(Login login) {
+            this.login = Objects.requireNonNull(login, "login");
+        }
+    }
+
+    @Test
+    void alterationIsKeptIfTheSetterOnlyStoresItsArgument(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Storing.class, "shop.login.password=secret")) {
+            application.set("shop/login/user", "ann");
+            Login login = application.bean(Storing.class).login;
+            assertThat(login.user).isEqualTo("ann");
+            assertThat(login.password).isNull();
         }
     }
 }

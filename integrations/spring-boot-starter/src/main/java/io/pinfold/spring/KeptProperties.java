@@ -3,6 +3,7 @@ package io.pinfold.spring;
 import io.pinfold.spring.BindingTrace.Setting;
 import io.pinfold.spring.PropertyLocator.Location;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ final class KeptProperties {
 
     private final Object bean;
     private final PropertyLocator locator;
+    private final PlainSetters setters = new PlainSetters();
     private final Map<ConfigurationPropertyName, Bound> bound = new ConcurrentHashMap<>();
     private final Map<ConfigurationPropertyName, Before> before = new HashMap<>();
     /** Until the init methods have run, the properties with all fields of their elements. */
@@ -101,6 +103,24 @@ final class KeptProperties {
                                 !last.value().matches(value)));
             }
         });
+        bound.entrySet()
+                .removeIf(each -> (isAltered(each.getKey()) || each.getValue().hasRandomElements())
+                        && reachesCustomSetter(each.getKey()));
+    }
+
+    /**
+     * {@return whether a property is inside a nested object whose setter does more than store it} Such a setter needs the
+     * object as it is configured, and not with a password that an init method has erased. The binder would also skip it if
+     * all properties of the object were kept.
+     */
+    private boolean reachesCustomSetter(ConfigurationPropertyName name) {
+        Location nested = locator.locate(bean, name.getParent());
+        if (nested == null) {
+            return false;
+        }
+        String property = nested.name().getLastElement(ConfigurationPropertyName.Form.UNIFORM);
+        Method setter = BeanProperty.find(nested.owner().getClass(), property).setter();
+        return setter == null || !setters.isPlain(setter) || reachesCustomSetter(nested.name());
     }
 
     /** What a rejected change has set before it failed must not count as the work of the application. */
@@ -132,20 +152,6 @@ final class KeptProperties {
             Location location = locate(trialObject, name);
             return location != null && isAltered(name) && isInUse(location);
         });
-    }
-
-    /** {@return the properties of a nested object that the binder does not set while their settings are unchanged} */
-    List<ConfigurationPropertyName> withheldBelow(ConfigurationPropertyName nested) {
-        return bound.entrySet().stream()
-                .filter(each -> isAltered(each.getKey()) || each.getValue().hasRandomElements())
-                .map(Map.Entry::getKey)
-                .filter(nested::isAncestorOf)
-                .toList();
-    }
-
-    /** Lets the next binding set a property as if its settings had changed. */
-    void forget(ConfigurationPropertyName name) {
-        bound.remove(name);
     }
 
     /** {@return whether the last binding has used a setting} */

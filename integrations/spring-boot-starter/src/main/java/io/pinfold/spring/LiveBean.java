@@ -102,23 +102,20 @@ final class LiveBean {
     }
 
     private Rebinding bindTrial(Object trialObject) {
-        UnaryOperator<BindHandler> observer =
-                rebinding -> new DerivingSetters(rebinding, kept, defaults.bean(), trialObject);
         try {
-            return bind(trialObject, null, observer);
+            return bind(trialObject, null, UnaryOperator.identity());
         } catch (RuntimeException rejected) {
             if (!(NestedExceptionUtils.getMostSpecificCause(rejected) instanceof BindValidationException)
                     || !kept.forgetAlteredIn(trialObject)) {
                 throw rejected;
             }
-            return bind(trialObject, null, observer);
+            return bind(trialObject, null, UnaryOperator.identity());
         }
     }
 
     private Rebinding bindInUse(Rebinding trial) {
         try {
-            Rebinding done =
-                    bind(defaults.bean(), trial, rebinding -> new EnclosingSetters(rebinding, kept, defaults.bean()));
+            Rebinding done = bind(defaults.bean(), trial, UnaryOperator.identity());
             changed.recordAll();
             return done;
         } catch (RuntimeException refusedInUse) {
