@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.junit.PinfoldTest;
 import jakarta.annotation.PostConstruct;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** The setter of a nested object still does its work after an init method has altered that object. */
+/** A setter that works on nested objects gets them as they are configured, whatever has happened to them since. */
 @PinfoldTest
 @ExtendWith(OutputCaptureExtension.class)
 @Timeout(180)
@@ -132,6 +134,82 @@ class NestedSettersTest {
             Login login = application.bean(Storing.class).login;
             assertThat(login.user).isEqualTo("ann");
             assertThat(login.password).isNull();
+        }
+    }
+
+    static class Holder<T> {
+        T login;
+
+        public T getLogin() {
+            return login;
+        }
+
+        public void setLogin(T login) {
+            this.login = login;
+        }
+    }
+
+    @ConfigurationProperties("shop")
+    static class Overriding extends Holder<Login> {
+        String received;
+
+        @Override
+        public void setLogin(Login login) {
+            super.setLogin(login);
+            received = login.password;
+        }
+    }
+
+    @Test
+    void overrideOfAGenericSetterGetsNoErasedPassword(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Overriding.class, "shop.login.password=secret")) {
+            Overriding shop = application.bean(Overriding.class);
+            shop.login.password = null;
+            application.set("shop/login/user", "ann");
+            assertThat(shop.received).isEqualTo("secret");
+        }
+    }
+
+    static class Team {
+        final List<Login> members = new ArrayList<>();
+
+        public List<Login> getMembers() {
+            return members;
+        }
+
+        public void setRealm(String realm) {
+            members.forEach(member -> member.user += "@" + realm);
+        }
+    }
+
+    @ConfigurationProperties("shop")
+    static class Hashing extends Team {
+        Team staff = new Team();
+
+        public Team getStaff() {
+            return staff;
+        }
+
+        public void setStaff(Team staff) {
+            this.staff = staff;
+            staff.members.forEach(member -> member.password = "hash of " + member.password);
+        }
+    }
+
+    @Test
+    void setterDoesNotEditTheElementsOfItsArgumentTwice(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Hashing.class, "shop.staff.members[0].password=secret")) {
+            application.set("shop/realm", "a");
+            assertThat(application.bean(Hashing.class).staff.members.get(0).password)
+                    .isEqualTo("hash of secret");
+        }
+    }
+
+    @Test
+    void setterDoesNotEditTheElementsOfAnotherPropertyTwice(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Hashing.class, "shop.members[0].user=ann", "shop.realm=a")) {
+            application.set("shop/realm", "b");
+            assertThat(application.bean(Hashing.class).members.get(0).user).isEqualTo("ann@b");
         }
     }
 }

@@ -32,7 +32,10 @@ final class KeptProperties {
         }
     }
 
-    /** A property before a change, without the fields of its elements, which requests may be writing. */
+    /**
+     * A property before a change. Requests may be writing the fields of its elements, so those count only in an unaltered
+     * collection without a setter, where they show that another setter has edited the same elements again.
+     */
     private record Before(ValueSnapshot value, boolean isAltered) {}
 
     private final Object bean;
@@ -94,18 +97,18 @@ final class KeptProperties {
         before.clear();
         bound.forEach((name, last) -> {
             Location location = locate(bean, name);
-            if (location != null) {
-                Object value = location.value();
-                before.put(
-                        name,
-                        new Before(
-                                new ValueSnapshot(value, Map.of()),
-                                !last.value().matches(value)));
+            if (location == null) {
+                return;
+            }
+            Object value = location.value();
+            boolean isAltered = !last.value().matches(value);
+            boolean hasSetter = location.members().hasSetter();
+            ValueSnapshot present = hasSetter || isAltered ? new ValueSnapshot(value, Map.of()) : last.value();
+            before.put(name, new Before(present, isAltered));
+            if ((isAltered || !hasSetter || last.hasRandomElements()) && reachesCustomSetter(name)) {
+                bound.remove(name);
             }
         });
-        bound.entrySet()
-                .removeIf(each -> (isAltered(each.getKey()) || each.getValue().hasRandomElements())
-                        && reachesCustomSetter(each.getKey()));
     }
 
     /**
@@ -120,7 +123,9 @@ final class KeptProperties {
         }
         String property = nested.name().getLastElement(ConfigurationPropertyName.Form.UNIFORM);
         Method setter = BeanProperty.find(nested.owner().getClass(), property).setter();
-        return setter == null || !setters.isPlain(setter) || reachesCustomSetter(nested.name());
+        return setter == null
+                || !setters.isPlain(setter, nested.owner().getClass())
+                || reachesCustomSetter(nested.name());
     }
 
     /** What a rejected change has set before it failed must not count as the work of the application. */

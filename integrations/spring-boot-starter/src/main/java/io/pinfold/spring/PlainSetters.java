@@ -14,6 +14,7 @@ import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
 import org.springframework.asm.SpringAsmInfo;
 import org.springframework.asm.Type;
+import org.springframework.core.BridgeMethodResolver;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -30,9 +31,9 @@ final class PlainSetters {
 
     private final Map<Method, Boolean> known = new ConcurrentHashMap<>();
 
-    /** {@return whether a setter is plain; false if its class file cannot be read} */
-    boolean isPlain(Method setter) {
-        return known.computeIfAbsent(setter, PlainSetters::inspect);
+    /** {@return whether a setter, or its override in a class, is plain; false if its class file cannot be read} */
+    boolean isPlain(Method setter, Class<?> type) {
+        return known.computeIfAbsent(BridgeMethodResolver.getMostSpecificMethod(setter, type), PlainSetters::inspect);
     }
 
     private static boolean inspect(Method setter) {
