@@ -59,7 +59,7 @@ final class PlainSetters {
             new ClassReader(classFile).accept(finder, ClassReader.SKIP_DEBUG);
             return body.fieldWrites == 1 && !body.doesMore;
         } catch (IOException | IllegalArgumentException unreadable) {
-            return false;
+            return false; // the setter then gets its argument as configured, which is what it got at startup
         }
     }
 
