@@ -13,6 +13,7 @@ import io.pinfold.spring.PinfoldAutoConfiguration;
 import io.pinfold.testing.junit.PinfoldTest;
 import io.pinfold.testing.kit.LiveEnsemble;
 import io.pinfold.testing.scene.ClosedPort;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -84,16 +85,18 @@ class LiveSettingsTest {
     }
 
     @BeforeEach
-    void connect(LiveEnsemble ensemble, PinfoldClient client, @TempDir Path directory) {
+    void connect(LiveEnsemble ensemble, PinfoldClient client, @TempDir Path directory) throws IOException {
         operator = ConfigTree.at(client, root);
         servers = ensemble.connectString();
-        file = directory.resolve("last-good");
+        file = Files.createDirectory(directory.resolve("in-use")).resolve("last-good");
     }
 
     @AfterEach
-    void disconnect() {
+    void disconnect() throws IOException {
         operator.close();
         noServer.close();
+        // A closed application may still be saving its file, which would keep JUnit from deleting the directory.
+        Files.move(file.getParent(), file.getParent().resolveSibling("closed"));
     }
 
     @Test
