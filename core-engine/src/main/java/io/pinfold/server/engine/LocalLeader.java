@@ -73,7 +73,7 @@ final class LocalLeader implements LeaderEndpoint {
                                 options.maxTxnBytes(),
                                 quota -> effects.quotaExceeded(
                                         quota.path(), quota.unit(), quota.used(), quota.limit(), quota.isRefused())));
-        this.reconfiguration = new Reconfiguration(options.policy(), replica, tree);
+        this.reconfiguration = new Reconfiguration(options.policy(), replica, tree, preparer);
         reconfiguration.showMembers();
         this.containers = new ContainerManager(tree, options.policy().removal(), now);
         this.sessions = new LeaderSessions(context, preparer, decisions, this::propose, now);

@@ -7,9 +7,10 @@ import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
 import io.pinfold.server.consensus.Replica;
 import io.pinfold.server.engine.members.MemberParser;
+import io.pinfold.server.engine.members.MemberSyntax;
 import io.pinfold.server.engine.members.MembershipText;
 import io.pinfold.server.tree.DataTree;
-import io.pinfold.server.tree.Znode;
+import io.pinfold.server.tree.TxnPreparer;
 import io.pinfold.wire.Request;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -27,11 +28,13 @@ final class Reconfiguration {
     private final Policy policy;
     private final Replica replica;
     private final DataTree tree;
+    private final TxnPreparer preparer;
 
-    Reconfiguration(Policy policy, Replica replica, DataTree tree) {
+    Reconfiguration(Policy policy, Replica replica, DataTree tree, TxnPreparer preparer) {
         this.policy = policy;
         this.replica = replica;
         this.tree = tree;
+        this.preparer = preparer;
     }
 
     /**
@@ -62,8 +65,8 @@ final class Reconfiguration {
         if (target == null) {
             return ErrorCode.BAD_ARGUMENTS;
         }
-        Znode config = tree.get(DataTree.SYSTEM_CONFIG);
-        if (config != null && !policy.authorizer().permits(config.acl(), Acl.WRITE, identities)) {
+        List<Acl> acl = preparer.pendingAcl(DataTree.SYSTEM_CONFIG);
+        if (acl != null && !policy.authorizer().permits(acl, Acl.WRITE, identities)) {
             return ErrorCode.NO_AUTH;
         }
         return replica.changeMembership(target) ? ErrorCode.OK : ErrorCode.RECONFIG_IN_PROGRESS;
@@ -98,6 +101,9 @@ final class Reconfiguration {
                 add(members, parts(request.joining()));
             } else {
                 add(members, parts(all));
+                if (dropsNamedMember(all, members.keySet())) {
+                    return null;
+                }
             }
         } catch (IllegalArgumentException e) {
             return null; // the client gets the error for invalid requests
@@ -116,28 +122,28 @@ final class Reconfiguration {
 
     private void add(TreeMap<Integer, ClusterMember> members, List<String> lines) {
         for (String line : lines) {
-            if (line.startsWith("version=")) {
+            if (line.matches("version=[^=]*")) {
                 continue;
             }
             ClusterMember member = MemberParser.parse(line);
-            if (member.id() < 1
-                    || member.id() > 254
-                    || !isPort(member.peerPort())
-                    || member.host().isBlank()) {
+            ClusterMember known = replica.membership().find(member.id());
+            boolean isUnchanged = known != null && known.line().equals(member.line());
+            if (!isUnchanged && !MemberSyntax.isValid(member)) {
                 throw new IllegalArgumentException(line);
             }
-            ClusterMember known = replica.membership().find(member.id());
             members.put(member.id(), known == null ? member : member.withIncarnation(known.incarnation()));
         }
     }
 
-    private static boolean isPort(int port) {
-        return port > 0 && port <= 65_535;
+    /** A malformed line that is already stored may be repeated, but must not remove the members whose lines it contains. */
+    private boolean dropsNamedMember(String all, Set<Integer> kept) {
+        return present().stream()
+                .anyMatch(member -> !kept.contains(member.id()) && all.contains("server." + member.id() + "="));
     }
 
     /** {@return the parts of a text that are separated by commas or line breaks} */
     private static List<String> parts(@Nullable String text) {
-        return Arrays.stream(text == null ? new String[0] : text.split("[,\n]"))
+        return Arrays.stream(text == null ? new String[0] : text.split("[,\r\n]"))
                 .filter(part -> !part.isBlank())
                 .map(String::trim)
                 .toList();

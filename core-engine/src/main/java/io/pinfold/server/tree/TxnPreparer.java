@@ -1,5 +1,6 @@
 package io.pinfold.server.tree;
 
+import io.pinfold.Acl;
 import io.pinfold.ErrorCode;
 import io.pinfold.OpResult;
 import io.pinfold.wire.Request;
@@ -85,6 +86,12 @@ public final class TxnPreparer {
     /** {@return how many znodes have changes that are not applied yet} */
     public int pendingNodes() {
         return pending.size();
+    }
+
+    /** {@return the ACL of a znode after all pending changes; null if it does not exist then} */
+    public @Nullable List<Acl> pendingAcl(String path) {
+        NodeView node = pending.view(path);
+        return node == null ? null : node.acl();
     }
 
     /**
