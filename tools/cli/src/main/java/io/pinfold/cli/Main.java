@@ -7,6 +7,7 @@ import io.pinfold.bench.BenchCommand;
 import io.pinfold.client.net.NettyEnvironment;
 import io.pinfold.client.net.SocketEnvironment;
 import io.pinfold.move.MoveCommand;
+import io.pinfold.shell.ArgumentCheck;
 import io.pinfold.shell.ConnectedCommands;
 import io.pinfold.shell.ShellCommand;
 import io.pinfold.shell.UserLocale;
@@ -161,6 +162,7 @@ public final class Main implements Runnable {
         return pinfold.setExpandAtFiles(false)
                 .setUsageHelpAutoWidth(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
+                .setExecutionStrategy(ArgumentCheck.ofProgram())
                 .setParameterExceptionHandler(new WrongCall())
                 .setExecutionExceptionHandler(new FailedCall());
     }

@@ -104,7 +104,7 @@ class ChildArgumentsTest extends CommandScene {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--help", "/x --wait 1m -h", "-h /x JOB"})
+    @ValueSource(strings = {"--help", "/x --wait 1m -h", "--help /x JOB"})
     void helpBeforeTheCommandShowsTheDelimiter(String line) {
         for (String command : COMMANDS) {
             Invocation run = run(command, line);

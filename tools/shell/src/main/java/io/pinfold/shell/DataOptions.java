@@ -10,13 +10,16 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ParameterException;
 
 /** Where the data of a znode comes from, if not from the command line. Confined to the thread that runs the command. */
 final class DataOptions {
+    private final Arguments arguments;
     private final Supplier<@Nullable String> source;
     private final Supplier<Boolean> base64;
 
     DataOptions(Arguments arguments) {
+        this.arguments = arguments;
         source = arguments.add(
                 Arguments.option("FILE", "Store the content of this file, or standard input for -.", "-f", "--file"));
 
@@ -31,6 +34,11 @@ final class DataOptions {
     byte @Nullable [] read(Workspace workspace, String path, @Nullable String argument) throws IOException {
         String file = source.get();
         if (file != null) {
+            if (argument != null || base64.get()) {
+                throw new ParameterException(
+                        arguments.spec().commandLine(),
+                        "--file stores a file as it is, and cannot be combined with DATA or --base64");
+            }
             if (file.equals("-") && workspace.isScript()) {
                 throw new BadArgumentsException(path, "--file -: standard input is used for commands; specify a file");
             }

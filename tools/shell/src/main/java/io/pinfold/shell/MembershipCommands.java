@@ -2,6 +2,7 @@ package io.pinfold.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pinfold.BadArgumentsException;
 import io.pinfold.client.Node;
 import io.pinfold.client.PinfoldClient;
 import java.io.IOException;
@@ -70,11 +71,15 @@ final class MembershipCommands {
         private final Supplier<@Nullable String> leaving =
                 arguments().add(Arguments.option("N,...", "Members to remove.", "-remove", "--remove"));
 
-        private final Supplier<@Nullable String> members =
-                arguments().add(Arguments.option("server.N=...", "All members.", "-members", "--members"));
+        private final Supplier<@Nullable String> members = arguments()
+                .add(Arguments.option("server.N=...", "All members, separated by commas.", "-members", "--members"));
 
         private final Supplier<@Nullable Path> file = arguments()
-                .add(Arguments.option("FILE", "A file with the server.N lines of all members.", "-file", "--file")
+                .add(Arguments.option(
+                                "FILE",
+                                "A file with the server.N lines of all members, such as a zoo.cfg.",
+                                "-file",
+                                "--file")
                         .type(Path.class));
 
         Reconfig(Workspace workspace) {
@@ -90,20 +95,41 @@ final class MembershipCommands {
             if (isWhole == isChange || all != null && list != null) {
                 throw wrong("specify -add and/or -remove, or exactly one of -members and -file");
             }
-            String known = version.get();
-            long expected = known == null ? -1 : Long.parseUnsignedLong(known, 16);
-            if (list != null) {
-                all = Files.readAllLines(list).stream()
-                        .map(String::trim)
-                        .filter(line -> line.startsWith("server."))
-                        .collect(Collectors.joining(","));
-            }
-            Node config = client.reconfigure(joining.get(), leaving.get(), all, expected);
+            Node config = reconfigure(client, list == null ? all : membersIn(list));
             print("Committed new configuration:\n" + text(config));
             if (stat.get()) {
                 print(DataText.stat(config.stat()));
             }
             return 0;
+        }
+
+        private Node reconfigure(PinfoldClient client, @Nullable String all) {
+            try {
+                return client.reconfigure(joining.get(), leaving.get(), all, expectedVersion());
+            } catch (BadArgumentsException e) {
+                // The reply has only an error code.
+                note(
+                        "Nothing was changed. Separate members with commas, write each as server.N=HOST:PORT:PORT[:ROLE][;[HOST:]PORT]"
+                                + " with an address of its own, and keep at least one voter.");
+                throw e;
+            }
+        }
+
+        private long expectedVersion() {
+            String known = version.get();
+            try {
+                return known == null ? -1 : Long.parseUnsignedLong(known, 16);
+            } catch (NumberFormatException e) {
+                throw wrong("-v needs the hexadecimal version that config prints, not '" + known + "'");
+            }
+        }
+
+        private String membersIn(Path list) throws IOException {
+            try {
+                return MemberFile.members(Files.readAllLines(list));
+            } catch (IllegalArgumentException e) {
+                throw wrong(list + ": " + e.getMessage());
+            }
         }
     }
 }

@@ -37,6 +37,8 @@ import picocli.CommandLine.Parameters;
                     + " or ~/.pinfold_history, without passwords. Write $'a\\n' for characters that quotes cannot contain."
         })
 public final class ShellCommand implements Callable<Integer> {
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
+
     @Option(names = "-timeout", hidden = true, description = "ZooKeeper's option for the session timeout, in ms.")
     @SuppressWarnings("unused") // old scripts say it
     private int ignoredTimeout;
@@ -91,7 +93,7 @@ public final class ShellCommand implements Callable<Integer> {
             workspace.readScript();
             String line = lines.readLine();
             while (line != null && !interpreter.isEnded()) {
-                interpreter.execute(line);
+                interpreter.execute(line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line);
                 line = interpreter.isEnded() ? null : lines.readLine();
             }
             return interpreter.exitCode();

@@ -94,6 +94,7 @@ final class ShellInterpreter implements IParameterExceptionHandler, IExecutionEx
             return NOT_FOUND;
         }
         return command.setParameterExceptionHandler(this)
+                .setExecutionStrategy(ArgumentCheck.ofCommand())
                 .setExecutionExceptionHandler(this)
                 .execute(rest.toArray(String[]::new));
     }

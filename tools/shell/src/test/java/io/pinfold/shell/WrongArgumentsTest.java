@@ -4,9 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -85,6 +89,45 @@ class WrongArgumentsTest extends ShellScene {
         assertEquals(1, run.exitCode());
         assertTrue(run.err().contains("The connect string is empty"), run.err());
         assertEquals("old", data());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "set /a -hello, -h means --help",
+        "set /a bmV3 --base64=, --base64 has an empty value",
+        "reconfig -remove 3 -v \"\", -v needs",
+        "reconfig -remove 3 -v 0x1, -v needs"
+    })
+    void shellRefusesASlipAndContinues(String line, String reason) {
+        assertEquals(1, script(line).exitCode());
+        Run run = script(line + "\nget /a");
+        assertTrue(run.err().contains(reason), run.err());
+        assertEquals("old", run.out().strip());
+    }
+
+    @Test
+    void scriptMayBeginWithAByteOrderMark() {
+        assertEquals(0, script("\uFEFFset /a \uFEFFnew").exitCode());
+        assertEquals("\uFEFFnew", data());
+    }
+
+    @Test
+    void dataAndItsEncodingAreNotIgnoredBesideAFile(@TempDir Path directory) throws IOException {
+        String file = Files.writeString(directory.resolve("data"), "bmV3").toString();
+        assertEquals(
+                2,
+                run("create", "/a/b", "data", "world:anyone:r", "--file", file).exitCode());
+        assertEquals(2, run("set", "/a", "--base64", "--file", file).exitCode());
+        assertEquals("old", data());
+        assertEquals(0, run("create", "/a/b", "world:anyone:r", "--file", file).exitCode());
+    }
+
+    @Test
+    void reconfigNamesTheMistypedLineOfAFile(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("members"), "server.1=a:1:2\nsever.2=b:1:2");
+        Run run = run("shell", "reconfig", "-file", file.toString());
+        assertEquals(1, run.exitCode());
+        assertTrue(run.err().contains(file + ": line 2 "), run.err());
     }
 
     private static String data() {

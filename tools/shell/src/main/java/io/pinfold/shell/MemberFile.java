@@ -1,0 +1,45 @@
+package io.pinfold.shell;
+
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+
+/**
+ * Selects the members in the file of {@code reconfig -file}. That may be a whole {@code zoo.cfg}, so other settings are skipped. A
+ * mistyped member must not be skipped, because that would remove it from the ensemble. Stateless.
+ */
+final class MemberFile {
+    /** A key that ends in a number, and a value with a port, as in {@code sever.3=host:2888}. */
+    private static final Pattern NUMBERED_ADDRESS = Pattern.compile("[^=:]*\\d\\h*=.*:\\d.*");
+
+    /** A host with two ports, whatever precedes it. */
+    private static final Pattern PEER_ADDRESS = Pattern.compile(
+            "(?i)(.*[=\\h]|[^=:\\h]*\\.\\d+:)?([\\w.-]+|\\[.*]):\\d+:\\d+(:participant|:observer)?([;|].*)?");
+
+    private MemberFile() {}
+
+    /**
+     * {@return the {@code server.N} lines, separated by commas} The server checks their values.
+     *
+     * @throws IllegalArgumentException if another line looks like a member's; it is not quoted, because the file may contain passwords
+     */
+    static String members(List<String> lines) {
+        StringJoiner members = new StringJoiner(",");
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i).replace("\uFEFF", "").trim().replaceFirst("(^[#!]|\\s+#).*", "");
+            if (line.startsWith("server.")) {
+                members.add(line);
+            } else if (resemblesMember(line)) {
+                throw new IllegalArgumentException("line " + (i + 1)
+                        + " looks like a member, but does not begin with server.N; correct it, or put # before it");
+            }
+        }
+        return members.toString();
+    }
+
+    private static boolean resemblesMember(String line) {
+        return !line.startsWith("group.") // lists server IDs, as in group.1=1:2:3
+                && (NUMBERED_ADDRESS.matcher(line).matches()
+                        || PEER_ADDRESS.matcher(line).matches());
+    }
+}
