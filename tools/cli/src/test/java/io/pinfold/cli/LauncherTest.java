@@ -127,8 +127,26 @@ class LauncherTest {
         assertFalse(command.out().contains(file), command.out());
         assertTrue(server.out().contains(" @" + root.toRealPath().resolve(file) + " "), server.out());
         assertTrue(Files.readString(Path.of("../../pinfold.cmd")).contains(file.replace('/', '\\')));
-        assertTrue(Files.readAllLines(Path.of("../..", file)).containsAll(ServerJvm.options()));
+        assertTrue(Files.readAllLines(Path.of("../..", file)).containsAll(ServerJvm.fileOptions()));
         assertTrue(ServerJvm.options().contains("-XX:+ExitOnOutOfMemoryError"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"17, InitiatingHeapOccupancyPercent", "26, InitiatingHeapOccupancyPercent", "27, G1IHOP", "29, G1IHOP"})
+    @Tag("slow")
+    void markingThresholdHasTheNameThatThisJavaKnows(int java, String name) throws IOException, InterruptedException {
+        Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"" + java + ".0.1\"\n");
+        String option = "-XX:" + name + "=70";
+
+        for (List<String> options :
+                List.of(List.of(run(Map.of(), "server").out().split(" ")), ServerJvm.options(java))) {
+            assertEquals(
+                    List.of(option),
+                    options.stream()
+                            .filter(word -> word.matches("-XX:(Initiating|G1IHOP).*"))
+                            .toList());
+        }
+        assertTrue(Files.readString(Path.of("../../pinfold.cmd")).contains(option));
     }
 
     @Test
