@@ -25,6 +25,11 @@ public final class ReplicaStatus {
     /** How {@link #whyNoLeader} begins on a removed member. Tools of other releases recognize these words. */
     public static final String REMOVED = "this member was removed from the ensemble";
 
+    private static final String ALL_DATA_LOST =
+            "all members have lost their data. Bring back the old data directories; or, if they are"
+                    + " gone, stop all members, move the new directories aside, and keep only myid. The ensemble then starts"
+                    + " empty, and you can restore a backup";
+
     /** A state is reported when it has lasted so long. */
     private static final long DELAY_NANOS = 5_000_000_000L;
 
@@ -270,9 +275,21 @@ public final class ReplicaStatus {
                                     + " are new or were never recorded")
                     + here;
         }
+        if (here.isEmpty() && isEveryMemberEmpty()) {
+            // The member that lost its data last cannot tell this from a first start.
+            return "no member has data, and they have not agreed on a leader yet. If this lasts and the ensemble is not new, "
+                    + ALL_DATA_LOST;
+        }
         return here.isEmpty()
                 ? "enough voters are up, but they have not agreed on a leader yet; if this lasts, see the warnings in their logs"
                 : here.substring(2);
+    }
+
+    private boolean isEveryMemberEmpty() {
+        return replica.epoch == 0
+                && !replica.hello().history()
+                && replica.links.values().stream().noneMatch(PeerHello::history)
+                && replica.membership().members().stream().allMatch(member -> replica.isUp(member.id()));
     }
 
     /** {@return the voters that are up as far as is known, and have lost their data; this member may be one of them} */
@@ -297,6 +314,9 @@ public final class ReplicaStatus {
                 .map(ClusterMember::id)
                 .filter(id -> !emptied.contains(id))
                 .toList();
+        if (left.isEmpty()) {
+            return ALL_DATA_LOST;
+        }
         return "a majority of the voters " + membership.voters()
                 + " has lost its data: the data directories of the members "
                 + emptied + " are new. Only the members " + left

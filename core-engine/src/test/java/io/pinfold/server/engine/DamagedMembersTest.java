@@ -145,6 +145,31 @@ class DamagedMembersTest {
     }
 
     @Test
+    void membersThatLostTheirDataInTurnGiveAdviceThatWorks() throws IOException {
+        WritingTeam team = written(NO_SNAPSHOTS);
+        replaceDisks(team, List.of(2, 3));
+        replaceDisks(team, List.of(1));
+        assertEquals(0, team.leader());
+        for (int id = 1; id <= 3; id++) {
+            String reason = team.member(id).engine.inspect().readiness().reason();
+            assertTrue(
+                    reason.contains("all members have lost their data") && reason.contains("stop all members"), reason);
+        }
+
+        replaceDisks(team, List.of(1, 2, 3));
+        assertTrue(team.leader() > 0);
+    }
+
+    private static void replaceDisks(WritingTeam team, List<Integer> ids) throws IOException {
+        ids.forEach(team::kill);
+        for (int id : ids) {
+            team.disks.put(id, new MemoryDisk());
+            team.start(id);
+        }
+        team.run(20_000);
+    }
+
+    @Test
     void damagedMembersHaveNoLeaderUntilTheOperatorAcceptsTheLoss() throws IOException {
         WritingTeam team = written(NO_SNAPSHOTS);
         for (int id = 1; id <= 3; id++) {
