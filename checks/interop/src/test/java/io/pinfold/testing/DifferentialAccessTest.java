@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link Comparison}. {@code -Dpinfold.differential.count=N} runs more scenarios.
  */
 @Tag("long")
+@Tag("safety")
 @Tag("tunable")
 class DifferentialAccessTest {
     private static final int COUNT = Integer.getInteger("pinfold.differential.count", 60);

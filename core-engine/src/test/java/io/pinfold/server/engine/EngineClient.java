@@ -140,8 +140,13 @@ class EngineClient implements ClientLink {
         }
     }
 
+    /** Takes the next frame, including its header. */
+    JuteReader nextFrame() {
+        return new JuteReader(frames.remove());
+    }
+
     private JuteReader body() throws MalformedFrameException {
-        JuteReader in = new JuteReader(frames.remove());
+        JuteReader in = nextFrame();
         ReplyHeader.read(in);
         return in;
     }
