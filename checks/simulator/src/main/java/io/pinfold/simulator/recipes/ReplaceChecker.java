@@ -8,14 +8,17 @@ import io.pinfold.testing.sim.SimContext;
 import io.pinfold.testing.sim.oracle.CommittedZnode;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Checks the promises of replacing by key against the committed items. Each receipt must name an item that nobody had
  * claimed when the call began, and an item may only leave if it is acknowledged, replaced or cancelled. If the queue
- * ends empty, no call has therefore lost its delivery. Confined to the simulation thread.
+ * ends empty, no call has therefore lost its delivery. A cancellation may return {@code GONE} only if it has removed
+ * nothing, and its key had no item at some time during the call. Confined to the simulation thread.
  */
 final class ReplaceChecker {
     private static final long NEVER = Long.MAX_VALUE;
@@ -54,6 +57,12 @@ final class ReplaceChecker {
 
     /** Those that are under way, or whose outcome is unknown. */
     private final List<Cancellation> cancellations = new ArrayList<>();
+
+    /** For each cancelled item, the calls that were under way and have not denied removing it. */
+    private final Map<Put, List<Cancellation>> possibleCancellers = new LinkedHashMap<>();
+
+    /** The calls during which the key has always had an item. */
+    private final Set<Cancellation> neverEmpty = new HashSet<>();
 
     private long clock;
     private long successes;
@@ -100,15 +109,25 @@ final class ReplaceChecker {
     Cancellation cancelBegun(String key) {
         Cancellation call = new Cancellation(key, ++clock);
         cancellations.add(call);
+        if (!queuedWith(key).isEmpty()) {
+            neverEmpty.add(call);
+        }
         return call;
     }
 
     void cancelReturned(Cancellation call, CancelResult result) {
         cancelEnded(call);
+        if (result == CancelResult.GONE) {
+            possibleCancellers.forEach((put, calls) -> {
+                calls.remove(call);
+                require(!calls.isEmpty(), put, "was cancelled although every call denies that");
+            });
+        }
+        boolean isFalselyGone = neverEmpty.remove(call) && result == CancelResult.GONE;
         for (Put left : queuedWith(call.key())) {
             boolean mayStay =
                     left.committed > call.begun() || (result == CancelResult.HELD && left.heldUntil > call.begun());
-            require(mayStay, left, "is left after a cancellation that returned " + result);
+            require(mayStay && !isFalselyGone, left, "is left after a cancellation that returned " + result);
         }
     }
 
@@ -127,6 +146,7 @@ final class ReplaceChecker {
             }
         }
         added.forEach(this::added);
+        neverEmpty.removeIf(call -> queuedWith(call.key()).isEmpty());
         isHeld.forEach((put, held) -> {
             put.heldUntil = held ? NEVER : Math.min(put.heldUntil, clock);
             if (held) {
@@ -155,8 +175,14 @@ final class ReplaceChecker {
         queued.remove(put);
         put.removed = clock;
         boolean isReplaced = added.stream().anyMatch(next -> next.replaces && next.key.equals(put.key));
-        boolean isCancelled = cancellations.stream().anyMatch(call -> call.key().equals(put.key));
-        require(put.heldUntil == NEVER ? put.isHandled : isReplaced || isCancelled, put, "has vanished");
+        if (put.heldUntil == NEVER) {
+            require(put.isHandled, put, "has vanished");
+        } else if (!isReplaced) {
+            List<Cancellation> calls = new ArrayList<>(cancellations);
+            calls.removeIf(call -> !call.key().equals(put.key));
+            require(!calls.isEmpty(), put, "has vanished");
+            possibleCancellers.put(put, calls);
+        }
     }
 
     private void added(Put put) {
