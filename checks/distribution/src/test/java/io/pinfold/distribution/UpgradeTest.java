@@ -39,8 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UpgradeTest {
     private static final String CURRENT = "HEAD";
-    /** The only release to which a rollback in place is promised. */
-    private static final String ROLLBACK = "02e1cd8b";
+    /** The previous minor release, which is the only one to which a rollback in place is promised. */
+    private static final String ROLLBACK = "d9ff5211";
     /** The last release whose files remove no members. */
     private static final String IGNORES_DELETED_LINES = "e9809aad";
 
