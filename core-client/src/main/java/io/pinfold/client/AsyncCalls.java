@@ -109,7 +109,7 @@ record AsyncCalls(
     }
 
     @Override
-    @Deprecated
+    @Deprecated(since = "0.1.0")
     public CompletableFuture<Void> deleteForSure(String path) {
         return checked(() -> new GuaranteedDelete(this, checkPath(path, false)).start());
     }

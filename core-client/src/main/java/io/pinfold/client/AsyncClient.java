@@ -96,7 +96,7 @@ public interface AsyncClient {
      * @return as {@link #deleteGuaranteed}
      * @deprecated use {@link #deleteGuaranteed}
      */
-    @Deprecated
+    @Deprecated(since = "0.1.0")
     CompletableFuture<Void> deleteForSure(String path);
 
     /**

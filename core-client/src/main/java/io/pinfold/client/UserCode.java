@@ -11,6 +11,8 @@ import java.util.function.Consumer;
  * Runs all users' code that the client and the recipes call. Such code may throw anything: Kotlin and Groovy throw
  * undeclared checked exceptions, a missing class is an {@link Error}, and an executor may refuse its task. Every
  * exception ends in a future or in the log, never inside a recipe. Stateless.
+ *
+ * <p><b>This class is not for applications.</b> It is public only because Pinfold's own recipes use it.
  */
 public final class UserCode {
     private static final MistakeLog LOG = new MistakeLog(UserCode.class);

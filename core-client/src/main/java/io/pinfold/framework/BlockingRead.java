@@ -32,7 +32,7 @@ public final class BlockingRead {
      * @return the reply
      * @deprecated an interrupted thread should send nothing; use {@link #await(Supplier, String)}
      */
-    @Deprecated
+    @Deprecated(since = "0.2.0")
     public static <T> T await(CompletableFuture<T> read, String path) {
         return Waiting.forAnswer(read, () -> new OperationTimeoutException(path, "Interrupted while reading " + path));
     }

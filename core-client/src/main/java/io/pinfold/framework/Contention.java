@@ -124,7 +124,7 @@ public final class Contention {
      * @return like {@link #toFuture}
      * @deprecated use {@link #toFuture}
      */
-    @Deprecated
+    @Deprecated(since = "0.1.0")
     public <T> CompletableFuture<T> answer(Function<Optional<Lease>, T> wrap) {
         return toFuture(wrap);
     }
@@ -145,7 +145,7 @@ public final class Contention {
      * @return like {@link #result}
      * @deprecated use {@link #result}
      */
-    @Deprecated
+    @Deprecated(since = "0.1.0")
     public CompletableFuture<Optional<Lease>> answered() {
         return result();
     }
@@ -202,7 +202,7 @@ public final class Contention {
      * @return like {@link #deleted}
      * @deprecated use {@link #deleted}
      */
-    @Deprecated
+    @Deprecated(since = "0.1.0")
     public CompletableFuture<Void> gone() {
         return deleted();
     }

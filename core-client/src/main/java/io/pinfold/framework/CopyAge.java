@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Knows how long a copy of the server's data may have missed changes. Only messages of the server count as evidence: a process that stood
  * still learns of a lost connection late. Written by one thread at a time; any thread may read.
+ *
+ * <p><b>This class is not for applications.</b> It is public only because Pinfold's own recipes use it.
  */
 public final class CopyAge {
     /**

@@ -48,6 +48,7 @@ public abstract class ForwardingLease implements Lease {
     }
 
     @Override
+    @Deprecated(since = "1.0.0")
     public Op check() {
         return lease.check();
     }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Changes that take effect only while a lease is held. Each is a transaction that starts with {@link Lease#check()}. It
+ * Changes that take effect only while a lease is held. Each is a transaction that starts with {@link Lease#checkOp()}. It
  * costs as much as the change alone, and no pause of this process can separate the check from the change.
  *
  * <p>All methods fail with {@link LeaseLostException}, without any change, when the lease is lost or closed; if the
@@ -117,7 +117,9 @@ public final class GuardedWrites {
             return CompletableFuture.failedFuture(lost("is " + state));
         }
         List<Op> guarded = new ArrayList<>(ops.size() + 1);
-        guarded.add(lease.check());
+        @SuppressWarnings("deprecation") // an application's mock or proxy of a lease may know only this method
+        Op check = lease.check();
+        guarded.add(check);
         guarded.addAll(ops);
         CompletableFuture<List<OpResult>> answer = new CompletableFuture<>();
         async.multi(guarded).whenComplete((results, failure) -> {

@@ -215,6 +215,7 @@ final class HeldLease implements Lease {
     }
 
     @Override
+    @Deprecated(since = "1.0.0")
     public Op check() {
         return Op.check(path);
     }

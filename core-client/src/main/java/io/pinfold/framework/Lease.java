@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>A lease can be lost at any time: the session expires, or another client deletes the znode. There are three
  * protections, from weak to strong. Check {@link #state()} before each step. Let the resource reject older
- * {@link #fencingToken()}s. Put {@link #check()} into the transaction that changes znodes.
+ * {@link #fencingToken()}s. Put {@link #checkOp()} into the transaction that changes znodes.
  */
 public interface Lease extends AutoCloseable {
     /**
@@ -82,7 +82,23 @@ public interface Lease extends AutoCloseable {
      *
      * <p>The znode's name is unique to this lease, so checking its existence is enough. If the check fails, the
      * transaction fails with a {@link io.pinfold.TransactionFailedException} whose failed operation is this one.
+     *
+     * <p>This method only builds the operation, and returns normally even if the lease is lost. To check the lease now,
+     * call {@link #ensureHeld()}.
+     *
+     * @since 1.0.0
      */
+    default Op checkOp() {
+        return check();
+    }
+
+    /**
+     * {@return the operation of {@link #checkOp()}} A class that implements this interface still provides it here.
+     *
+     * @deprecated Despite its name, this method checks nothing. Call {@link #ensureHeld()} to get an exception if the
+     *     lease is lost, or {@link #checkOp()} to guard a transaction.
+     */
+    @Deprecated(since = "1.0.0")
     Op check();
 
     /**

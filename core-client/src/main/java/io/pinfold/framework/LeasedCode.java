@@ -6,6 +6,8 @@ import java.util.Optional;
  * Starts users' code that needs a lease. Between the grant and the start, the code may have waited for a thread, and the
  * process may have stood still. So all recipes check the lease here, in the thread that runs the code, right before it
  * begins. Stateless.
+ *
+ * <p><b>This class is not for applications.</b> It is public only because Pinfold's own recipes use it.
  */
 public final class LeasedCode {
     private LeasedCode() {}

@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Confined to its own executor on top of the client's callback executor, except for the deletions; the lease is
  * thread-safe.
+ *
+ * <p><b>This class is not for applications.</b> It is public only because Pinfold's own recipes use it.
  */
 public final class LeasedNodes {
     private final SerialExecutor executor;

@@ -22,6 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * copied by hand. A listing has only names, so the metadata must be read.
  *
  * <p>Thread-safe.
+ *
+ * <p><b>This class is not for applications.</b> It is public only because Pinfold's own recipes use it.
  */
 public final class LivePlaces {
     /** Short, because an operator may replace a place by a persistent znode of the same name. */

@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>The lease checks its session itself. The recipe must detect and report the deletion of the znode by another
  * client.
+ *
+ * <p><b>This class is not for applications.</b> It is public only because Pinfold's own recipes use it.
  */
 public final class NodeLease {
     private final HeldLease lease;

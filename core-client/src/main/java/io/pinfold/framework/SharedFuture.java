@@ -10,6 +10,8 @@ import java.util.function.Supplier;
  * A future that a recipe returns to all callers, so that repeated calls allocate nothing. Only the recipe completes it: to cancel it or to
  * complete it otherwise has no effect. A timeout applies to the future that {@link #orTimeout} or {@link #completeOnTimeout} returns.
  *
+ * <p><b>This class is not for applications.</b> It is public only because Pinfold's own recipes use it.
+ *
  * @param <T> the type of the result
  */
 public final class SharedFuture<T> extends CompletableFuture<T> {

@@ -220,7 +220,7 @@ public final class Waiting {
      * @return the answer
      * @deprecated an interrupted thread should send nothing; use {@link #forChange(Supplier, String)}
      */
-    @Deprecated
+    @Deprecated(since = "0.2.0")
     public static <T> T forChange(CompletableFuture<T> change, String path) {
         return forAnswer(change, () -> new OutcomeUnknownException(path, "Interrupted while changing " + path));
     }

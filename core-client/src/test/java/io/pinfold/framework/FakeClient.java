@@ -180,7 +180,7 @@ final class FakeClient implements RecipeClient, AsyncClient, PartialListingCalls
     }
 
     @Override
-    @Deprecated
+    @Deprecated(since = "0.1.0")
     public CompletableFuture<Void> deleteForSure(String path) {
         return ask("delete " + path, () -> {
             remove(path);

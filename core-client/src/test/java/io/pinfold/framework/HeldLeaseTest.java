@@ -46,7 +46,7 @@ class HeldLeaseTest {
         assertEquals(LeaseState.HELD, lease.state());
         assertEquals(FakeSession.LIFE, lease.remaining());
         assertEquals(42, lease.fencingToken());
-        assertEquals(Op.check("/q/_c_g-lock-0000000001"), lease.check());
+        assertEquals(Op.check("/q/_c_g-lock-0000000001"), lease.checkOp());
     }
 
     @ParameterizedTest

@@ -146,7 +146,7 @@ public final class ElectionBuilder {
      * @return this builder
      * @deprecated use {@link #startDelay}
      */
-    @Deprecated
+    @Deprecated(since = "0.1.0")
     public ElectionBuilder handicap(Duration delay) {
         return startDelay(delay);
     }

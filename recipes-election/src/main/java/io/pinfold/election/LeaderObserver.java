@@ -215,7 +215,7 @@ public final class LeaderObserver implements AutoCloseable {
      * @return like {@link #leaderlessTime}
      * @deprecated use {@link #leaderlessTime}
      */
-    @Deprecated
+    @Deprecated(since = "0.1.0")
     public Duration withoutLeader() {
         return leaderlessTime();
     }

@@ -39,6 +39,8 @@ final class BorrowedLease extends ForwardingLease {
     }
 
     @Override
+    @Deprecated(since = "1.0.0")
+    @SuppressWarnings("InlineMeSuggester") // callers see only the interface
     public Op check() {
         return Op.check(path());
     }

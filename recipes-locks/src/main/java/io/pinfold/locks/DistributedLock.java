@@ -311,7 +311,7 @@ public final class DistributedLock implements Acquirable<Lease> {
          * 1} turns in a row.
          *
          * <p><b>Tokens.</b> Leases that are passed on locally have the same path, fencing token and {@link
-         * Lease#check()}, so a resource cannot distinguish them. This protects against other processes. Within the
+         * Lease#checkOp()}, so a resource cannot distinguish them. This protects against other processes. Within the
          * process, a holder must stop working before it closes its lease. A lost lease is not passed on, so after {@link
          * #maxHold} the next holder has a larger token.
          *

@@ -69,7 +69,7 @@ final class GuardedCreation {
         this.directory = directory;
         this.guidPrefix = guidPrefix;
         this.ops = new ArrayList<>();
-        ops.add(guard.check());
+        ops.add(guard.checkOp());
         ops.addAll(creations);
     }
 

@@ -136,7 +136,7 @@ final class JobRecording {
             Predicate<PinfoldException> isRepeated,
             BackgroundWork work,
             @Nullable OutcomeUnknownException earlier) {
-        return async.multi(List.of(lease.check(), Op.set(options.path(), data)))
+        return async.multi(List.of(lease.checkOp(), Op.set(options.path(), data)))
                 .<Void>thenApply(done -> null)
                 .exceptionallyCompose(failure -> {
                     PinfoldException cause = Failures.causeOf(failure);

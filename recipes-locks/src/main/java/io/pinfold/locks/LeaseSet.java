@@ -124,7 +124,7 @@ public final class LeaseSet implements AutoCloseable {
 
     /** {@return operations that let a transaction fail unless all these leases are still in place} */
     public List<Op> checks() {
-        return leases.values().stream().map(Lease::check).toList();
+        return leases.values().stream().map(Lease::checkOp).toList();
     }
 
     /** Releases all locks, in reverse order. Does not block. Closing it twice has no effect. */

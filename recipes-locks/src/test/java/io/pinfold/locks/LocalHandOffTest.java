@@ -191,7 +191,7 @@ class LocalHandOffTest extends RecipeScene {
 
         try (Lease next = limited.acquire()) {
             assertTrue(next.fencingToken() > stuck.fencingToken());
-            assertThrows(TransactionFailedException.class, () -> other.multi(List.of(stuck.check())));
+            assertThrows(TransactionFailedException.class, () -> other.multi(List.of(stuck.checkOp())));
         }
     }
 

@@ -383,11 +383,11 @@ class LockTest extends RecipeScene {
         String account = "/account-" + path.hashCode();
         client.create(account, new byte[] {1});
 
-        client.multi(lease.check(), Op.set(account, new byte[] {2}));
+        client.multi(lease.checkOp(), Op.set(account, new byte[] {2}));
         get(lease.closeAsync());
 
         assertThrows(
-                TransactionFailedException.class, () -> client.multi(lease.check(), Op.set(account, new byte[] {3})));
+                TransactionFailedException.class, () -> client.multi(lease.checkOp(), Op.set(account, new byte[] {3})));
         assertEquals(2, client.get(account).data()[0]);
     }
 

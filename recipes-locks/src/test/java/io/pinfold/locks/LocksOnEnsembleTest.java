@@ -83,7 +83,7 @@ class LocksOnEnsembleTest {
                 DistributedReadWriteLock.at(other, "/rw").read().tryAcquire());
         assertEquals(1, DistributedSemaphore.at(other, "/permits").inspect().free());
         assertEquals(Optional.empty(), LockSet.of(other, "/b").tryAcquire());
-        client.multi(lock.check(), writer.check(), permits.check());
+        client.multi(lock.checkOp(), writer.checkOp(), permits.checkOp());
         lock.close();
         assertTrue(next.get(30, TimeUnit.SECONDS).fencingToken() > lock.fencingToken());
     }

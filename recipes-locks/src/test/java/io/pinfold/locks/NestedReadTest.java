@@ -143,7 +143,7 @@ class NestedReadTest {
             DistributedReadWriteLock lock = DistributedReadWriteLock.at(client.namespace("/app"), "/catalog");
             lock.read().withLock(inner -> {
                 assertEquals(outer.path(), "/app" + inner.path());
-                assertEquals(Op.check(inner.path()), inner.check());
+                assertEquals(Op.check(inner.path()), inner.checkOp());
                 assertThrows(IllegalStateException.class, lock.write()::acquire);
             });
         });

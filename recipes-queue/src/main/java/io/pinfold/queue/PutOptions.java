@@ -58,7 +58,7 @@ public record PutOptions(
      * @param priority from 0 to 999; smaller numbers come first
      * @deprecated This method is static, so in a chain it discards the options before it. Use {@code DEFAULT.withPriority(...)}.
      */
-    @Deprecated
+    @Deprecated(since = "0.3.0")
     public static PutOptions priority(int priority) {
         return DEFAULT.withPriority(priority);
     }
@@ -69,7 +69,7 @@ public record PutOptions(
      * @param delay how long no consumer gets the item
      * @deprecated This method is static, so in a chain it discards the options before it. Use {@code DEFAULT.withDelay(...)}.
      */
-    @Deprecated
+    @Deprecated(since = "0.3.0")
     public static PutOptions delay(Duration delay) {
         return DEFAULT.withDelay(delay);
     }
@@ -80,7 +80,7 @@ public record PutOptions(
      * @param key the key
      * @deprecated This method is static, so in a chain it discards the options before it. Use {@code DEFAULT.withKey(...)}.
      */
-    @Deprecated
+    @Deprecated(since = "0.3.0")
     public static PutOptions key(String key) {
         return DEFAULT.withKey(key);
     }
@@ -91,7 +91,7 @@ public record PutOptions(
      * @param dedupKey the key
      * @deprecated This method is static, so in a chain it discards the options before it. Use {@code DEFAULT.withDedupKey(...)}.
      */
-    @Deprecated
+    @Deprecated(since = "0.3.0")
     public static PutOptions dedupKey(String dedupKey) {
         return DEFAULT.withDedupKey(dedupKey);
     }

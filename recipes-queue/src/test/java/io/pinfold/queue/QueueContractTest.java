@@ -187,12 +187,12 @@ class QueueContractTest extends QueueContract {
         queue.put("a");
         Delivery<String> delivery = next(queue);
 
-        client.multi(delivery.check(), Op.create(path + "/halfway", new byte[0]));
+        client.multi(delivery.checkOp(), Op.create(path + "/halfway", new byte[0]));
         delivery.closeAsync().get(60, TimeUnit.SECONDS);
 
         assertThrows(
                 TransactionFailedException.class,
-                () -> client.multi(delivery.check(), Op.create(path + "/late", new byte[0])));
+                () -> client.multi(delivery.checkOp(), Op.create(path + "/late", new byte[0])));
     }
 
     @Test

@@ -116,7 +116,7 @@ class ShutdownTest {
                 .lost()
                 .thenCompose(why -> client.async()
                         .multi(List.of(
-                                leadership.check(),
+                                leadership.checkOp(),
                                 Op.create(
                                         "/state", Codec.TEXT.encode(why.reason().name()))))));
         ensemble.until(election::hasLeadership);

@@ -97,7 +97,7 @@ final class MinimumHold {
         }
         recorded = true;
         List<Op> write = List.of(
-                lease.check(),
+                lease.checkOp(),
                 Op.set(path, configuration.getLockAtLeastUntil().toString().getBytes(UTF_8)));
         return Failures.onRefusal(
                         async.multi(write), ErrorCode.NO_NODE, () -> create().thenCompose(exists -> async.multi(write)))

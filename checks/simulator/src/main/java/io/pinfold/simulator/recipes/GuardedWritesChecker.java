@@ -41,7 +41,7 @@ final class GuardedWritesChecker {
         if (context.has(Mistake.UNGUARDED_WRITES)) {
             calls.set(path, data, -1);
         } else {
-            calls.multi(List.of(lease.check(), Op.set(path, data)));
+            calls.multi(List.of(lease.checkOp(), Op.set(path, data)));
         }
     }
 
