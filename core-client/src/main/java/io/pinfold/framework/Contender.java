@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the predecessor was the first at the last listing, its deletion alone makes us the first, because later
  *       contenders queue after us. The watch on our znode is set before the one on the predecessor, so the deletion of
  *       our znode is reported first.
+ *   <li>A place whose sequence does not show its order yields to all others; see {@link ExhaustedSequences}.
  *   <li>At every end our znode is deleted, is known not to exist, or its session has expired.
  * </ul>
  *
@@ -437,18 +438,23 @@ final class Contender {
             }
             return;
         }
-        Ranking.Standing standing = ranking.judge(mine.name(), children);
-        if (standing.isHeld()) {
+        Optional<Ranking.Standing> standing = ExhaustedSequences.isExhausted(names, mine.name())
+                ? ExhaustedSequences.judge(names, ranking, mine.name(), children)
+                : Optional.of(ranking.judge(mine.name(), children));
+        if (standing.isEmpty()) {
+            actions.failExhausted();
+            leave();
+        } else if (standing.get().isHeld()) {
             hold(); // if this grant is doubted, it counts as one more setback
         } else {
-            await(standing);
+            await(standing.get());
         }
     }
 
     /** Without the oldest children, a listing shows at most whom we wait for, and not how far ahead the holder is. */
     private void findPredecessor(String ownName, Collection<String> window, boolean sentAlong) {
-        Optional<String> waitsFor =
-                window.contains(ownName) ? ranking.judge(ownName, window).waitsFor() : Optional.empty();
+        boolean showsOrder = window.contains(ownName) && !ExhaustedSequences.isExhausted(names, ownName);
+        Optional<String> waitsFor = showsOrder ? ranking.judge(ownName, window).waitsFor() : Optional.empty();
         if (waitsFor.isPresent()) {
             await(new Ranking.Standing(waitsFor, false));
         } else if (sentAlong) {

@@ -59,6 +59,9 @@ interface ContenderActions {
     /** Ends the attempt with a failure. */
     void fail(PinfoldException cause);
 
+    /** Ends the attempt with a failure, because the directory has no sequence numbers left to order its waiters. */
+    void failExhausted();
+
     /** Another client deleted the znode of the held place. */
     void lose();
 

@@ -8,6 +8,7 @@ import io.pinfold.OpResult;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.QuotaExceededException;
+import io.pinfold.ServerException;
 import io.pinfold.Stat;
 import io.pinfold.WatchEvent;
 import io.pinfold.ZnodePath;
@@ -370,6 +371,16 @@ final class ContenderCalls implements ContenderActions {
     @Override
     public void fail(PinfoldException cause) {
         pending.fail(cause);
+    }
+
+    @Override
+    public void failExhausted() {
+        String directory = placeOptions.directory();
+        fail(new ServerException(
+                ErrorCode.BAD_ARGUMENTS,
+                directory,
+                "Cannot wait at " + directory + ", because it has used up its sequence numbers. Delete that znode"
+                        + " when it has no children, or move all its users to another path"));
     }
 
     @Override

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  * A contender's znode in a queue, as a client read it. Immutable; the data array must not be changed.
  *
  * @param path the znode
- * @param sequence the number in its name; wraps around
+ * @param sequence the number in its name
  * @param data the data that the contender stored
  * @param stat the znode's metadata; {@code czxid} is the contender's fencing token when it holds the place
  */

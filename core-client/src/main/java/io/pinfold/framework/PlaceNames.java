@@ -17,8 +17,9 @@ import java.util.OptionalInt;
  * <p>With the marker {@code lock-}, the places of kazoo's {@code Lock} for Python belong to the queue as well: {@code
  * GUID__lock__sequence}.
  *
- * <p>Sequences come from a 32-bit counter of the directory and wrap around. They are compared by serial-number
- * arithmetic, which is correct while fewer than 2<sup>31</sup> creations lie between the oldest and the newest.
+ * <p>Sequences come from a 32-bit counter of the directory, which does not wrap around. At its end, Apache ZooKeeper
+ * repeats {@link Integer#MAX_VALUE} or uses negative numbers. Such places come after all others, but their order among
+ * themselves need not be that of their creation.
  *
  * @param marker the text before the sequence, such as {@code lock-}; not only digits, which would look like a part of the sequence
  */
@@ -129,8 +130,9 @@ public record PlaceNames(String marker) {
      * @param second a name with a sequence
      */
     public boolean before(String first, String second) {
-        int distance = sequence(first).orElseThrow() - sequence(second).orElseThrow();
-        return distance != 0 ? distance < 0 : first.compareTo(second) < 0;
+        int order = Integer.compareUnsigned(
+                sequence(first).orElseThrow(), sequence(second).orElseThrow());
+        return order != 0 ? order < 0 : first.compareTo(second) < 0;
     }
 
     /**
@@ -144,17 +146,14 @@ public record PlaceNames(String marker) {
 
     private List<String> sorted(Collection<String> names) {
         String[] places = new String[names.size()];
-        // Each place's distance from the first one listed, then its index: numbers are sorted much faster than objects.
+        // Each place's sequence, then its index: numbers are sorted much faster than objects.
         long[] keys = new long[places.length];
         int count = 0;
-        int pivot = 0;
         for (String name : names) {
             OptionalInt sequence = sequence(name);
             if (sequence.isPresent()) {
-                // With a fixed pivot the circular order is a total order, as long as no two places are half a circle
-                // apart.
-                pivot = count == 0 ? sequence.getAsInt() : pivot;
-                keys[count] = (long) (sequence.getAsInt() - pivot) << Integer.SIZE | count;
+                // Flipping the sign bit puts the negative sequences last.
+                keys[count] = (long) (sequence.getAsInt() ^ Integer.MIN_VALUE) << Integer.SIZE | count;
                 places[count++] = name;
             }
         }

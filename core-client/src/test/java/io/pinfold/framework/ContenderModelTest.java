@@ -65,8 +65,30 @@ class ContenderModelTest {
     @Test
     void manyFaultsInManyOrdersDoNoHarm() {
         for (long seed = 0; seed < 6_000; seed++) {
-            runAtRandom(seed);
+            runAtRandom(seed, new QueueModel());
         }
+    }
+
+    @Test
+    void exhaustedCounterCausesNeitherTwoHoldersNorADeadlock() {
+        for (int seed = 0; seed < 3_000; seed++) {
+            QueueModel model = new QueueModel();
+            model.counter = Integer.MAX_VALUE - seed % 3;
+            model.window = seed % 2 * 2;
+            runAtRandom(seed, model);
+        }
+    }
+
+    @Test
+    void onlyPlaceWithTheLastNumberWaitsForItsTurn() {
+        QueueModel model = new QueueModel();
+        model.counter = Integer.MAX_VALUE - 2;
+        for (int i = 0; i < 3; i++) {
+            model.enter(true);
+        }
+        finish(model, 0, List.of());
+
+        assertEquals(3, model.grants.size());
     }
 
     /** The client moves between servers that return windows of two to four children, and ones that return all. */
@@ -201,9 +223,8 @@ class ContenderModelTest {
         assertEquals(List.of(), model.places(), "znodes that were not deleted");
     }
 
-    private static void runAtRandom(long seed) {
+    private static void runAtRandom(long seed, QueueModel model) {
         SplittableRandom random = new SplittableRandom(seed);
-        QueueModel model = new QueueModel();
         try {
             int actors = 2 + random.nextInt(2);
             for (int i = 0; i < actors; i++) {

@@ -94,14 +94,17 @@ class PlaceNamesTest {
     }
 
     @Test
-    void orderContinuesAfterTheCounterWrapsAround() {
+    void numbersOfAnExhaustedCounterComeLast() {
         List<String> queue = List.of(
                 "_c_a-lock-2147483646", "_c_b-lock-2147483647", "_c_c-lock--2147483648", "_c_d-lock--2147483647");
 
         assertEquals(queue, NAMES.inOrder(List.of(queue.get(2), queue.get(0), queue.get(3), queue.get(1))));
         assertTrue(NAMES.before(queue.get(1), queue.get(2)));
         assertFalse(NAMES.before(queue.get(2), queue.get(1)));
-        assertTrue(NAMES.before("lock--000000001", "lock-0000000000"));
+        assertTrue(NAMES.before("lock-0000000000", "lock--000000001"));
+        assertEquals(
+                List.of("lock-0000000000", "lock-0000000001", queue.get(3)),
+                NAMES.inOrder(List.of(queue.get(3), "lock-0000000001", "lock-0000000000")));
     }
 
     @Test

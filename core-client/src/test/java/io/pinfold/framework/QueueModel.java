@@ -71,7 +71,9 @@ final class QueueModel {
 
     private final Set<Long> liveSessions = new LinkedHashSet<>();
     private long zxid = 100;
-    private int counter = Integer.MAX_VALUE - 1; // the sequences wrap around in every run
+    /** Stays at the largest number, as in Apache ZooKeeper. */
+    int counter = 10;
+
     private long sessions;
     private int guids;
     /** True until the first creation. */
@@ -118,6 +120,11 @@ final class QueueModel {
         return new PlaceListing(all.subList(Math.max(0, end - window), end), window, all.size());
     }
 
+    /** At the end of the counter, ZooKeeper gives negative numbers to creations that overlap. */
+    private int nextSequence() {
+        return counter < Integer.MAX_VALUE ? counter++ : counter + (int) (zxid % 3);
+    }
+
     private long newSession() {
         liveSessions.add(++sessions);
         return sessions;
@@ -157,7 +164,7 @@ final class QueueModel {
         require(inPlace <= 1, "two leases are held");
         require(adminWasHere || holders.size() <= 1, "two contenders count as the holder");
         for (Actor holder : holders) {
-            List<String> queue = NAMES.inOrder(places());
+            List<String> queue = places(); // in the order of creation
             require(
                     !nodes.containsKey(holder.heldName) || queue.get(0).equals(holder.heldName),
                     "the holder is not the first");
@@ -273,7 +280,7 @@ final class QueueModel {
                 requests.add(create);
                 return;
             }
-            String name = create.request() + String.format("%010d", counter++);
+            String name = create.request() + String.format("%010d", nextSequence());
             Znode node = new Znode(++zxid, session);
             nodes.put(name, node);
             answer(create, () -> contender.created(create.guid(), name, node.czxid(), node.owner()));
@@ -554,6 +561,12 @@ final class QueueModel {
         public void fail(PinfoldException cause) {
             refused = true;
             wants = false;
+        }
+
+        @Override
+        public void failExhausted() {
+            require(counter == Integer.MAX_VALUE, "refused although sequence numbers are left");
+            refuse();
         }
 
         @Override

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param path the path of its znode
  * @param name the last element of the path
- * @param sequence the sequence number in the name, which determines the order; wraps around after 2<sup>31</sup>
+ * @param sequence the sequence number in the name, which determines the order
  * @param owner the name of the owner; empty after a request for revocation, and for other programs that store none
  * @param sessionId the id of the session that owns the znode
  * @param fencingToken the fencing token of the lease, or of the waiter's future lease

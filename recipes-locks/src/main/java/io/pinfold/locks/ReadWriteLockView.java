@@ -36,9 +36,7 @@ public record ReadWriteLockView(List<ReadWritePlace> holders, List<ReadWritePlac
         if (queue.isEmpty()) {
             return new ReadWriteLockView(List.of(), List.of());
         }
-        int pivot = queue.get(0).place().sequence();
-        queue.sort(
-                Comparator.comparingInt(each -> each.place().sequence() - pivot)); // the sequence number wraps around
+        queue.sort(Comparator.comparing(each -> each.place().sequence(), Integer::compareUnsigned));
         int first = queue.get(0).place().sequence();
         int holding = 0;
         boolean written = false;

@@ -87,9 +87,11 @@ final class ReadWriteQueue {
             return new Before(count + other.count, otherIsLater ? other.last : last);
         }
 
-        /** Uses serial-number arithmetic, because the sequence wraps around. */
+        /** Negative numbers come last, as in {@link PlaceNames}. */
         private static boolean precedes(String first, String second) {
-            return number(first).orElseThrow() - number(second).orElseThrow() < 0;
+            return Integer.compareUnsigned(
+                            number(first).orElseThrow(), number(second).orElseThrow())
+                    < 0;
         }
     }
 }

@@ -45,11 +45,10 @@ class ReadWriteQueueTest {
     }
 
     @Test
-    void sequenceWrapsAround() {
-        String last = "_c_y-__WRIT__2147483647";
-        String wrapped = "_c_z-__READ__-2147483648";
-        assertEquals(new Standing(Optional.of(last), true), reading(wrapped, last, wrapped));
-        assertTrue(writing(last, last, wrapped).isHeld());
+    void negativeNumberComesAfterTheOldestPlace() {
+        String negative = "_c_z-__READ__-2147483640";
+        assertEquals(new Standing(Optional.of(W1), true), reading(negative, W1, negative));
+        assertTrue(writing(W1, W1, negative).isHeld());
     }
 
     @Test
