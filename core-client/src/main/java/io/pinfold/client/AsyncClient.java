@@ -275,7 +275,8 @@ public interface AsyncClient {
     CompletableFuture<Subscription> watch(String path, WatchMode mode, Watcher watcher);
 
     /**
-     * Removes one-shot watches that this client set with {@code exists}, {@code get} or {@code children}.
+     * Removes one-shot watches that this client set with {@code exists}, {@code get} or {@code children}, even if that
+     * call has not been answered yet.
      *
      * @param path the znode
      * @param watcher the watcher to remove

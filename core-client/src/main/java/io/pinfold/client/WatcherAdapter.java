@@ -21,8 +21,14 @@ final class WatcherAdapter implements WatchTarget {
     }
 
     /** Drops the events whose delivery has not begun. */
-    void close() {
+    @Override
+    public void close() {
         closed = true;
+    }
+
+    @Override
+    public boolean isClosed() {
+        return closed;
     }
 
     @Override

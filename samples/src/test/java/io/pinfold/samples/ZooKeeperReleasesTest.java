@@ -12,9 +12,11 @@ import io.pinfold.Stat;
 import io.pinfold.UnimplementedException;
 import io.pinfold.WatchEvent;
 import io.pinfold.WatchMode;
+import io.pinfold.WatcherType;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.Subscription;
+import io.pinfold.client.Watcher;
 import io.pinfold.election.LeaderElection;
 import io.pinfold.election.Leadership;
 import io.pinfold.framework.Lease;
@@ -133,6 +135,37 @@ class ZooKeeperReleasesTest {
                     assertEquals(WatchEvent.Type.NODE_DATA_CHANGED, told.poll(30, TimeUnit.SECONDS));
                     other.set(path, new byte[2]);
                     assertEquals(WatchEvent.Type.NODE_DATA_CHANGED, told.poll(30, TimeUnit.SECONDS));
+                }
+            }
+        }
+    }
+
+    /** Release 3.8 keeps both kinds of watch in one table, so a removal would end the persistent one too. */
+    @Test
+    @Tag("extended")
+    void removedWatcherLeavesNothingBehindAndSparesAPersistentWatch() throws Exception {
+        BlockingQueue<String> told = new LinkedBlockingQueue<>();
+        Watcher removed = event -> told.add("the removed watcher");
+        try (ApacheZooKeeper server = start("3.8.6");
+                PinfoldClient client = PinfoldClient.connect(server.connectString())) {
+            for (int round = 0; round < 40; round++) {
+                String path = "/watched-" + round;
+                client.create(path, new byte[0]);
+                CompletableFuture<?> read = client.async().get(path, removed);
+                client.removeWatcher(path, removed);
+                read.join();
+                assertFalse(client.isWatched(path, WatcherType.DATA));
+
+                read = client.async().get(path, removed);
+                if (round >= 20) {
+                    read.join();
+                }
+                CompletableFuture<Subscription> watching =
+                        client.async().watch(path, WatchMode.values()[round % 2], event -> told.add(event.path()));
+                client.removeWatcher(path, removed);
+                try (Subscription watch = watching.join()) {
+                    client.set(path, new byte[1]);
+                    assertEquals(path, told.poll(30, TimeUnit.SECONDS));
                 }
             }
         }

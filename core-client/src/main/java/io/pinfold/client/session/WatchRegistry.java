@@ -27,6 +27,8 @@ final class WatchRegistry {
     private final WatchersByPath recursive = new WatchersByPath();
     /** Paths and kinds of persistent watches that remain on the server only because one-shot watches rely on them. */
     private final Map<String, WatchRequest.Kind> left = new LinkedHashMap<>();
+    /** One-shot watches that have lost a target since the last {@link #removeLeftOver}, and may still be set on the server. */
+    private final List<WatchRequest> abandoned = new ArrayList<>();
 
     /** {@return the number of watches: one for each znode and kind, whatever the number of targets} */
     int count() {
@@ -35,27 +37,29 @@ final class WatchRegistry {
 
     /** A call that sets a watch was submitted. */
     void expect(WatchRequest request) {
-        table(request.kind()).expect(request.path());
+        table(request.kind()).expect(request.path(), request.target());
     }
 
     /** The call was answered. */
     void answered(WatchRequest request, int err, boolean stillWanted) {
-        table(request.kind()).unexpect(request.path());
+        unexpect(request);
         boolean missing = err == ErrorCode.NO_NODE.number();
         boolean set = err == 0
                 || missing
                         && (request.kind() == WatchRequest.Kind.EXISTS
                                 || request.kind().isPersistent());
-        if (set && stillWanted) {
+        if (set && stillWanted && !request.target().isClosed()) {
             WatchersByPath into =
                     missing && request.kind() == WatchRequest.Kind.EXISTS ? absent : table(request.kind());
             into.add(request.path(), request.target());
+        } else if (set && !request.kind().isPersistent()) {
+            abandoned.add(request);
         }
     }
 
     /** The call was lost; it may be submitted again. */
     void unexpect(WatchRequest request) {
-        table(request.kind()).unexpect(request.path());
+        table(request.kind()).unexpect(request.path(), request.target());
     }
 
     private WatchersByPath table(WatchRequest.Kind kind) {
@@ -124,12 +128,19 @@ final class WatchRegistry {
         return removeLeftOver();
     }
 
-    /** {@return the requests that remove persistent watches from the server which no target needs any more} */
+    /** {@return the requests that remove watches from the server which no target needs any more} */
     List<Request> removeLeftOver() {
-        if (left.isEmpty()) {
+        if (left.isEmpty() && abandoned.isEmpty()) {
             return List.of();
         }
         List<Request> requests = new ArrayList<>();
+        for (WatchRequest watch : abandoned) {
+            if (mayRemoveOneShot(watch)) {
+                WatcherType type = watch.kind() == WatchRequest.Kind.CHILDREN ? WatcherType.CHILDREN : WatcherType.DATA;
+                requests.add(new Request.RemoveWatches(watch.path(), type.number()));
+            }
+        }
+        abandoned.clear();
         left.entrySet().removeIf(entry -> {
             String path = entry.getKey();
             if (isOneShotWanted(path)) {
@@ -146,6 +157,15 @@ final class WatchRegistry {
         return requests;
     }
 
+    /** Apache ZooKeeper 3.6 to 3.8 would also remove a persistent watch on that path, even one that is just being set. */
+    private boolean mayRemoveOneShot(WatchRequest watch) {
+        String path = watch.path();
+        boolean isWanted = watch.kind() == WatchRequest.Kind.CHILDREN
+                ? children.isWanted(path)
+                : data.isWanted(path) || absent.isWanted(path);
+        return !isWanted && !persistent.isWanted(path) && !recursive.isWanted(path) && !left.containsKey(path);
+    }
+
     private static WatcherType typeOf(WatchRequest.Kind lasting) {
         return lasting == WatchRequest.Kind.PERSISTENT ? WatcherType.PERSISTENT : WatcherType.PERSISTENT_RECURSIVE;
     }
@@ -155,21 +175,20 @@ final class WatchRegistry {
     }
 
     /**
-     * Removes the one-shot watches of a target.
+     * Removes the one-shot watches of a target, including those whose calls are under way.
      *
      * @return the requests for the server: none for kinds that other targets need
      */
     List<Request> removeOneShot(String path, WatchTarget target) {
-        List<Request> requests = new ArrayList<>(2);
-        boolean removed = data.remove(path, target) | absent.remove(path, target);
-        if (removed && !data.isWanted(path) && !absent.isWanted(path) && !covers(WatchRequest.Kind.DATA, path)) {
-            requests.add(new Request.RemoveWatches(path, WatcherType.DATA.number()));
+        data.closeExpected(path, target);
+        children.closeExpected(path, target);
+        if (data.remove(path, target) | absent.remove(path, target)) {
+            abandoned.add(new WatchRequest(WatchRequest.Kind.DATA, path, target));
         }
-        if (children.remove(path, target) && !children.isWanted(path) && !covers(WatchRequest.Kind.CHILDREN, path)) {
-            requests.add(new Request.RemoveWatches(path, WatcherType.CHILDREN.number()));
+        if (children.remove(path, target)) {
+            abandoned.add(new WatchRequest(WatchRequest.Kind.CHILDREN, path, target));
         }
-        requests.addAll(removeLeftOver());
-        return requests;
+        return removeLeftOver();
     }
 
     /** {@return the requests that set all watches again on another connection} */

@@ -16,4 +16,12 @@ public interface WatchTarget {
      * @param zxid zxid of the change, or −1
      */
     void onEvent(WatchEvent.Type type, String path, long zxid);
+
+    /** The watch was removed while its call was under way. Affects only this object, and not those that equal it. */
+    default void close() {}
+
+    /** {@return whether {@link #close} was called, so that the call must not register this target even if it is retried} */
+    default boolean isClosed() {
+        return false;
+    }
 }

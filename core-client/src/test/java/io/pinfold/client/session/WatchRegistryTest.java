@@ -3,13 +3,16 @@ package io.pinfold.client.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.pinfold.WatchEvent.Type;
+import io.pinfold.WatcherType;
 import io.pinfold.client.session.WatchRequest.Kind;
 import io.pinfold.testlog.NotQuadratic;
+import io.pinfold.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Which watches get which events. */
@@ -119,5 +122,85 @@ class WatchRegistryTest {
         registry.dispatch(Type.NODE_DATA_CHANGED, "/a", 2);
 
         assertEquals(List.of("EXISTS /a"), told);
+    }
+
+    /** Like the client's adapters of one watcher, all of these are equal. */
+    private final class Target implements WatchTarget {
+        private boolean closed;
+
+        @Override
+        public void onEvent(Type type, String path, long zxid) {
+            told.add(closed ? "closed" : "open");
+        }
+
+        @Override
+        public void close() {
+            closed = true;
+        }
+
+        @Override
+        public boolean isClosed() {
+            return closed;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Target;
+        }
+
+        @Override
+        public int hashCode() {
+            return 1;
+        }
+    }
+
+    private WatchRequest send(Kind kind) {
+        WatchRequest request = new WatchRequest(kind, "/a", new Target());
+        registry.expect(request);
+        return request;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DATA, 0, DATA", "EXISTS, 0, DATA", "EXISTS, -101, DATA", "CHILDREN, 0, CHILDREN"})
+    void removalCoversAReadInFlightEvenIfItIsRetried(Kind kind, int err, WatcherType removed) {
+        WatchRequest read = send(kind);
+        assertEquals(List.of(), registry.removeOneShot("/a", new Target()));
+        registry.unexpect(read);
+        registry.expect(read);
+
+        registry.answered(read, err, true);
+
+        assertEquals(0, registry.count());
+        assertEquals(List.of(new Request.RemoveWatches("/a", removed.number())), registry.removeLeftOver());
+        assertEquals(List.of(), registry.removeLeftOver());
+    }
+
+    @Test
+    void removalSparesALaterReadWithTheSameWatcher() {
+        WatchRequest earlier = send(Kind.DATA);
+        registry.removeOneShot("/a", new Target());
+        WatchRequest later = send(Kind.DATA);
+
+        registry.answered(earlier, 0, true);
+        assertEquals(List.of(), registry.removeLeftOver());
+        registry.answered(later, 0, true);
+        registry.dispatch(Type.NODE_DELETED, "/a", 1);
+
+        assertEquals(List.of("open"), told);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PERSISTENT, false", "PERSISTENT, true", "RECURSIVE, false", "RECURSIVE, true"})
+    void noRemovalIsSentBesideAPersistentWatch(Kind kind, boolean isConfirmed) {
+        registry.answered(send(Kind.CHILDREN), 0, true);
+        WatchRequest inFlight = send(Kind.DATA);
+        WatchRequest persistent = send(kind);
+        if (isConfirmed) {
+            registry.answered(persistent, 0, true);
+        }
+
+        assertEquals(List.of(), registry.removeOneShot("/a", new Target()));
+        registry.answered(inFlight, 0, true);
+        assertEquals(List.of(), registry.removeLeftOver());
     }
 }
