@@ -55,7 +55,7 @@ public final class ConfigValue<T> implements AutoCloseable {
     /** The source of the value; null for the fallback. */
     private volatile @Nullable ConfigEntry good;
 
-    private @Nullable ConfigEntry seen;
+    private volatile @Nullable ConfigEntry seen;
     /** A separate object, so that the report can be withdrawn after this value has been garbage-collected. */
     private final AtomicReference<RefusalReports.@Nullable Reporting> refusal = new AtomicReference<>();
 
@@ -100,6 +100,7 @@ public final class ConfigValue<T> implements AutoCloseable {
         following.execute(() -> {
             take(snapshot);
             loaded.complete(null);
+            values.review(this);
         });
     }
 
@@ -148,6 +149,11 @@ public final class ConfigValue<T> implements AutoCloseable {
     public void close() {
         values.close(registration, this);
         end();
+    }
+
+    /** {@return whether the server is known not to have the key} */
+    boolean isMissing() {
+        return loaded.isDone() && seen == null && problem == null;
     }
 
     CompletableFuture<Void> loaded() {

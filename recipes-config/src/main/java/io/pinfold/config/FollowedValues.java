@@ -3,12 +3,15 @@ package io.pinfold.config;
 import io.pinfold.client.Subscription;
 import java.lang.ref.WeakReference;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -19,17 +22,25 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>values with listeners;
- *   <li>one open value of each key, which reports invalid data and keeps them out of the file;
+ *   <li>one open value of each key, which reports invalid data and keeps them out of the file, but only for a limited
+ *       number of keys that do not exist;
  *   <li>the last value of each key that was closed with a problem, which still knows the last valid data.
  * </ul>
  *
- * <p>Thread-safe: its collections are.
+ * <p>Thread-safe: its collections are, and a lock keeps {@code firstOfKey} and {@code missing} consistent.
  */
 final class FollowedValues {
+    /** An application may look for a key for each of its users. The earliest ones stay, as they are likely its settings. */
+    private static final int MAX_MISSING = 1_000;
+
     private final Function<Consumer<ConfigSnapshot>, Subscription> snapshots;
     private final Set<Entry> open = Collections.synchronizedSet(new LinkedHashSet<>());
     private final Set<ConfigValue<?>> withListeners = ConcurrentHashMap.newKeySet();
-    private final Map<String, ConfigValue<?>> firstOfKey = new ConcurrentHashMap<>();
+    private final Map<String, ConfigValue<?>> firstOfKey = new HashMap<>();
+    /** The values in {@code firstOfKey} whose keys are known not to exist. */
+    private final Set<ConfigValue<?>> missing = new HashSet<>();
+
+    private final ReentrantLock lock = new ReentrantLock();
     private final Map<String, ConfigValue<?>> closedWithProblem = new ConcurrentHashMap<>();
     /** Cleared by the next garbage collection. A reference queue would be filled only some time after it. */
     private volatile WeakReference<Object> sentinel = new WeakReference<>(new Object());
@@ -68,8 +79,40 @@ final class FollowedValues {
         collected().forEach(this::discard);
         Entry entry = new Entry(value, cleanup);
         open.add(entry);
-        firstOfKey.putIfAbsent(value.key(), value);
+        lock.lock();
+        try {
+            firstOfKey.putIfAbsent(value.key(), value);
+            review(value);
+        } finally {
+            lock.unlock();
+        }
         return entry;
+    }
+
+    /** Applies the limit for missing keys to a value that has taken a snapshot. */
+    void review(ConfigValue<?> value) {
+        lock.lock();
+        try {
+            if (!value.isMissing()) {
+                missing.remove(value);
+            } else if (value.equals(firstOfKey.get(value.key()))
+                    && missing.add(value)
+                    && missing.size() > MAX_MISSING) {
+                release(value);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void release(ConfigValue<?> value) {
+        lock.lock();
+        try {
+            firstOfKey.remove(value.key(), value);
+            missing.remove(value);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Keeps a value with a listener until it is closed. */
@@ -82,7 +125,7 @@ final class FollowedValues {
 
     void close(Entry entry, ConfigValue<?> value) {
         entry.changes.close();
-        firstOfKey.remove(value.key(), value);
+        release(value);
         if (value.problem().isPresent()) {
             closedWithProblem.put(value.key(), value);
         }

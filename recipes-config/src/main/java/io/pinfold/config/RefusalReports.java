@@ -21,15 +21,29 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reports refused values to other clients: one ephemeral znode for each, with the reason and the last valid data. It
- * has a line of text for each field, followed by the data. Immutable.
+ * has a line of text for each field, followed by the data. Values that refuse the same data for the same reason share
+ * one znode, because an application may create a value for each read. Thread-safe.
  */
-record RefusalReports(RecipeClient client, KeyPaths keys, String directory) {
+final class RefusalReports {
     private static final String PREFIX = "refused-";
     private static final int LINES = 6;
+
+    private final RecipeClient client;
+    private final KeyPaths keys;
+    private final String directory;
+    /** The open reports, by their content without the last valid data. */
+    private final ConcurrentHashMap<Report, Reporting> open = new ConcurrentHashMap<>();
+
+    RefusalReports(RecipeClient client, KeyPaths keys, String directory) {
+        this.client = client;
+        this.keys = keys;
+        this.directory = directory;
+    }
 
     /**
      * The content of a znode.
@@ -85,34 +99,59 @@ record RefusalReports(RecipeClient client, KeyPaths keys, String directory) {
         }
     }
 
-    /** {@return a new report, which exists until it is closed} Only clients that may read the key may read it. */
+    /** {@return a report, which exists until each caller has closed it once} Only clients that may read the key may read it. */
     Reporting report(Refusal refusal, ConfigEntry refused, @Nullable ConfigEntry good) {
-        Reporting reporting = new Reporting(new Report(keys.root(), refusal, refused.changedAt(), good));
-        reporting.executor.execute(reporting::create);
+        Report subject = new Report(keys.root(), refusal, refused.changedAt(), null);
+        Reporting reporting = open.compute(subject, (same, existing) -> {
+            Reporting shared = existing == null ? new Reporting(subject) : existing;
+            shared.users++;
+            return shared;
+        });
+        if (good != null) {
+            reporting.offer(good);
+        }
+        reporting.executor.execute(reporting::start);
         return reporting;
     }
 
     /** Creates the znode of one report. Confined to its executor. */
     final class Reporting implements Subscription {
+        private final Report subject;
+        /** Guarded by the entry in {@code open}. */
+        private int users;
+
         private Report report;
         private final SerialExecutor executor =
                 new SerialExecutor(client.runtime().callbackExecutor());
         private final BackgroundWork work = new BackgroundWork(client, directory, executor);
         private @Nullable OwnedNode node;
+        private boolean started;
         private boolean closed;
 
-        private Reporting(Report report) {
-            this.report = report;
+        private Reporting(Report subject) {
+            this.subject = subject;
+            this.report = subject;
         }
 
-        /** Adds the last valid data, which this process has learned of since. Thread-safe. */
+        /** Adds the last valid data, unless the report already has these or newer ones. Thread-safe. */
         void offer(ConfigEntry good) {
             executor.execute(() -> {
+                ConfigEntry known = report.good();
+                if (known != null && known.changedAt() >= good.changedAt()) {
+                    return;
+                }
                 report = new Report(report.root(), report.refusal(), report.refusedAt(), good);
                 if (node != null && !closed) {
                     var unused = node.update(report.encode()); // if the server refuses them, the report stays as it is
                 }
             });
+        }
+
+        private void start() {
+            if (!started) {
+                started = true;
+                create();
+            }
         }
 
         private void create() {
@@ -145,6 +184,9 @@ record RefusalReports(RecipeClient client, KeyPaths keys, String directory) {
 
         @Override
         public void close() {
+            if (open.computeIfPresent(subject, (same, shared) -> --shared.users == 0 ? null : shared) != null) {
+                return;
+            }
             executor.execute(() -> {
                 closed = true;
                 work.close();
