@@ -136,6 +136,7 @@ final class SnapshotStore {
         }
         for (long zxid : superfluous) {
             directory.disk.delete(FileNames.snapshot(zxid));
+            readable.remove(zxid);
         }
         if (!superfluous.isEmpty()) {
             directory.force();
