@@ -34,6 +34,7 @@ final class MemberMonitor implements MonitorProvider.Monitor {
     private static final Logger LOG = LoggerFactory.getLogger(MemberMonitor.class);
     private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long PAUSE_AFTER_ERROR_MILLIS = 1000;
     private static final int ROUNDS_PER_DELAY = 12;
     /** A survey takes the node loop for one slice, and then rests: 2 % of its time at most. */
     private static final long REST_NANOS = 49 * Scan.SLICE_NANOS;
@@ -95,8 +96,14 @@ final class MemberMonitor implements MonitorProvider.Monitor {
     private void run() {
         try {
             long pauseNanos = 0;
-            while (!isClosedAfter(pauseNanos)) {
-                pauseNanos = tryRound();
+            while (closed.getCount() > 0) {
+                try {
+                    pauseNanos = isClosedAfter(pauseNanos) ? 0 : tryRound();
+                } catch (Error e) {
+                    // Even waiting or logging has failed. The latest result becomes outdated if the heap stays full.
+                    underWay = null;
+                    Thread.sleep(PAUSE_AFTER_ERROR_MILLIS);
+                }
             }
         } catch (InterruptedException | RejectedExecutionException e) {
             // the member stops
@@ -119,7 +126,7 @@ final class MemberMonitor implements MonitorProvider.Monitor {
             fail("has not responded for " + PATIENCE_SECONDS + " seconds");
         } catch (RejectedExecutionException e) {
             throw e;
-        } catch (ExecutionException | RuntimeException e) {
+        } catch (ExecutionException | RuntimeException | Error e) {
             LOG.warn("monitor-failed member={} reason={}", info.memberId(), e.toString(), e);
             fail("could not finish its checks; read its log");
             return LONGEST_PAUSE_NANOS;
