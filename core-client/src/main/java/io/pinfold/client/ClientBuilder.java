@@ -236,10 +236,13 @@ public final class ClientBuilder {
     /**
      * Logs in with SASL DIGEST-MD5 on each connection, before any other request. Default: no login.
      *
-     * <p>If a server refuses the login or does not support SASL, the client stops: calls fail with
-     * {@link io.pinfold.AuthFailedException}. The client refuses a server that does not know the password. The login
-     * does not encrypt the connection: anybody on the network can read it without {@linkplain #tls TLS}. The client
-     * needs no JAAS configuration and reads none.
+     * <p>If a server refuses the first login or does not support SASL, the client stops: calls fail with
+     * {@link io.pinfold.AuthFailedException}. If a later login fails, or the supplier then throws an exception, the client
+     * keeps asking the supplier and trying all servers for a third of its session timeout, so that the password can be
+     * rotated. The next failure after that time stops it.
+     *
+     * <p>The client refuses a server that does not know the password. The login does not encrypt the connection: anybody
+     * on the network can read it without {@linkplain #tls TLS}. The client needs no JAAS configuration and reads none.
      *
      * @param user the user's name
      * @param password returns the password; called at each login on an I/O thread, so it must not block. The client

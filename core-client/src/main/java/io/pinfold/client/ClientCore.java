@@ -63,6 +63,8 @@ final class ClientCore {
     private int watches;
     /** Whether the last turn has left tasks for the next one. */
     private boolean hasBacklog;
+    /** Whether the loop has taken submitted tasks since the last {@link Recovery#recover}. */
+    private boolean hasRunTasks;
 
     private boolean blockReported;
     private final List<AbandonedSessionCloser> closers = new ArrayList<>();
@@ -115,7 +117,13 @@ final class ClientCore {
 
     /** Begins to connect. */
     ClientCore start() {
-        submit(() -> session.start(environment.nanoTime()));
+        submitted.add(() -> {
+            if (!session.hasEnded()) { // the loop may have died already
+                session.start(environment.nanoTime());
+            }
+        });
+        environment.supervise(new Recovery());
+        wakeLoop();
         return this;
     }
 
@@ -180,13 +188,19 @@ final class ClientCore {
     /** Runs a task on the loop, after all earlier ones. */
     void submit(Runnable task) {
         submitted.add(task);
+        wakeLoop();
+    }
+
+    private void wakeLoop() {
         if (closed) {
             runSubmitted();
         } else if (!woken.get() && woken.compareAndSet(false, true)) {
             try {
                 environment.execute(this::runTasks);
             } catch (RejectedExecutionException e) {
-                runSubmitted(); // the loop stopped after the check above
+                if (closed) { // otherwise the loop has died, and stopping the client will run the tasks
+                    runSubmitted();
+                }
             }
         }
     }
@@ -244,6 +258,7 @@ final class ClientCore {
     }
 
     private void runTasks() {
+        hasRunTasks = true;
         try {
             hasBacklog = runSomeTasks();
             endTurn();
@@ -367,6 +382,35 @@ final class ClientCore {
         LOG.error("client-failed client={}", settings.name(), bug);
     }
 
+    private void stopAfter(String what, Error error) {
+        if (!session.hasEnded()) {
+            LOG.error("client-stopped client={} reason={} failed with an error", settings.name(), what, error);
+            sessionNotifier.stoppedBy(what, error);
+            session.abort();
+        }
+    }
+
+    /** Deals with errors that have interrupted the loop's work, such as a full heap. */
+    private final class Recovery implements ClientEnvironment.Supervised {
+        @Override
+        public void recover() {
+            sessionNotifier.checkLeases();
+            if (timerNanos != NOT_ARMED && environment.nanoTime() - timerNanos > 0) {
+                timerNanos = NOT_ARMED; // it is overdue, so the end of the turn replaces it
+            }
+            // A busy client has scheduled its next turn, and must not get a second series of turns.
+            guarded(hasRunTasks ? ClientCore.this::endTurn : ClientCore.this::runTasks);
+            hasRunTasks = false;
+        }
+
+        @Override
+        public void loopDied(Error cause) {
+            guarded(() -> stopAfter("its I/O thread", cause));
+            guarded(ClientCore.this::finish);
+            guarded(sessionNotifier::checkLeases);
+        }
+    }
+
     /** Lets the connections drive the session. */
     private final class Driver implements ServerConnector.Driver {
         @Override
@@ -406,11 +450,7 @@ final class ClientCore {
 
         @Override
         public void stop(Error error) {
-            if (!session.hasEnded()) {
-                LOG.error("client-stopped client={} reason=an error keeps it from connecting", settings.name(), error);
-                sessionNotifier.stoppedBy(error);
-                session.abort();
-            }
+            stopAfter("connecting", error);
         }
 
         @Override

@@ -38,6 +38,7 @@ final class DigestMd5Client implements SaslExchange, CallbackHandler {
 
     @Override
     public byte[] begin() throws Refused {
+        supplierFailure = null;
         try {
             client = Sasl.createSaslClient(new String[] {MECHANISM}, user, SERVICE, SERVER, Map.of(), this);
         } catch (SaslException e) {

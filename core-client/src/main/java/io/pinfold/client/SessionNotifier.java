@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
@@ -133,7 +134,7 @@ final class SessionNotifier implements SessionEvents {
     }
 
     /** {@return the failure of a call of the closed client, with this message unless an error has stopped the client} */
-    ClientClosedException closed(@Nullable String path, String message) {
+    PinfoldException closed(@Nullable String path, String message) {
         return current.stopFailure(path).orElseGet(() -> new ClientClosedException(path, message));
     }
 
@@ -289,9 +290,24 @@ final class SessionNotifier implements SessionEvents {
         notifyListeners(SessionState.EXPIRED);
     }
 
-    /** The client is about to stop because of an error. */
-    void stoppedBy(Error error) {
-        current.stoppedBy(error);
+    void checkLeases() {
+        current.checkLeases();
+    }
+
+    /**
+     * The client is about to stop because of an error.
+     *
+     * @param what what has failed, as the subject of a sentence
+     */
+    void stoppedBy(String what, Error error) {
+        String message = "The client has stopped, because " + what + " failed with " + error
+                + (error instanceof LinkageError ? ". Check the versions of its libraries, such as Netty" : "");
+        current.stoppedBy(path -> Optional.of(new ClientClosedException(path, message, error)));
+    }
+
+    @Override
+    public void loginRevoked() {
+        current.stoppedBy(path -> Optional.of(authFailed(path)));
     }
 
     /** The client is about to end the session, if it has one. */
@@ -300,7 +316,9 @@ final class SessionNotifier implements SessionEvents {
             return;
         }
         if (current.isOver()) { // it expired, and there is no new session yet
-            current = withoutSession();
+            LiveSession last = withoutSession();
+            last.stoppedBy(current);
+            current = last;
         }
         current.become(SessionState.CLOSED);
         notifyListeners(SessionState.CLOSED);

@@ -1,6 +1,7 @@
 package io.pinfold.internal;
 
 import io.pinfold.ClientClosedException;
+import io.pinfold.PinfoldException;
 import io.pinfold.client.Session;
 import io.pinfold.internal.core.StoppedSession;
 import java.util.Optional;
@@ -10,13 +11,13 @@ public final class ClosedClient {
     private ClosedClient() {}
 
     /**
-     * {@return the exception for the caller, with the error that has stopped the client if there is one}
+     * {@return the exception for the caller, which names the error or the revoked login if one has stopped the client}
      *
      * @param session the client's last session
      * @param path the recipe's path
      */
-    public static ClientClosedException failure(Session session, String path) {
-        Optional<ClientClosedException> stopped =
+    public static PinfoldException failure(Session session, String path) {
+        Optional<PinfoldException> stopped =
                 session instanceof StoppedSession known ? known.stopFailure(path) : Optional.empty();
         return stopped.orElseGet(
                 () -> new ClientClosedException(path, "Cannot use " + path + ": its client was closed"));

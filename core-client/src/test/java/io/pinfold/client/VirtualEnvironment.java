@@ -25,6 +25,19 @@ final class VirtualEnvironment implements ClientEnvironment {
 
     boolean closed;
 
+    Supervised client;
+
+    @Override
+    public void supervise(Supervised supervised) {
+        client = supervised;
+    }
+
+    /** Drops all tasks and timers, as if each had found the heap full. */
+    void dropWork() {
+        tasks.clear();
+        timers.clear();
+    }
+
     int timers() {
         return timers.size();
     }

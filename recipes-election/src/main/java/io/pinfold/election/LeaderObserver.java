@@ -77,7 +77,7 @@ public final class LeaderObserver implements AutoCloseable {
     private volatile boolean known;
     private boolean closed;
     /** Why no more changes will be reported, if the client was closed. */
-    private @Nullable ClientClosedException ended;
+    private @Nullable PinfoldException ended;
     /** Whether the server refuses the read, which is logged once. */
     private boolean refused;
 
@@ -309,9 +309,7 @@ public final class LeaderObserver implements AutoCloseable {
             return;
         }
         if (failure instanceof ClientClosedException clientClosed) {
-            ended = clientClosed;
-            awaiting.forEach(caller -> caller.fail(clientClosed));
-            finish();
+            endWith(clientClosed);
             return;
         }
         age.outdated();
@@ -325,6 +323,14 @@ public final class LeaderObserver implements AutoCloseable {
         attempts.retrySoon(this::findLeader); // also after a refusal, because the permissions may change
     }
 
+    private void endWith(PinfoldException clientStopped) {
+        if (!closed) {
+            ended = clientStopped;
+            awaiting.forEach(caller -> caller.fail(clientStopped));
+            finish();
+        }
+    }
+
     private void onSession(Session session, SessionState state) {
         if (state == SessionState.CONNECTED) {
             findLeader();
@@ -332,7 +338,7 @@ public final class LeaderObserver implements AutoCloseable {
         }
         age.outdated();
         if (state == SessionState.CLOSED) {
-            failed(ClosedClient.failure(session, path));
+            endWith(ClosedClient.failure(session, path));
         }
     }
 

@@ -15,6 +15,18 @@ public interface ClientEnvironment {
         void cancel();
     }
 
+    /** A client that must learn of errors on its loop, such as a full heap. No call overlaps with a task of the loop. */
+    interface Supervised {
+        /** Restores the timers and wake-ups that an error may have dropped. Called once per second. */
+        void recover();
+
+        /** The loop will run no further task or timer. Called again if it throws an {@link OutOfMemoryError}. */
+        void loopDied(Error cause);
+    }
+
+    /** Supervises the environment's client until {@link #close}. */
+    default void supervise(Supervised client) {}
+
     /** {@return a monotonic clock; thread-safe} */
     long nanoTime();
 

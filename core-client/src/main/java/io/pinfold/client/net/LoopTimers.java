@@ -4,16 +4,18 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.pinfold.client.net.ClientEnvironment.Cancellable;
 import java.util.HashSet;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The timers of one client. Recipes pause before they repeat a request, and only then learn that their client was closed.
  * A timer that is due soon after the closing therefore keeps the shared loop running. Later ones run only if another
- * client does that. Thread-safe by a lock.
+ * client does that. If the loop has died, the timers that are due soon move to a new one. Thread-safe by a lock.
  */
 final class LoopTimers {
     private static final long LAST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -32,16 +34,8 @@ final class LoopTimers {
 
     Cancellable schedule(long delayNanos, Runnable task) {
         Timer timer = new Timer(Math.max(0, delayNanos), task);
-        try {
-            ScheduledFuture<?> scheduled = add(timer).schedule(timer, timer.delayNanos, TimeUnit.NANOSECONDS);
-            return () -> {
-                scheduled.cancel(false);
-                remove(timer);
-            };
-        } catch (RejectedExecutionException e) {
-            remove(timer);
-            return () -> {}; // the loop has stopped
-        }
+        timer.startOn(add(timer));
+        return timer;
     }
 
     /** To be called before the client releases the loop. */
@@ -49,7 +43,12 @@ final class LoopTimers {
         lock.lock();
         try {
             endNanos = OptionalLong.of(System.nanoTime() + LAST_PAUSE_NANOS);
-            pending.forEach(this::keepLoopIfNeeded);
+            for (Timer timer : List.copyOf(pending)) {
+                EventLoop running = keepLoopIfNeeded(timer);
+                if (running != loop) {
+                    timer.startOn(running);
+                }
+            }
         } finally {
             lock.unlock();
         }
@@ -68,7 +67,20 @@ final class LoopTimers {
 
     private EventLoop keepLoopIfNeeded(Timer timer) {
         timer.keepsLoop = endNanos.isPresent() && timer.delayNanos <= endNanos.getAsLong() - timer.begunNanos;
-        return timer.keepsLoop ? threads.acquireLoop().next() : loop;
+        return timer.keepsLoop ? threads.acquireLoop().eventLoop() : loop;
+    }
+
+    /** The timer of an open client stays pending, so that {@link #close} can move it to a new loop. */
+    private void rejected(Timer timer, EventLoop by) {
+        lock.lock();
+        try {
+            boolean wasMoved = by == loop && timer.keepsLoop;
+            if (endNanos.isPresent() && !wasMoved) {
+                remove(timer);
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void remove(Timer timer) {
@@ -82,15 +94,37 @@ final class LoopTimers {
         }
     }
 
-    private final class Timer implements Runnable {
+    private final class Timer implements Runnable, Cancellable {
         private final long begunNanos = System.nanoTime();
         private final long delayNanos;
         private final Runnable task;
         private boolean keepsLoop;
+        private volatile @Nullable ScheduledFuture<?> scheduled;
 
         Timer(long delayNanos, Runnable task) {
             this.delayNanos = delayNanos;
             this.task = task;
+        }
+
+        void startOn(EventLoop running) {
+            try {
+                scheduled = running.schedule(this, delayNanos, TimeUnit.NANOSECONDS);
+            } catch (RejectedExecutionException loopHasStopped) {
+                rejected(this, running);
+            }
+        }
+
+        @Override
+        public void cancel() {
+            ScheduledFuture<?> started = scheduled;
+            try {
+                if (started != null) {
+                    started.cancel(false);
+                }
+            } catch (RejectedExecutionException loopHasStopped) {
+                // The timer cannot run there any more.
+            }
+            remove(this);
         }
 
         @Override

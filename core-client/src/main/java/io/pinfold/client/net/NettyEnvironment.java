@@ -37,6 +37,8 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
     private static final ThreadLocal<ByteBuffer> RANDOM_BYTES =
             ThreadLocal.withInitial(() -> ByteBuffer.allocate(256).limit(0));
 
+    private final SupervisedLoop supervisor;
+    private volatile @Nullable Supervised client;
     private final EventLoop loop;
     private final LoopTimers timers;
     private final Executor callbacks;
@@ -65,7 +67,8 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
     NettyEnvironment(@Nullable Executor callbacks, @Nullable TlsConfig tls, HostLookups.Resolver resolver) {
         this.lookups = new HostLookups(resolver, sharedCallbacks(), this::nanoTime);
         this.tlsConfig = tls;
-        this.loop = SharedThreads.ofThisJvm().acquire().next();
+        this.supervisor = SharedThreads.ofThisJvm().acquire();
+        this.loop = supervisor.eventLoop();
         this.timers = new LoopTimers(SharedThreads.ofThisJvm(), loop);
         this.callbacks = callbacks == null ? sharedCallbacks() : callbacks;
         this.workers = callbacks == null ? SharedThreads.ofThisJvm().workerThreads() : callbacks;
@@ -95,6 +98,7 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
         sharedCallbacks()
                 .execute(() -> SharedThreads.ofThisJvm()
                         .acquire()
+                        .eventLoop()
                         .register(new NioSocketChannel())
                         .addListener((ChannelFutureListener)
                                 registered -> registered.channel().close()));
@@ -103,6 +107,12 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
     /** Lets a process that is about to exit do that at once. Its clients are of no use afterwards. */
     public static void endBeforeExit() {
         SharedThreads.ofThisJvm().endLoop();
+    }
+
+    @Override
+    public void supervise(Supervised supervised) {
+        client = supervised;
+        supervisor.add(supervised);
     }
 
     @Override
@@ -297,6 +307,10 @@ public sealed class NettyEnvironment extends SystemEnvironment permits LocalEnvi
             ReloadingSslContext current = tls;
             if (current != null) {
                 current.close();
+            }
+            Supervised supervised = client;
+            if (supervised != null) {
+                supervisor.remove(supervised);
             }
             timers.close();
             SharedThreads.ofThisJvm().release();

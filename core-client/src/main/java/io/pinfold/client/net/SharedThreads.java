@@ -1,7 +1,5 @@
 package io.pinfold.client.net;
 
-import io.netty.channel.EventLoopGroup;
-import io.pinfold.netty.EventLoops;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
@@ -38,8 +36,8 @@ final class SharedThreads {
             tracker.factory("pinfold-client-worker"));
 
     /** Guarded by the lock. */
-    private @Nullable EventLoopGroup loop;
-    /** The open clients, and the last timers of closed ones. Guarded by the lock. */
+    private @Nullable SupervisedLoop loop;
+    /** The open clients, and the last timers of closed ones, including those of a dead loop. Guarded by the lock. */
     private int loopUsers;
     /** Guarded by the lock. */
     private int clients;
@@ -54,10 +52,10 @@ final class SharedThreads {
     }
 
     /** {@return the loop, for a new client; call {@link #release} once for each call of this method} */
-    EventLoopGroup acquire() {
+    SupervisedLoop acquire() {
         lock.lock();
         try {
-            EventLoopGroup acquired = acquireLoop();
+            SupervisedLoop acquired = acquireLoop();
             if (clients++ == 0) {
                 setIdleTime(TimeUnit.SECONDS.toNanos(CallbackThreads.IDLE_SECONDS));
             }
@@ -86,11 +84,11 @@ final class SharedThreads {
     }
 
     /** {@return the loop; call {@link #releaseLoop} once for each call of this method} */
-    EventLoopGroup acquireLoop() {
+    SupervisedLoop acquireLoop() {
         lock.lock();
         try {
-            if (loop == null) {
-                loop = EventLoops.newLoop(tracker.factory("pinfold-client-io"));
+            if (loop == null || loop.isDead()) {
+                loop = new SupervisedLoop(tracker.factory("pinfold-client-io"));
             }
             loopUsers++;
             return loop;
@@ -103,10 +101,10 @@ final class SharedThreads {
         lock.lock();
         try {
             loopUsers--;
-            EventLoopGroup group = loop;
-            if (loopUsers == 0 && group != null) {
+            SupervisedLoop unneeded = loop;
+            if (loopUsers == 0 && unneeded != null) {
                 loop = null;
-                group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+                unneeded.shutDown(1);
             }
         } finally {
             lock.unlock();
@@ -129,12 +127,12 @@ final class SharedThreads {
     private @Nullable Thread findEnding(long waitingSinceNanos) {
         lock.lock();
         try {
-            EventLoopGroup running = loop;
+            SupervisedLoop running = loop;
             return clients > 0
                     ? null
                     : tracker.findEnding(
                             waitingSinceNanos,
-                            thread -> running != null && running.next().inEventLoop(thread));
+                            thread -> running != null && running.eventLoop().inEventLoop(thread));
         } finally {
             lock.unlock();
         }
@@ -148,7 +146,7 @@ final class SharedThreads {
         lock.lock();
         try {
             if (loop != null) {
-                loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
+                loop.shutDown(0).awaitUninterruptibly(1, TimeUnit.SECONDS);
             }
         } finally {
             lock.unlock();

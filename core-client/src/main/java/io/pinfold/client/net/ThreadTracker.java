@@ -46,7 +46,11 @@ final class ThreadTracker {
     /** {@return a task that runs one which may contain the application's code} */
     Runnable timed(Runnable task) {
         return () -> {
-            busySinceNanos.put(Thread.currentThread(), clock.getAsLong());
+            try {
+                busySinceNanos.put(Thread.currentThread(), clock.getAsLong());
+            } catch (OutOfMemoryError e) {
+                // The task must run anyway, because a serial executor would wait for it forever.
+            }
             try {
                 task.run();
             } finally {

@@ -93,6 +93,10 @@ public final class ClientSession {
     /** Whether the session is only kept alive, so that its ephemeral znodes remain until it is closed. */
     private boolean refusesCalls;
 
+    private boolean hasLoggedIn;
+    /** The time of the first failed login since the last successful one. */
+    private long firstRefusalNanos = Heartbeat.NEVER;
+
     private long closeByNanos;
     private Loss endedBy = Loss.CLOSED;
 
@@ -249,7 +253,7 @@ public final class ClientSession {
         return watches.removeOneShot(path, target);
     }
 
-    /** {@return the requests that remove persistent watches which the server kept only for one-shot watches that are gone} */
+    /** {@return the requests that remove watches which the server still has, although no target needs them} */
     public List<Request> removeLeftOverWatches() {
         return watches.removeLeftOver();
     }
@@ -523,12 +527,18 @@ public final class ClientSession {
         }
     }
 
+    /** While a password is being rotated, another server may accept it, or its supplier may soon return the new one. */
     private void refuseLogin(long nowNanos, SaslExchange login, String reason) {
-        if (login.refused()) {
+        firstRefusalNanos = Heartbeat.earlier(firstRefusalNanos, nowNanos);
+        boolean mayBeRotating = hasLoggedIn && nowNanos - firstRefusalNanos < expectedTimeoutNanos() / 3;
+        if (login.refused() || mayBeRotating) {
             drop(nowNanos, reason);
-        } else {
-            end(Loss.AUTH, reason);
+            return;
         }
+        if (hasLoggedIn) {
+            events.loginRevoked();
+        }
+        end(Loss.AUTH, reason);
     }
 
     /** Servers without SASL support send an empty answer. */
@@ -564,6 +574,8 @@ public final class ClientSession {
     private void attached(long nowNanos) {
         boolean isNew = !announced;
         announced = true;
+        hasLoggedIn = true;
+        firstRefusalNanos = Heartbeat.NEVER;
         phase = Phase.ATTACHED;
         frames.skipLongReplies();
         attachedNanos = nowNanos;

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The client's side of a SASL login, which runs first on each new connection. Confined to the client's loop. */
 public interface SaslExchange {
-    /** The login failed, and a retry would not help. */
+    /** The login failed on this connection. */
     final class Refused extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -53,7 +53,7 @@ public interface SaslExchange {
         return false;
     }
 
-    /** The login failed. {@return whether the client tries again, because an earlier one succeeded and another may} */
+    /** The login failed. {@return whether the client tries again without a time limit, because an earlier one succeeded and another may} */
     default boolean refused() {
         return false;
     }

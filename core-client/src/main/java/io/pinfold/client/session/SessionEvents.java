@@ -50,6 +50,9 @@ public interface SessionEvents {
      */
     void expired(String reason);
 
+    /** A login that used to work has failed for too long; {@link #ended} follows. */
+    default void loginRevoked() {}
+
     /**
      * The client has stopped; this is the last output.
      *

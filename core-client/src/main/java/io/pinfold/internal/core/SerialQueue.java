@@ -4,12 +4,15 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
  * Runs tasks one at a time and in order, on the threads of another executor. Thread-safe: the thread that raises
  * {@code pending} from zero has the tasks run until it is zero again.
+ *
+ * <p>An {@link OutOfMemoryError} may cost a task, but the queue continues, at the latest when the next one is submitted.
  */
 public final class SerialQueue implements Executor {
     private final Executor executor;
@@ -17,6 +20,10 @@ public final class SerialQueue implements Executor {
     private final Consumer<Runnable> runner;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger pending = new AtomicInteger();
+    /** Whether a turn waits for a thread. It runs only once, even if it was submitted to the executor twice. */
+    private final AtomicBoolean isTurnDue = new AtomicBoolean();
+    /** Whether the executor has thrown an error, so that it may or may not run the turn. */
+    private volatile boolean mayHaveLostTurn;
 
     /**
      * Creates an empty queue.
@@ -36,6 +43,9 @@ public final class SerialQueue implements Executor {
         tasks.add(task);
         if (pending.getAndIncrement() == 0) {
             beginTurn();
+        } else if (mayHaveLostTurn) {
+            mayHaveLostTurn = false;
+            submitTurn();
         }
     }
 
@@ -46,7 +56,7 @@ public final class SerialQueue implements Executor {
      */
     public void executeInline(Runnable task) {
         if (pending.compareAndSet(0, 1)) {
-            runner.accept(task);
+            run(task);
             if (pending.decrementAndGet() != 0) {
                 beginTurn();
             }
@@ -60,15 +70,31 @@ public final class SerialQueue implements Executor {
         return !tasks.isEmpty();
     }
 
+    private void run(Runnable task) {
+        try {
+            runner.accept(task);
+        } catch (OutOfMemoryError e) {
+            // The runner had no memory to log the failure, and later tasks must still run.
+        }
+    }
+
     private void beginTurn() {
+        isTurnDue.set(true);
+        submitTurn();
+    }
+
+    private void submitTurn() {
         try {
             executor.execute(() -> {
-                if (runTurn()) {
+                if (isTurnDue.getAndSet(false) && runTurn()) {
                     beginTurn();
                 }
             });
+        } catch (OutOfMemoryError e) {
+            mayHaveLostTurn = true;
+            throw e;
         } catch (RejectedExecutionException shutDown) {
-            boolean hasMore = true;
+            boolean hasMore = isTurnDue.getAndSet(false);
             while (hasMore) {
                 hasMore = runTurn();
             }
@@ -80,7 +106,7 @@ public final class SerialQueue implements Executor {
         boolean interrupted = Thread.interrupted(); // meant for the owner of the thread, not for a task
         boolean hasMore = true;
         for (int done = 0; hasMore && done < tasksPerTurn; done++) {
-            runner.accept(tasks.remove());
+            run(tasks.remove());
             interrupted |= Thread.interrupted(); // the next task may belong to another caller
             hasMore = pending.decrementAndGet() != 0;
         }

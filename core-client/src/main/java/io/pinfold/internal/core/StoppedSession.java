@@ -1,15 +1,15 @@
 package io.pinfold.internal.core;
 
-import io.pinfold.ClientClosedException;
+import io.pinfold.PinfoldException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A session that knows whether an error, rather than the application, has closed its client. */
+/** A session that knows whether an error or a revoked login, rather than the application, has closed its client. */
 public interface StoppedSession {
     /**
-     * {@return the exception for a call, with the error as its cause; empty if there was no such error}
+     * {@return the exception for a call, which says why the client has stopped; empty if neither has happened}
      *
      * @param path the znode of the call, or {@code null}
      */
-    Optional<ClientClosedException> stopFailure(@Nullable String path);
+    Optional<PinfoldException> stopFailure(@Nullable String path);
 }

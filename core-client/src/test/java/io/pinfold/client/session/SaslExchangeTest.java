@@ -4,11 +4,13 @@ import static io.pinfold.client.session.SessionHarness.SESSION;
 import static io.pinfold.client.session.SessionHarness.TIMEOUT_MILLIS;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.wire.Request;
 import io.pinfold.wire.Xid;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -153,5 +155,57 @@ class SaslExchangeTest {
         harness.pass(TIMEOUT_MILLIS * SessionHarness.MILLI);
 
         assertTrue(harness.tried.size() > 1, harness.news.toString());
+    }
+
+    @Test
+    void laterLoginIsRetriedOnAllServersForAThirdOfTheSessionTimeout() {
+        harness.start();
+        logInAndLoseTheConnection();
+        TestCall call = harness.submit(TestCall.get("/a"));
+        harness.tried.clear();
+
+        refuseLoginsFor(SessionHarness.T / 3);
+        assertEquals(List.of(), call.fate);
+        assertEquals(2, Set.copyOf(harness.tried).size());
+
+        harness.attach();
+        harness.reply(Xid.LOGIN, -115);
+        assertEquals(List.of("/a AUTH NOT_SENT"), call.fate);
+    }
+
+    @Test
+    void eachRotationGetsTheWholeTime() {
+        harness.start();
+        for (int rotation = 0; rotation < 3; rotation++) {
+            logInAndLoseTheConnection();
+            refuseLoginsFor(SessionHarness.T / 3);
+        }
+        harness.attach();
+        challenge(3);
+
+        assertEquals("again " + SESSION + " " + TIMEOUT_MILLIS, harness.news.get(harness.news.size() - 1));
+    }
+
+    private void logInAndLoseTheConnection() {
+        harness.attach();
+        challenge(3);
+        harness.breakConnection();
+        awaitNextAttempt();
+    }
+
+    private void refuseLoginsFor(long nanos) {
+        long end = harness.now + nanos;
+        while (harness.now < end) {
+            harness.attach();
+            harness.reply(Xid.LOGIN, -115);
+            awaitNextAttempt();
+        }
+    }
+
+    private void awaitNextAttempt() {
+        while (!harness.open) {
+            assertFalse(harness.session.hasEnded(), harness.news::toString);
+            harness.pass(SessionHarness.MILLI);
+        }
     }
 }
