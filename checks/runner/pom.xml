@@ -17,6 +17,8 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <test.variants.skipped>true</test.variants.skipped>
+    <!-- AgeingTest follows references through the JDK's collections and futures. -->
+    <test.agent>--add-opens=java.base/java.util=ALL-UNNAMED --add-opens=java.base/java.util.concurrent=ALL-UNNAMED --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED</test.agent>
     <!-- The oldest supported versions, which are those of Spring Boot 2.7.18. docs/getting-started.md states them. -->
     <oldest.netty>4.1.101.Final</oldest.netty>
     <oldest.slf4j>1.7.36</oldest.slf4j>
@@ -120,6 +122,7 @@
               <groups>!long</groups>
               <reportNameSuffix>oldest-libraries</reportNameSuffix>
               <includes>
+                <include>DeadLoopTest</include>
                 <include>LibraryVersionsTest</include>
               </includes>
               <systemPropertyVariables>

@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * same path. Curator ignores the stored size unless it is in a {@code SharedCount}, see {@link Builder#sharedCount}.
  *
  * <p>The methods of {@link Acquirable} acquire single permits; {@link #permits(int)} acquires several at once.
- * Immutable and thread-safe. It holds nothing on the server and needs no closing.
+ * Immutable and thread-safe. The object needs no closing, but the znode with the stored size is persistent. If you use
+ * a semaphore for each entity, delete its path together with the entity.
  *
  * <p>As in Curator, every child of the znode {@code leases} counts as a permit, whatever its name.
  */

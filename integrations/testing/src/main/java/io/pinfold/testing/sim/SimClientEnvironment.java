@@ -154,15 +154,9 @@ public final class SimClientEnvironment implements ClientEnvironment {
 
     @Override
     public Cancellable schedule(long delayNanos, Runnable task) {
-        boolean[] cancelled = {false};
-        context.after(
-                Math.max(0, delayNanos),
-                () -> enter(() -> {
-                    if (!cancelled[0]) {
-                        task.run();
-                    }
-                }));
-        return () -> cancelled[0] = true;
+        Runnable[] due = {task}; // a cancelled timer releases its task at once, like a real one
+        context.after(Math.max(0, delayNanos), () -> enter(() -> due[0].run()));
+        return () -> due[0] = () -> {};
     }
 
     @Override
