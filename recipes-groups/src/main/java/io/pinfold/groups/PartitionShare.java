@@ -1,6 +1,7 @@
 package io.pinfold.groups;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -19,6 +20,7 @@ final class PartitionShare implements StableMembers.Listener {
     private final String announcement;
 
     private final Consumer<Set<String>> listener;
+    private Set<String> share = Set.of();
 
     PartitionShare(
             String path, String self, Set<String> resources, String announcement, Consumer<Set<String>> listener) {
@@ -31,39 +33,49 @@ final class PartitionShare implements StableMembers.Listener {
 
     @Override
     public void settled(Members<String> members) {
-        if (!announcement.isEmpty() && allAgree(members)) {
-            Map<String, String> owners = BalancedShares.owners(resources, members.ids());
-            select(resource -> self.equals(owners.get(resource)));
-        } else {
-            selectByWeight(members.ids());
+        if (!announcement.isEmpty()) {
+            firstDissenter(members)
+                    .ifPresent(member -> LOG.info(
+                            "partitions-not-balanced path={} member={} reason=that member does not use balanced(), or has"
+                                    + " other resources or another settling time",
+                            path,
+                            member.id()));
         }
+        select(shareAmong(members.ids(), members));
     }
 
     @Override
     public void unsettled(Set<String> stayed) {
-        selectByWeight(stayed);
+        select(shareByWeight(stayed));
     }
 
-    private boolean allAgree(Members<String> members) {
-        for (Member<String> member : members.all()) {
-            if (!member.payload().orElse("").equals(announcement)) {
-                LOG.info(
-                        "partitions-not-balanced path={} member={} reason=that member does not use balanced(), or has"
-                                + " other resources or another settling time",
-                        path,
-                        member.id());
-                return false;
-            }
+    @Override
+    public void interim(Set<String> selected, Members<String> present) {
+        Predicate<String> isKept = share::contains;
+        select(isKept.or(shareAmong(selected, present)));
+    }
+
+    private Optional<Member<String>> firstDissenter(Members<String> members) {
+        return members.all().stream()
+                .filter(member -> !member.payload().orElse("").equals(announcement))
+                .findFirst();
+    }
+
+    private Predicate<String> shareAmong(Set<String> selected, Members<String> present) {
+        if (announcement.isEmpty() || firstDissenter(present).isPresent()) {
+            return shareByWeight(selected);
         }
-        return true;
+        Map<String, String> owners = BalancedShares.owners(resources, selected);
+        return resource -> self.equals(owners.get(resource));
     }
 
-    private void selectByWeight(Set<String> members) {
-        select(resource ->
-                Rendezvous.ownerOf(resource, members).filter(self::equals).isPresent());
+    private Predicate<String> shareByWeight(Set<String> members) {
+        return resource ->
+                Rendezvous.ownerOf(resource, members).filter(self::equals).isPresent();
     }
 
     private void select(Predicate<String> isOwn) {
-        listener.accept(resources.stream().filter(isOwn).collect(Collectors.toSet()));
+        share = resources.stream().filter(isOwn).collect(Collectors.toSet());
+        listener.accept(share);
     }
 }

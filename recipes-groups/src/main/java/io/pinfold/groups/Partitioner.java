@@ -72,6 +72,7 @@ public final class Partitioner implements AutoCloseable {
 
     // Confined to {@code executor}.
     private final SortedMap<String, PartitionClaim> claims = new TreeMap<>();
+    private final OwnerlessCheck ownerless;
     private Set<String> share = Set.of();
     private @Nullable Membership<String> membership;
     private Subscription changes = () -> {};
@@ -90,6 +91,7 @@ public final class Partitioner implements AutoCloseable {
                 .serial()
                 .interruptOnLoss(builder.interruptOnLoss);
         this.group = Group.at(client, ZnodePath.child(path, "members"), Codec.TEXT);
+        this.ownerless = new OwnerlessCheck(client, executor, path, builder.resources, builder.settle);
         PartitionClaim.Context context = new PartitionClaim.Context(
                 client, path, id, executor, callbacks, runner, owned, builder.onAssigned, builder.onRevoking);
         builder.resources.forEach(
@@ -135,6 +137,7 @@ public final class Partitioner implements AutoCloseable {
             }
             leaving = true;
             changes.close();
+            ownerless.cancel();
             group.close();
             Membership<String> mine = membership;
             CompletableFuture<Void> gone = mine == null ? CompletableFuture.completedFuture(null) : mine.closeAsync();
@@ -178,7 +181,12 @@ public final class Partitioner implements AutoCloseable {
                     id,
                     settle,
                     new PartitionShare(path, id, claims.keySet(), announcement, this::claim));
-            changes = group.onChange(change -> executor.execute(() -> stable.changed(change.members())));
+            changes = group.onChange(change -> executor.execute(() -> {
+                if (!leaving) {
+                    stable.changed(change.members());
+                    ownerless.restart();
+                }
+            }));
         });
     }
 
@@ -261,6 +269,9 @@ public final class Partitioner implements AutoCloseable {
         /**
          * Sets how long to wait before rebalancing after a member has joined or left.
          *
+         * <p>Resources whose owner has left do not wait for the group to settle: the members then also request their
+         * shares this long after each change, but give up nothing early.
+         *
          * @param quiet how long the members must remain unchanged before the resources are divided again; a second by
          *     default. If the group does not settle within ten times this duration, the resources are divided among
          *     the members that have stayed for that long
@@ -333,6 +344,8 @@ public final class Partitioner implements AutoCloseable {
          * @return the partitioner; it gets its resources when the group is at rest
          * @throws DuplicateMemberException if the id is in use
          * @throws io.pinfold.BadArgumentsException if the id is not valid
+         * @throws io.pinfold.QuotaExceededException if the servers' disks are nearly full, or a quota or limit is reached;
+         *     the call does not wait for free space
          * @throws io.pinfold.PinfoldException if the client lacks permission to join, or is closed
          * @throws InterruptedException if the thread is interrupted; the attempt is withdrawn
          */
@@ -363,6 +376,8 @@ public final class Partitioner implements AutoCloseable {
          * @throws DuplicateMemberException if the id remained in use
          * @throws io.pinfold.ConnectionLostException if no server answered
          * @throws io.pinfold.BadArgumentsException if the id is not valid
+         * @throws io.pinfold.QuotaExceededException if the servers' disks are nearly full, or a quota or limit is reached;
+         *     the call does not wait for free space
          * @throws io.pinfold.PinfoldException if the client lacks permission to join, or is closed
          * @throws InterruptedException if the thread is interrupted; the attempt is withdrawn
          */
