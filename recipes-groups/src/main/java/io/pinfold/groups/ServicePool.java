@@ -76,7 +76,7 @@ public final class ServicePool implements AutoCloseable {
         AtomicInteger turn =
                 new AtomicInteger(builder.sticky ? ThreadLocalRandom.current().nextInt() : 0);
         Function<List<ServiceInstance>, ServiceInstance> byStrategy = among -> strategy.choose(among, turn, this::load);
-        this.chooser = builder.sticky ? new StickyChoice(byStrategy)::choose : byStrategy;
+        this.chooser = builder.sticky ? new StickyChoice(byStrategy, this::isEjected)::choose : byStrategy;
         this.filter = builder.filter;
         this.zone = builder.zone;
         this.failuresToEject = builder.failuresToEject;
@@ -180,8 +180,9 @@ public final class ServicePool implements AutoCloseable {
      *
      * @param request starts the request in the calling thread; an exception counts as a failure of the instance
      * @param <T> the type of the answer
-     * @return the request's own future, so that cancelling it reaches the request. The result is a failed future if the
-     *     request throws, or one with a {@link NoSuchElementException} if there is no instance
+     * @return a future that completes like that of the request, after the pool has counted the result. Cancelling or
+     *     completing it, as {@code orTimeout} does, reaches the request's future. It also fails if the request throws, and
+     *     with a {@link NoSuchElementException} if there is no instance
      */
     public <T> CompletableFuture<T> callAsync(Request<? extends CompletionStage<T>, ?> request) {
         requireNonNull(request, "request");
@@ -191,8 +192,7 @@ public final class ServicePool implements AutoCloseable {
         }
         Health its = healthOf(chosen);
         its.underWay.incrementAndGet();
-        CompletableFuture<T> answer = start(request, chosen);
-        var unused = answer.whenComplete((result, failure) -> {
+        return new CountedAnswer<>(start(request, chosen), failure -> {
             its.underWay.decrementAndGet();
             if (failure == null) {
                 noteSuccess(chosen);
@@ -200,7 +200,6 @@ public final class ServicePool implements AutoCloseable {
                 noteFailure(chosen);
             }
         });
-        return answer;
     }
 
     private static <T> CompletableFuture<T> start(
@@ -354,8 +353,8 @@ public final class ServicePool implements AutoCloseable {
 
         /**
          * Keeps the instance that the strategy has chosen for as long as it is a {@linkplain ServicePool#candidates
-         * candidate}. Unlike with {@link Strategy#STICKY}, different pools spread over the instances; for that,
-         * {@link Strategy#ROUND_ROBIN} starts at a random one.
+         * candidate}. The pool chooses again when its instance is ejected, even if all others are ejected too. Different
+         * pools spread over the instances; for that, {@link Strategy#ROUND_ROBIN} starts at a random one.
          *
          * @return this builder
          */

@@ -35,7 +35,12 @@ public enum Strategy {
             return load.applyAsInt(other) < load.applyAsInt(one) ? other : one;
         }
     },
-    /** The first by id, so all callers use the same one. {@link ServicePool.Builder#sticky()} spreads them. */
+    /**
+     * The first by id, so all callers use the same one, and all move when an instance with a lower id appears.
+     *
+     * @deprecated use {@link ServicePool.Builder#sticky()}, which spreads the callers over the instances
+     */
+    @Deprecated(since = "1.0.0")
     STICKY {
         @Override
         ServiceInstance choose(List<ServiceInstance> among, AtomicInteger turn, ToIntFunction<ServiceInstance> load) {

@@ -1,7 +1,9 @@
 package io.pinfold.groups;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,6 +30,7 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** Asynchronous requests and sticky choices of a {@link ServicePool}. */
+@SuppressWarnings("deprecation") // Strategy.STICKY must keep working
 class PoolCallsTest {
     private final IOException refused = new IOException("refused");
 
@@ -58,7 +61,7 @@ class PoolCallsTest {
 
     private static CompletableFuture<String> pending(ServicePool pool) {
         CompletableFuture<String> own = new CompletableFuture<>();
-        assertSame(own, pool.callAsync(instance -> own));
+        assertFalse(pool.callAsync(instance -> own).isDone());
         return own;
     }
 
@@ -168,5 +171,67 @@ class PoolCallsTest {
 
         assertTrue(Thread.interrupted());
         assertInstanceOf(InterruptedException.class, failureOf(answer));
+    }
+
+    @SimulatedTest(members = 1)
+    void failureIsCountedBeforeTheCallerSeesIt(PinfoldClient client) throws Exception {
+        poolOf(client, "a", "b");
+        for (boolean isTimeoutOfCaller : List.of(false, true)) {
+            ServicePool pool = ready(poolOf(client).sticky().ejectAfter(1, Duration.ofMinutes(1)));
+            String failing = pool.choose().orElseThrow().id();
+            CompletableFuture<String> own = new CompletableFuture<>();
+            CompletableFuture<String> answer = pool.callAsync(instance -> own);
+            CompletableFuture<String> retried = answer.exceptionally(failure -> pool.call(ServiceInstance::id));
+
+            (isTimeoutOfCaller ? answer : own).completeExceptionally(refused);
+
+            assertNotEquals(failing, retried.getNow(failing));
+            assertSame(refused, failureOf(own));
+            assertSame(refused, failureOf(answer));
+        }
+    }
+
+    @SimulatedTest(members = 1)
+    void cancellingAndCompletingReachTheRequest(PinfoldClient client) throws Exception {
+        ServicePool pool = ready(poolOf(client, "a"));
+        CompletableFuture<String> cancelled = new CompletableFuture<>();
+        CompletableFuture<String> completed = new CompletableFuture<>();
+        CompletableFuture<String> supplied = new CompletableFuture<>();
+
+        CompletableFuture<String> answer = pool.callAsync(instance -> cancelled);
+        assertTrue(answer.cancel(true) && answer.isCancelled() && cancelled.isCancelled());
+        assertTrue(pool.callAsync(instance -> completed).complete("fallback"));
+        assertEquals("fallback", completed.getNow(""));
+        assertEquals(
+                "late",
+                pool.callAsync(instance -> supplied)
+                        .completeAsync(() -> "late", Runnable::run)
+                        .getNow(""));
+        assertEquals("late", supplied.getNow(""));
+    }
+
+    @SimulatedTest(members = 1)
+    void answerIsDoneAndCountedOnceAfterACancellationThatCameTooLate(PinfoldClient client) throws Exception {
+        ServicePool pool = ready(poolOf(client, "a", "b").ejectAfter(2, Duration.ofMinutes(1)));
+        CompletableFuture<String> own = new CompletableFuture<>();
+        CompletableFuture<String> answer = pool.callAsync(instance -> own);
+        CompletableFuture<Boolean> wasDone = own.handle((result, failure) -> !answer.cancel(true) && answer.isDone());
+
+        own.completeExceptionally(refused);
+
+        assertTrue(wasDone.join());
+        assertEquals(2, pool.candidates().size());
+    }
+
+    @SimulatedTest(members = 1)
+    void stickyPoolLeavesAFailingInstanceAlthoughAllAreEjected(PinfoldClient client) throws Exception {
+        ServicePool pool = ready(
+                poolOf(client, "a", "b").sticky().strategy(Strategy.ROUND_ROBIN).ejectAfter(1, Duration.ofMinutes(1)));
+        pool.candidates().forEach(pool::noteFailure);
+        ServiceInstance dead = pool.choose().orElseThrow();
+
+        pool.noteFailure(dead);
+
+        assertFalse(choices(pool).contains(dead.id()));
     }
 }

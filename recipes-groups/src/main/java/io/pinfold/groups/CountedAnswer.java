@@ -1,0 +1,91 @@
+package io.pinfold.groups;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of {@link ServicePool#callAsync}. It has the outcome of the request's future, but only after the pool has
+ * counted it, so that a retry in a dependent stage avoids an instance that has just been ejected. Cancelling or completing
+ * it acts on the request's future. Thread-safe.
+ */
+final class CountedAnswer<T> extends CompletableFuture<T> {
+    /** Records the outcome of a request. */
+    interface Counter {
+        void count(@Nullable Throwable failure);
+    }
+
+    private final CompletableFuture<T> request;
+    private final Counter counter;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    /** Guarded by the lock. */
+    private boolean isCounted;
+
+    CountedAnswer(CompletableFuture<T> request, Counter counter) {
+        this.request = request;
+        this.counter = counter;
+        followRequest();
+    }
+
+    private void followRequest() {
+        var unused = request.handle((result, failure) -> {
+            countOnce(failure);
+            return failure == null ? super.complete(result) : super.completeExceptionally(failure);
+        });
+    }
+
+    private void countOnce(@Nullable Throwable failure) {
+        lock.lock();
+        try {
+            if (!isCounted) {
+                isCounted = true;
+                counter.count(failure);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** A future must be done when {@code cancel} returns, even if another thread is still running the request's stages. */
+    private boolean caughtUp(boolean result) {
+        if (!isDone()) {
+            followRequest();
+        }
+        return result;
+    }
+
+    @Override
+    public boolean cancel(boolean mayInterruptIfRunning) {
+        return caughtUp(request.cancel(mayInterruptIfRunning));
+    }
+
+    @Override
+    public boolean complete(@Nullable T value) {
+        return caughtUp(request.complete(value));
+    }
+
+    @Override
+    public boolean completeExceptionally(Throwable failure) {
+        return caughtUp(request.completeExceptionally(failure));
+    }
+
+    @Override
+    public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
+        var unused = request.completeAsync(supplier, executor);
+        return this;
+    }
+
+    /** The JDK's HTTP client relies on this to abort a request when a dependent stage is cancelled. */
+    @Override
+    public <U> CompletableFuture<U> newIncompleteFuture() {
+        return request.newIncompleteFuture();
+    }
+
+    @Override
+    public Executor defaultExecutor() {
+        return request.defaultExecutor();
+    }
+}
