@@ -16,6 +16,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.RefusalText;
 import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -191,7 +192,7 @@ public final class Migrations {
             List<ErrorCode> codes = refused.codes().subList(1, refused.codes().size());
             String path = refused.path().orElse(null);
             String message = "The step " + name + " changed nothing: its change " + (refused.failedOp() - 1) + " of "
-                    + path + " failed with " + refused.code();
+                    + path + " " + RefusalText.of(refused.code());
             return new TransactionFailedException(refused.failedOp() - 1, codes, path, message);
         }
         return cause;

@@ -118,6 +118,8 @@ public final class Group<T> implements AutoCloseable {
      * @return the membership
      * @throws DuplicateMemberException if the id is in use, perhaps by the previous session of this process; see {@link
      *     #join(String, Object, Duration)}
+     * @throws io.pinfold.QuotaExceededException if the servers' disks are nearly full, or a quota or limit is reached;
+     *     the call does not wait for free space
      * @throws io.pinfold.PinfoldException if the client lacks permission to join, or is closed
      * @throws InterruptedException if the thread is interrupted; the attempt is withdrawn
      */
@@ -137,6 +139,8 @@ public final class Group<T> implements AutoCloseable {
      * @return the membership
      * @throws DuplicateMemberException if the id remained in use
      * @throws io.pinfold.ConnectionLostException if no server answered
+     * @throws io.pinfold.QuotaExceededException if the servers' disks are nearly full, or a quota or limit is reached;
+     *     the call does not wait for free space
      * @throws io.pinfold.PinfoldException if the client lacks permission to join, or is closed
      * @throws InterruptedException if the thread is interrupted; the attempt is withdrawn
      */

@@ -103,6 +103,8 @@ public final class ServiceRegistry {
      * @return the registration
      * @throws DuplicateMemberException if another instance of the service has the id
      * @throws io.pinfold.BadArgumentsException if the service or the id cannot be the name of a znode
+     * @throws io.pinfold.QuotaExceededException if the servers' disks are nearly full, or a quota or limit is reached;
+     *     the call does not wait for free space
      * @throws io.pinfold.PinfoldException if the client lacks permission to register, or is closed
      * @throws InterruptedException if the thread is interrupted; the attempt is withdrawn
      */
@@ -122,6 +124,8 @@ public final class ServiceRegistry {
      * @throws DuplicateMemberException if the id remained in use
      * @throws io.pinfold.ConnectionLostException if no server answered
      * @throws io.pinfold.BadArgumentsException if the service or the id cannot be the name of a znode
+     * @throws io.pinfold.QuotaExceededException if the servers' disks are nearly full, or a quota or limit is reached;
+     *     the call does not wait for free space
      * @throws io.pinfold.PinfoldException if the client lacks permission to register, or is closed
      * @throws InterruptedException if the thread is interrupted; the attempt is withdrawn
      */

@@ -1,6 +1,7 @@
 package io.pinfold.queue;
 
 import io.pinfold.TransactionFailedException;
+import io.pinfold.internal.RefusalText;
 
 /** Converts the refusal of a queue's transaction to an exception about the caller's own operations. Stateless. */
 final class RefusedOp {
@@ -21,7 +22,7 @@ final class RefusedOp {
                 place,
                 refusal.codes().subList(first, first + count),
                 path,
-                consequence + ", and nothing else was changed: operation " + place + " on " + path + " failed with "
-                        + refusal.code());
+                consequence + ", and nothing else was changed: operation " + place + " on " + path + " "
+                        + RefusalText.of(refusal.code()));
     }
 }
