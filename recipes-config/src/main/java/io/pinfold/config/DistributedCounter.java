@@ -93,7 +93,7 @@ public final class DistributedCounter implements AutoCloseable {
     }
 
     /**
-     * Sets the number.
+     * Sets the number. For a start value, use {@link #raiseTo}, because this method can lower the number.
      *
      * @param number the number
      * @throws io.pinfold.OutcomeUnknownException if it is unknown whether it was set
@@ -101,6 +101,21 @@ public final class DistributedCounter implements AutoCloseable {
      */
     public void set(long number) {
         value.set(number);
+    }
+
+    /**
+     * Raises the number to a minimum, and never lowers it. Every process may therefore call this method at startup to give
+     * a counter or an {@link IdGenerator} its start value. Running generators first use up the blocks that they have.
+     *
+     * @param minimum the minimum; a new counter begins at 0, so a negative one does not change it
+     * @return the number after this call
+     * @throws io.pinfold.OutcomeUnknownException if it is unknown whether it was raised; the call can be repeated
+     * @throws io.pinfold.PinfoldException if the change fails; nothing is changed
+     * @since 1.0.0
+     */
+    public long raiseTo(long minimum) {
+        return Waiting.forChange(() -> value.computeAsync(number -> Math.max(number, minimum)), path())
+                .value();
     }
 
     /**

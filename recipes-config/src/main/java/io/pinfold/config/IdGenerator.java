@@ -8,6 +8,8 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Generates numbers that no other process gets. It reserves them on the server in blocks.
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Guarantee.</b> Each number is returned once, whichever process asks. The numbers of one object increase. There
  * are gaps: the rest of a block is lost when its process ends, and so is a block whose reservation had an unknown
- * outcome.
+ * outcome. If somebody lowers or deletes the counter, numbers repeat: a generator that notices this logs {@code
+ * id-counter-went-back}, and continues from there. For a start value, use {@link DistributedCounter#raiseTo}.
  *
  * <p><b>Cost.</b> One transaction for each block. The next block is fetched when half of the current one is used, so
  * callers only wait if a block is used up within a round trip.
@@ -30,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: the blocks are guarded by a lock, which is held only briefly.
  */
 public final class IdGenerator implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(IdGenerator.class);
+
     private final DistributedCounter counter;
     private final int blockSize;
 
@@ -37,8 +42,8 @@ public final class IdGenerator implements AutoCloseable {
     private final Deque<CompletableFuture<Long>> waiting = new ArrayDeque<>();
     private long next;
     private long end;
-    private long reserved;
-    private long reservedEnd;
+    private long reserved = Long.MIN_VALUE;
+    private long reservedEnd = Long.MIN_VALUE;
     private boolean fetching;
 
     private IdGenerator(DistributedCounter counter, int blockSize) {
@@ -118,6 +123,8 @@ public final class IdGenerator implements AutoCloseable {
             lock.lock();
             try {
                 if (blockEnd != null) {
+                    long previousEnd = reservedEnd;
+                    answers.add(() -> warnIfLowered(previousEnd, blockEnd - blockSize));
                     reserved = blockEnd - blockSize;
                     reservedEnd = blockEnd;
                 }
@@ -132,6 +139,17 @@ public final class IdGenerator implements AutoCloseable {
                 fetch();
             }
         });
+    }
+
+    private void warnIfLowered(long previousEnd, long blockStart) {
+        if (blockStart < previousEnd) {
+            LOG.warn(
+                    "id-counter-went-back path={} from={} to={} reason=the counter was lowered, deleted or restored, so"
+                            + " IDs may repeat. For a start value, use DistributedCounter.raiseTo instead of set",
+                    path(),
+                    previousEnd,
+                    blockStart);
+        }
     }
 
     /** Answers the waiting callers with ids or with the failure. Guarded by the lock. */
