@@ -138,7 +138,12 @@ final class RecursiveDelete {
         List<String> names = listing.map(Children::names).orElse(List.of());
         int count = listing.map(children -> children.stat().numChildren()).orElse(0);
         steps.push(new Step(parent, Math.min(step.unlisted(), count) - names.size()));
-        return names.stream().map(name -> ZnodePath.child(parent, name)).toList();
+        // Subtrees are emptied in the reverse of this order. So a work queue loses its "items" before its "claims",
+        // which contain the znode that pauses it.
+        return names.stream()
+                .sorted()
+                .map(name -> ZnodePath.child(parent, name))
+                .toList();
     }
 
     /** The names of all children may not fit into a reply. An older server returns them all nevertheless. */
@@ -165,7 +170,7 @@ final class RecursiveDelete {
                 : calls.children(parent, null);
     }
 
-    /** {@return those of the znodes that have children} */
+    /** {@return those of the znodes that have children, or whose reply was lost} */
     private List<String> deleteLeaves(List<String> paths) {
         mayHaveDeleted = true;
         List<CompletableFuture<Void>> deletions = paths.stream()
@@ -183,7 +188,8 @@ final class RecursiveDelete {
             } catch (OutcomeUnknownException e) {
                 if (Thread.currentThread().isInterrupted()) {
                     throw e;
-                } // otherwise the next round finds out
+                }
+                parents.add(paths.get(i)); // leaving it to the next round would change the order of the subtrees
                 hasUncheckedDeletions = true;
                 lostReply = true;
             }
