@@ -1,5 +1,6 @@
 package io.pinfold.queue;
 
+import io.pinfold.BadArgumentsException;
 import io.pinfold.ErrorCode;
 import io.pinfold.LeaseLostException;
 import io.pinfold.Op;
@@ -12,6 +13,7 @@ import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.NodeLease;
 import io.pinfold.framework.SharedFuture;
+import io.pinfold.internal.SyncedRead;
 import io.pinfold.queue.ClaimLifecycle.Result;
 import io.pinfold.queue.source.Item;
 import java.time.Duration;
@@ -324,6 +326,8 @@ final class Claim {
                 answer.complete(receipt != null);
             } else if (lacks(pending.along, Failures.causeOf(failure))) {
                 send(target, put, expired, answer);
+            } else if (isClaimMissing(failure) && !target.client().equals(context.client())) {
+                notFoundBy(target, failure, answer);
             } else {
                 notMoved(failure, answer);
             }
@@ -368,6 +372,25 @@ final class Claim {
             case UNKNOWN -> fail(Result.LOST, unknown(), answer);
             case REFUSED -> fail(Result.REFUSED, refusal(outcome.cause(), own, effects), answer);
         }
+    }
+
+    private static boolean isClaimMissing(Throwable failure) {
+        return Failures.causeOf(failure) instanceof TransactionFailedException refusal
+                && refusal.failedOp() == 0
+                && refusal.code() == ErrorCode.NO_NODE;
+    }
+
+    /** If the claim still exists after another client has failed to find it, that client sees another tree. */
+    private void notFoundBy(ItemProducer target, Throwable refusal, CompletableFuture<?> answer) {
+        String root = target.layout().root();
+        String message = "Cannot move an item into " + root + ": the client of that queue uses another ensemble or"
+                + " namespace. Put the item there, and then acknowledge this delivery";
+        var unused = SyncedRead.exists(context.async(), path())
+                .whenComplete((stat, failure) -> context.step(() -> {
+                    boolean exists =
+                            failure == null && stat.isPresent() && stat.get().czxid() == znodes.token();
+                    notMoved(exists ? new BadArgumentsException(root, message) : refusal, answer);
+                }));
     }
 
     private void notMoved(Throwable failure, CompletableFuture<?> answer) {

@@ -154,9 +154,9 @@ public interface Delivery<T> extends Lease {
      * Moves the item to another queue in one transaction, with its key and its priority; for example a dead letter back
      * to its original queue. Waits for the server, and while the other queue is full.
      *
-     * @param other the other queue; its client must use the same namespace
-     * @throws io.pinfold.BadArgumentsException if the item is larger than the other queue's {@code maxBytes}; the
-     *     claim continues
+     * @param other the other queue; its client must use the same ensemble and namespace
+     * @throws io.pinfold.BadArgumentsException if the item is larger than the other queue's {@code maxBytes}, or if
+     *     that queue's client cannot find the claim because it uses another ensemble or namespace; the claim continues
      * @throws io.pinfold.LeaseLostException if the claim was lost or has ended; the item is not moved
      * @throws io.pinfold.OutcomeUnknownException like for {@link #ack}
      */

@@ -3,9 +3,11 @@ package io.pinfold.queue;
 import io.pinfold.ClientClosedException;
 import io.pinfold.NoNodeException;
 import io.pinfold.PinfoldException;
+import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Failures;
 import io.pinfold.internal.Attempts;
 import io.pinfold.internal.shutdown.Shutdown;
+import java.util.List;
 
 /**
  * Puts items exactly once and in the order of their submission, with one transaction at a time. Items that arrive in the
@@ -60,19 +62,30 @@ final class ItemProducer {
         return context.layout();
     }
 
+    RecipeClient client() {
+        return context.client();
+    }
+
     /** Queues a put; any thread. */
     void submit(PendingPut put) {
-        context.step(() -> {
-            if (state == State.CLOSED && !put.isDeadLetter) {
-                put.done.completeExceptionally(closed());
-            } else {
-                if (put.isDelayed()) {
-                    context.clock().renew(put.since);
-                }
-                waiting.add(put);
-                proceedIfIdle();
+        context.step(() -> enqueue(put));
+    }
+
+    /** Queues several puts in one step; any thread. */
+    void submitAll(List<PendingPut> puts) {
+        context.step(() -> puts.forEach(this::enqueue));
+    }
+
+    private void enqueue(PendingPut put) {
+        if (state == State.CLOSED && !put.isDeadLetter) {
+            put.done.completeExceptionally(closed());
+        } else {
+            if (put.isDelayed()) {
+                context.clock().renew(put.since);
             }
-        });
+            waiting.add(put);
+            proceedIfIdle();
+        }
     }
 
     /** Lets a put stay only until its size check, see {@link PendingPut#expire}; any thread. */
