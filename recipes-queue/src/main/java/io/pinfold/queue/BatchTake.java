@@ -28,11 +28,6 @@ final class BatchTake<T> {
 
     /** {@return the first item within the timeout, and the others that are available then} */
     List<Delivery<T>> within(Duration timeout) throws InterruptedException {
-        return claim(timeout).stream().map(ClaimDelivery::received).toList();
-    }
-
-    /** Like {@link #within}, but the items do not count as delivered yet. */
-    List<ClaimDelivery<T>> claim(Duration timeout) throws InterruptedException {
         dispatcher.begin(Kind.BOUNDED_CALLER).await(timeout).ifPresent(taken::add);
         int wanted = taken.size();
         while (taken.size() == wanted && wanted > 0 && wanted < most && dispatcher.isConnected()) {
@@ -40,7 +35,7 @@ final class BatchTake<T> {
             wanted += width;
             takeAvailable(width);
         }
-        return taken;
+        return taken.stream().map(ClaimDelivery::received).toList();
     }
 
     private void takeAvailable(int width) throws InterruptedException {

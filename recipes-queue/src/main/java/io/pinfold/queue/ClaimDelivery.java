@@ -172,7 +172,7 @@ final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
 
     @Override
     public void moveTo(WorkQueue<T> other) {
-        Waiting.forChange(() -> other.take(claim, true), path());
+        Waiting.forChange(() -> other.take(claim), path());
     }
 
     @Override
@@ -182,7 +182,7 @@ final class ClaimDelivery<T> extends ForwardingLease implements Delivery<T> {
 
     @Override
     public CompletableFuture<Void> moveAsync(WorkQueue<T> other) {
-        return forCaller(other.take(claim, true));
+        return forCaller(other.take(claim));
     }
 
     @Override

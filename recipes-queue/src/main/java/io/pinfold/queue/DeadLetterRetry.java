@@ -1,61 +1,181 @@
 package io.pinfold.queue;
 
-import io.pinfold.framework.Waiting;
-import io.pinfold.internal.Futures;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import static java.util.Objects.requireNonNullElse;
 
-/** Moves the dead letters of a queue back into it, in batches. Confined to the caller's thread. */
-final class DeadLetterRetry<T> {
+import io.pinfold.ConnectionLostException;
+import io.pinfold.ErrorCode;
+import io.pinfold.NoAuthException;
+import io.pinfold.NoNodeException;
+import io.pinfold.PinfoldException;
+import io.pinfold.client.Blocking;
+import io.pinfold.client.Node;
+import io.pinfold.framework.Failures;
+import io.pinfold.framework.Waiting;
+import io.pinfold.internal.SyncedRead;
+import io.pinfold.internal.shutdown.Admission;
+import io.pinfold.queue.source.Item;
+import io.pinfold.queue.source.SourceLayout;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of {@link WorkQueue#retryDeadLetters}. It takes these steps:
+ *
+ * <ol>
+ *   <li>It lists the letters in the order of their death, and only once, so a letter that dies again is not moved twice.
+ *   <li>It reads a batch of letters, unless they are paused or their queue is closed.
+ *   <li>It moves each letter with a put whose transaction deletes it. That needs no claim, because the server refuses to
+ *       delete a letter that is claimed or gone.
+ * </ol>
+ *
+ * <p>Confined to the caller's thread.
+ */
+final class DeadLetterRetry {
     private static final int BATCH_SIZE = 64;
 
-    private final ClaimDispatcher<T> deadLetters;
-    private final Function<Claim, CompletableFuture<Boolean>> move;
-    private final Set<String> retried = new HashSet<>();
-    /** Items that became dead letters again during the retry. They stay claimed, so that each item is retried only once. */
-    private final List<ClaimDelivery<T>> failedAgain = new ArrayList<>();
+    private final QueueContext dead;
+    private final ClaimDispatcher<?> dispatcher;
+    private final Admission admission;
+    private final PutSubmitter<?> target;
+
+    private int moved;
+    private boolean isFull;
+
+    /** The first failure of a move. It ends the call after its batch, so that one bad letter does not block the others. */
+    private @Nullable PinfoldException failure;
 
     /**
      * Prepares the retry.
      *
-     * @param move moves an item, and returns false if the queue is full
+     * @param dead a context for the dead letters
+     * @param dispatcher that of the dead letters
+     * @param admission whether the caller may still take dead letters
+     * @param target puts into the main queue
      */
-    DeadLetterRetry(ClaimDispatcher<T> deadLetters, Function<Claim, CompletableFuture<Boolean>> move) {
-        this.deadLetters = deadLetters;
-        this.move = move;
+    DeadLetterRetry(QueueContext dead, ClaimDispatcher<?> dispatcher, Admission admission, PutSubmitter<?> target) {
+        this.dead = dead;
+        this.dispatcher = dispatcher;
+        this.admission = admission;
+        this.target = target;
     }
 
-    /** {@return the number of items that were moved} The limit ends the retry even if new dead letters keep arriving. */
-    int run(int limit) throws InterruptedException {
-        int moved = 0;
-        try {
-            while (moved < limit && moved == retried.size()) {
-                List<ClaimDelivery<T>> batch =
-                        new BatchTake<>(deadLetters, Math.min(BATCH_SIZE, limit - moved)).claim(Duration.ZERO);
-                if (batch.isEmpty()) {
-                    break;
-                }
-                moved += moveAll(batch);
+    /** {@return the number of items that were moved} */
+    int run() throws InterruptedException {
+        List<Item> letters = listDueLetters();
+        for (int from = 0; from < letters.size() && !isFull && isAdmitted() && !isPaused(); from += BATCH_SIZE) {
+            List<Item> batch = letters.subList(from, Math.min(from + BATCH_SIZE, letters.size()));
+            send(readAll(batch));
+            batch.stream().map(Item::bucket).distinct().forEach(new Buckets(dead)::deleteIfUsedUp);
+            if (failure != null) {
+                throw failure;
             }
-            return moved;
+        }
+        return moved;
+    }
+
+    /** Only an item that an application has put among the dead letters itself can be delayed. */
+    private List<Item> listDueLetters() throws InterruptedException {
+        QueueInspector inspector = new QueueInspector(dead);
+        List<Item> all =
+                Waiting.forever(SyncedRead.of(dead.async(), dead.layout().items(), inspector::items));
+        long now = all.stream().anyMatch(letter -> letter.due() > 0) ? Waiting.forever(inspector.leaderTime()) : 0;
+        return all.stream().filter(letter -> letter.due() <= now).toList();
+    }
+
+    private boolean isPaused() throws InterruptedException {
+        return Waiting.forever(dead.children(dead.layout().claims())).contains(SourceLayout.PAUSED);
+    }
+
+    private boolean isAdmitted() {
+        return switch (admission.verdict()) {
+            case START -> true;
+            case WAIT -> false;
+            case REFUSE -> throw dispatcher.closed();
+        };
+    }
+
+    /** {@return the moves of the letters that are neither claimed nor gone} */
+    private List<PendingPut> readAll(List<Item> batch) throws InterruptedException {
+        List<CompletableFuture<Node>> reads = batch.stream()
+                .map(letter -> dead.async().get(dead.layout().item(letter)))
+                .toList();
+        List<PendingPut> moves = new ArrayList<>();
+        for (int i = 0; i < batch.size(); i++) {
+            try {
+                Node node = Waiting.forever(reads.get(i));
+                if (node.stat().numChildren() == 0) {
+                    moves.add(prepare(batch.get(i), node));
+                }
+            } catch (NoNodeException | NoAuthException e) {
+                notMoved(e);
+            }
+        }
+        return moves;
+    }
+
+    private PendingPut prepare(Item letter, Node node) {
+        byte[] data = requireNonNullElse(node.data(), QueueContext.NOTHING);
+        Envelope envelope;
+        try {
+            envelope = dead.layout().read(letter, data);
+        } catch (IllegalArgumentException unreadable) {
+            envelope = Envelope.of(PutOptions.DEFAULT, data); // as a consumer would receive it
+        }
+        return target.prepareMove(letter, envelope, ItemCanceller.removal(dead.layout(), letter, node));
+    }
+
+    private void send(List<PendingPut> puts) throws InterruptedException {
+        Blocking.failIfInterrupted();
+        target.submitAll(puts);
+        try {
+            for (PendingPut put : puts) {
+                finish(put);
+            }
         } finally {
-            failedAgain.forEach(ClaimDelivery::returnUnseen);
+            // The last one first, or it could be sent without an earlier one.
+            for (int i = puts.size() - 1; i >= 0; i--) {
+                puts.get(i).abandon();
+            }
         }
     }
 
-    private int moveAll(List<ClaimDelivery<T>> batch) throws InterruptedException {
-        List<ClaimDelivery<T>> letters = new ArrayList<>();
-        batch.forEach(letter -> (retried.add(letter.id()) ? letters : failedAgain).add(letter));
+    private void finish(PendingPut put) throws InterruptedException {
         try {
-            return Waiting.forever(Futures.filter(letters, letter -> move.apply(letter.claim())))
-                    .size();
-        } finally {
-            letters.forEach(ClaimDelivery::returnUnseen); // those that were not moved
+            if (awaitWhileConnected(put) == null) {
+                isFull = true;
+            } else {
+                moved++;
+            }
+        } catch (ExecutionException e) {
+            notMoved(Failures.causeOf(e));
+        }
+    }
+
+    private void notMoved(PinfoldException cause) {
+        boolean isClaimedOrGone = cause.code() == ErrorCode.NOT_EMPTY || cause.code() == ErrorCode.NO_NODE;
+        if (failure == null && !isClaimedOrGone) {
+            failure = cause;
+        }
+    }
+
+    /** {@return the receipt, or null if the queue is full} A put by itself would wait through outages. */
+    private @Nullable Receipt awaitWhileConnected(PendingPut put) throws ExecutionException, InterruptedException {
+        while (true) {
+            try {
+                return Blocking.get(put.done, Blocking.toNanos(dead.runtime().operationTimeout()));
+            } catch (TimeoutException e) {
+                if (!dispatcher.isConnected()) {
+                    String path = dead.layout().root();
+                    throw new ConnectionLostException(
+                            path,
+                            "The connection was lost during the retry of " + path
+                                    + ". Some dead letters may have been moved; repeat the call for the others");
+                }
+            }
         }
     }
 }

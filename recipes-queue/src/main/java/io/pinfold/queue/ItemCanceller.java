@@ -74,12 +74,14 @@ final class ItemCanceller {
 
     /** An item that has vanished is searched for again, because a move back into its queue keeps its ID. */
     private CompletableFuture<CancelResult> cancel(Item item) {
-        CompletableFuture<CancelResult> deleted =
-                context.async().get(layout.item(item), null).thenCompose(node -> delete(item, removal(item, node)));
+        CompletableFuture<CancelResult> deleted = context.async()
+                .get(layout.item(item), null)
+                .thenCompose(node -> delete(item, removal(layout, item, node)));
         return Failures.onRefusal(deleted, ErrorCode.NO_NODE, this::start);
     }
 
-    private List<Op> removal(Item item, Node node) {
+    /** {@return the deletion of an item, followed by that of its dedup key if it has one} */
+    static List<Op> removal(Layout layout, Item item, Node node) {
         String dedupKey;
         try {
             dedupKey = layout.read(item, requireNonNullElse(node.data(), QueueContext.NOTHING))

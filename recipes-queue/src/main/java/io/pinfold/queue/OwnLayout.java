@@ -33,6 +33,12 @@ import java.util.Optional;
  * received, the consumer rewrites the item's data once. The number of deliveries is the difference. The queue's parents
  * are persistent znodes, not containers, so data that other programs keep there survive the deletion of the queue.
  *
+ * <p>A key that is used with {@code replace} or {@code putUnlessWaiting} has two {@linkplain KeySlots slots}, for an item
+ * that is being handled and for its successor. They are the dedup keys {@code "\0pinfold-slot-a" + key} and {@code
+ * "\0pinfold-slot-b" + key}, whose znodes contain the ID of their item, like those of all dedup keys. In the ID of such
+ * an item, the digit at index 19 tells other producers the mode of its {@link SlotPut}: 8 for {@code replace}, and 9 for
+ * {@code putUnlessWaiting}.
+ *
  * @param root the path of the queue
  */
 record OwnLayout(String root) implements Layout {

@@ -11,6 +11,7 @@ import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.UserCode;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Waiting;
+import io.pinfold.queue.source.Item;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
@@ -98,16 +99,41 @@ final class PutSubmitter<T> {
     /** Moves a claimed item into this queue, with its priority and its key; see {@link Claim#move}. */
     CompletableFuture<Boolean> move(Claim claim, boolean waits, CompletableFuture<?> expired) {
         Envelope envelope = claim.content().envelope();
-        PutOptions options = PutOptions.DEFAULT.withPriority(claim.priority()).withKey(envelope.key());
-        context.layout().check(options);
+        PutOptions options = optionsOfMove(claim.priority(), envelope);
         Envelope moved = Envelope.of(options, envelope.payload());
-        int bytes = context.layout().write(moved).length;
+        return refusalOfMove(context.layout().write(moved).length)
+                .map(CompletableFuture::<Boolean>failedFuture)
+                .orElseGet(() -> claim.move(producer, moved, options, waits, expired));
+    }
+
+    /** {@return a put that moves an unclaimed item here unless the queue is full; it has failed if the item is too large} */
+    PendingPut prepareMove(Item item, Envelope envelope, List<Op> removal) {
+        PutOptions options = optionsOfMove(item.priority(), envelope);
+        Envelope moved = Envelope.of(options, envelope.payload());
+        PendingPut put =
+                new PendingPut(context.layout(), item.id(), moved, List.of(), options, removal, false, context.now());
+        refusalOfMove(put.bytes()).ifPresent(put.done::completeExceptionally);
+        return put;
+    }
+
+    /** Submits prepared puts in one step, so that a full queue does not refuse one of them and then admit a later one. */
+    void submitAll(List<PendingPut> puts) {
+        producer.submitAll(puts.stream().filter(put -> !put.isOver()).toList());
+    }
+
+    private PutOptions optionsOfMove(int priority, Envelope envelope) {
+        PutOptions options = PutOptions.DEFAULT.withPriority(priority).withKey(envelope.key());
+        context.layout().check(options);
+        return options;
+    }
+
+    /** An item that can never fit would wait for ever, and all later puts behind it. */
+    private Optional<BadArgumentsException> refusalOfMove(int bytes) {
         long maxBytes = queue.maxBytes();
-        if (maxBytes > 0 && bytes > maxBytes) { // it would wait for ever, and all later puts behind it
-            return CompletableFuture.failedFuture(new BadArgumentsException(
-                    root(), "Cannot move " + bytes + " bytes into " + root() + ": its maxBytes is " + maxBytes));
-        }
-        return claim.move(producer, moved, options, waits, expired);
+        return maxBytes > 0 && bytes > maxBytes
+                ? Optional.of(new BadArgumentsException(
+                        root(), "Cannot move " + bytes + " bytes into " + root() + ": its maxBytes is " + maxBytes))
+                : Optional.empty();
     }
 
     /** {@return the receipt, or empty if the queue is full} Waits through outages. */

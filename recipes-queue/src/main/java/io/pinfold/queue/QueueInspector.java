@@ -18,9 +18,7 @@ import java.util.concurrent.CompletableFuture;
 record QueueInspector(QueueContext context) {
 
     CompletableFuture<QueueView> inspect() {
-        CompletableFuture<List<Item>> items = Failures.ifRefused(
-                        new Buckets(context).numbers(), ErrorCode.NO_NODE, List.of())
-                .thenCompose(this::items);
+        CompletableFuture<List<Item>> items = items();
         CompletableFuture<List<String>> markers =
                 context.children(context.layout().claims());
         CompletableFuture<List<QueueClaim>> claims = markers.thenCompose(this::claims);
@@ -44,6 +42,12 @@ record QueueInspector(QueueContext context) {
         return Failures.ifRefused(new Buckets(context).count(), ErrorCode.NO_NODE, 0);
     }
 
+    /** {@return all items, in the order of their arrival} */
+    CompletableFuture<List<Item>> items() {
+        return Failures.ifRefused(new Buckets(context).numbers(), ErrorCode.NO_NODE, List.of())
+                .thenCompose(this::items);
+    }
+
     private CompletableFuture<List<Item>> items(List<Integer> buckets) {
         return Futures.map(buckets, new Buckets(context)::items)
                 .thenApply(lists -> lists.stream()
@@ -61,10 +65,15 @@ record QueueInspector(QueueContext context) {
     /** {@return the leader's time if it is needed, otherwise 0} */
     private CompletableFuture<Long> now(List<Item> items, Optional<Stat> oldest) {
         return oldest.isPresent() && items.stream().anyMatch(item -> item.due() > 0)
-                ? new QueueSetup(context)
-                        .askTime()
-                        .thenApply(done -> context.clock().atLeast(context.now()))
+                ? leaderTime()
                 : CompletableFuture.completedFuture(0L);
+    }
+
+    /** {@return a time that the leader's clock has reached} This is a write, which creates a missing queue. */
+    CompletableFuture<Long> leaderTime() {
+        return new QueueSetup(context)
+                .askTime()
+                .thenApply(done -> context.clock().atLeast(context.now()));
     }
 
     private CompletableFuture<List<QueueClaim>> claims(List<String> names) {

@@ -10,6 +10,7 @@ import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Waiting;
 import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.Admission;
 import io.pinfold.internal.shutdown.RecipeLifetime;
 import io.pinfold.queue.Waiters.Kind;
 import java.time.Duration;
@@ -34,7 +35,8 @@ import java.util.concurrent.Flow;
  * }</pre>
  *
  * <p><b>Guarantee.</b> An item whose put returned is in the queue exactly once, even if replies were lost. It stays
- * until it is acknowledged, rejected, moved or cancelled, of which exactly one happens, once. One consumer at a time gets it. If
+ * until it is acknowledged, rejected, moved, cancelled, replaced or purged, of which exactly one happens, once.
+ * One consumer at a time gets it. If
  * that consumer dies or releases it, another one gets it with a larger fencing token. So an item may be handled more
  * than once, but {@link Delivery#ackWith} stores the results exactly once.
  *
@@ -357,9 +359,9 @@ public final class WorkQueue<T> implements AutoCloseable {
      * its due time, so use {@code replace} to run a delayed item now. An item that has ever been claimed does not count as
      * waiting here, because it may have no delivery left.
      *
-     * <p>A handler reschedules its own key with this method, which does not overwrite an item that has arrived during
-     * its work. If the handler fails after the call, its redelivery adds no second successor. If it keeps failing before
-     * the call, the item becomes a dead letter and has no successor.
+     * <p>A handler reschedules its own key with this method, which does not overwrite a waiting replacement. Call it
+     * before the work: if the handler keeps failing before the call, the item becomes a dead letter and has no successor.
+     * If the handler fails after the call, its redelivery adds no second successor.
      *
      * @param item the item
      * @param options the key, which is required, the priority and the delay
@@ -453,6 +455,39 @@ public final class WorkQueue<T> implements AutoCloseable {
     public CompletableFuture<CancelResult> cancelByDedupKeyAsync(String dedupKey) {
         return Failures.unwrapped(
                 ItemCanceller.byDedupKey(newContext(), dedupKey).start());
+    }
+
+    /**
+     * Removes all items that no consumer holds, including delayed ones, and frees their dedup keys. An item in its
+     * redelivery pause or in the delay of a {@code nack} is held. Items that are put during the call may stay.
+     *
+     * <p>The newest items go first, in many transactions, and consumers continue meanwhile unless the queue is {@linkplain
+     * #pause paused}. A pause stays, and so do the dead letters, unless you call this method on {@link #deadLetters()}.
+     * The call works under a full quota, does not create a missing queue, and does not wait through outages.
+     *
+     * @return the number of items that this call has removed
+     * @throws io.pinfold.PinfoldException if a request fails; some items may have been removed, and the call can be repeated
+     * @throws InterruptedException if the thread is interrupted; some items may have been removed
+     * @throws UnsupportedOperationException if the queue has one of Curator's formats
+     * @since 1.0.0
+     */
+    public int purge() throws InterruptedException {
+        return new QueuePurge(newContext()).removeAll();
+    }
+
+    /**
+     * Like {@link #purge()}, but removes only old items. The age of an item counts from its put or its due time, whichever
+     * is later, so an item that is not due yet stays. The age of a dead letter counts from its death.
+     *
+     * @param olderThan the minimum age by the leader's clock. Reading that clock is a write, so unlike {@link #purge()},
+     *     the call fails while the servers' disks are full
+     * @return the number of items that this call has removed
+     * @throws IllegalArgumentException if the age is negative
+     * @throws InterruptedException like for {@link #purge()}, which lists the other exceptions
+     * @since 1.0.0
+     */
+    public int purge(Duration olderThan) throws InterruptedException {
+        return new QueuePurge(newContext()).removeOlderThan(requireNonNull(olderThan, "olderThan"));
     }
 
     // ---- take ------------------------------------------------------------------------------------------------------
@@ -625,8 +660,10 @@ public final class WorkQueue<T> implements AutoCloseable {
 
     /**
      * Moves all dead letters back into this queue, where their deliveries are counted from one again. Each item moves in one
-     * transaction, so the call can be repeated after any failure. It skips dead letters that are claimed, and stops when
-     * this queue is full. It does not wait through outages.
+     * transaction, so the call can be repeated after any failure. It does not wait through outages.
+     *
+     * <p>The letters move in the order of their death, and the call stops when this queue is full, so the oldest ones go
+     * first. It skips letters that are claimed.
      *
      * @return the number of items that were moved
      * @throws io.pinfold.PinfoldException if a request fails; some items may have been moved
@@ -635,12 +672,13 @@ public final class WorkQueue<T> implements AutoCloseable {
     public int retryDeadLetters() throws InterruptedException {
         Blocking.failIfInterrupted();
         WorkQueue<T> letters = deadLetters();
-        return new DeadLetterRetry<>(letters.dispatcher, claim -> take(claim, false)).run(letters.size());
+        Admission admission = letters.lifetime.admission(Admission.Operation.TIMED_TAKE);
+        return new DeadLetterRetry(letters.newContext(), letters.dispatcher, admission, submitter).run();
     }
 
     /** Takes over a claimed item of another queue, see {@link Claim#move}. */
-    CompletableFuture<Boolean> take(Claim claim, boolean waits) {
-        return submitter.move(claim, waits, new CompletableFuture<>());
+    CompletableFuture<Boolean> take(Claim claim) {
+        return submitter.move(claim, true, new CompletableFuture<>());
     }
 
     /** Takes over a claimed item of another queue, see {@link Delivery#moveTo(WorkQueue, Duration)}. */

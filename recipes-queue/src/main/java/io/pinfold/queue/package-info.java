@@ -2,7 +2,8 @@
  * A work queue with exactly-once puts and claims by leases, which also works with Apache Curator's queues.
  *
  * <p>Applications begin with {@link io.pinfold.queue.WorkQueue}. To read the implementation, begin with {@code
- * ItemProducer} for the steps of a put, and with {@code ClaimDispatcher} for those of a take.
+ * ItemProducer} for the steps of a put, and with {@code ClaimDispatcher} for those of a take. {@code SlotPut} has the
+ * steps of a replacement by key, and {@code OwnLayout} describes the stored format.
  *
  * <h2>How consumers share the items</h2>
  *

@@ -1,15 +1,23 @@
 package io.pinfold.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.BadArgumentsException;
+import io.pinfold.ClientClosedException;
+import io.pinfold.ConnectionLostException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
+import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 
@@ -72,6 +80,80 @@ class DeadLettersTest {
 
         ensemble.until(() -> queue.size() == 0);
         assertEquals(401, Set.copyOf(ids).size());
+    }
+
+    @SimulatedTest(members = 1)
+    void retryMovesTheOldestLettersWhateverTheirPriority(PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = builder(client).maxItems(2).build();
+        for (int priority : List.of(500, 2, 1)) {
+            queue.put("priority " + priority, PutOptions.DEFAULT.withKey("key").withPriority(priority));
+            queue.take().reject("broken");
+        }
+
+        assertEquals(2, queue.retryDeadLetters());
+
+        assertEquals(List.of("priority 500", "priority 2"), QueueContract.drain(queue));
+    }
+
+    @SimulatedTest(members = 1)
+    void retrySkipsClaimedDelayedAndPausedLetters(PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = builder(client).build();
+        reject(queue, 2, PutOptions.DEFAULT);
+        queue.deadLetters().take();
+        queue.deadLetters().put("delayed", PutOptions.DEFAULT.withDelay(Duration.ofDays(1)));
+        queue.deadLetters().pause();
+        assertEquals(0, queue.retryDeadLetters());
+        queue.deadLetters().resume();
+
+        assertEquals(1, queue.retryDeadLetters());
+        assertEquals(List.of("1"), QueueContract.drain(queue));
+    }
+
+    @SimulatedTest(members = 1)
+    void retryMovesEachLetterOnceDespiteALostReplyAndDeletesEmptyBuckets(
+            SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = builder(client).bucketSize(2).build();
+        List<String> items = reject(queue, 5, PutOptions.DEFAULT);
+        CompletableFuture<Void> lost =
+                ensemble.faults().dropReplyOf(client, OpType.MULTI).once();
+
+        assertEquals(5, queue.retryDeadLetters());
+
+        assertTrue(lost.isDone());
+        assertEquals(items, QueueContract.drain(queue));
+        assertEquals(1, client.children("/queue/dead/items").size());
+    }
+
+    @SimulatedTest(members = 1)
+    void retryReportsWhyALetterCannotMove(PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = builder(client).build();
+        queue.put("large".repeat(100));
+        queue.take().reject("broken");
+        reject(queue, 1, PutOptions.DEFAULT);
+
+        assertThrows(BadArgumentsException.class, builder(client).maxBytes(100).build()::retryDeadLetters);
+        assertEquals(1, queue.size());
+        queue.close();
+        assertThrows(ClientClosedException.class, queue::retryDeadLetters);
+    }
+
+    @SimulatedTest(members = 1)
+    void retryEndsWithAnInterruptOrAnOutage(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = builder(client).build();
+        reject(queue, 200, PutOptions.DEFAULT);
+
+        var unused = ensemble.faults().onRequest(client, OpType.MULTI, 1).thenRun(Thread.currentThread()::interrupt);
+        assertThrows(InterruptedException.class, queue::retryDeadLetters);
+        ensemble.advance(Duration.ofSeconds(1));
+        unused = ensemble.faults()
+                .onRequest(client, OpType.MULTI, 1)
+                .thenRun(() -> ensemble.faults().isolate(client));
+        assertThrows(ConnectionLostException.class, queue::retryDeadLetters);
+
+        ensemble.faults().restore(client);
+        ensemble.advance(Duration.ofMinutes(1));
+        queue.retryDeadLetters();
+        assertEquals(200, queue.size());
     }
 
     private static List<String> reject(WorkQueue<String> queue, int count, PutOptions options)

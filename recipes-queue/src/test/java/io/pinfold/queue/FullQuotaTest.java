@@ -120,6 +120,22 @@ class FullQuotaTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    void queueIsPurgedAlthoughTheQuotaIsExceeded(boolean isZooKeeper) throws Exception {
+        start(isZooKeeper);
+        try (PinfoldClient client = PinfoldClient.connect(address)) {
+            WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT);
+            queue.putAll(Collections.nCopies(100, "due"));
+            queue.putAll(Collections.nCopies(150, "delayed"), PutOptions.DEFAULT.withDelay(Duration.ofDays(1)));
+            setQuota(client);
+            assertThrows(QuotaExceededException.class, () -> client.create("/app/other", null));
+
+            assertEquals(100, queue.purge(Duration.ZERO));
+            assertEquals(150, queue.purge());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     void itemIsCancelledAlthoughTheQuotaIsExceeded(boolean isZooKeeper) throws Exception {
         start(isZooKeeper);
         try (PinfoldClient client = PinfoldClient.connect(address)) {

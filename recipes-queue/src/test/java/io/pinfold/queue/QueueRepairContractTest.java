@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.pinfold.Acl;
 import io.pinfold.BadArgumentsException;
+import io.pinfold.ErrorCode;
 import io.pinfold.Op;
+import io.pinfold.PinfoldException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.LeaseLost;
@@ -15,6 +18,7 @@ import io.pinfold.framework.LeaseState;
 import io.pinfold.testing.scene.OnServers;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -316,5 +320,21 @@ class QueueRepairContractTest extends QueueContract {
             deleteAll(znode + '/' + child);
         }
         other.delete(znode);
+    }
+
+    @Test
+    void deadLetterThatMayNotBeReadDoesNotBlockTheRetryOfOthers() throws Exception {
+        for (String item : List.of("secret", "open")) {
+            queue.put(item, PutOptions.DEFAULT.withPriority(item.equals("secret") ? 0 : 1));
+            next(queue).reject("broken");
+        }
+        String bucket = new OwnLayout(path + "/dead").bucket(0);
+        other.setAcl(
+                bucket + "/" + Collections.min(other.children(bucket)), List.of(new Acl(Acl.ADMIN, "world", "anyone")));
+
+        assertEquals(
+                ErrorCode.NO_AUTH,
+                assertThrows(PinfoldException.class, queue::retryDeadLetters).code());
+        assertEquals(List.of("open"), drain(queue));
     }
 }

@@ -25,6 +25,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -122,6 +123,30 @@ class QueueGrowthTest {
                         }
                     };
                 }));
+    }
+
+    /** The property {@code pinfold.purge.items} sets the larger size. */
+    @Test
+    void purgeIsLinear() throws Throwable {
+        int items = Integer.getInteger("pinfold.purge.items", 10_000);
+        Cost usual = costOfPurgePerItem(items / 10);
+        Cost large = costOfPurgePerItem(items);
+
+        assertTrue(large.isAtMostTwice(usual), large + " instead of " + usual);
+    }
+
+    private static Cost costOfPurgePerItem(int items) throws Throwable {
+        try (Crowd crowd = new Crowd()) {
+            WorkQueue<String> queue = queue(crowd).maxItems(0).build();
+            fill(queue, items, QueueGrowthTest::dedupKey);
+            var unused = WorkQueue.at(crowd.client(1), "/queue", Codec.TEXT).takeAsync(); // an idle consumer
+            long start = System.nanoTime();
+            Cost all = crowd.measure(() -> assertEquals(items, queue.purge()), 1);
+            Cost each = new Cost(all.requests() / items, all.bytes() / items, all.allocated() / items);
+            System.out.println("purge of " + items + " items in "
+                    + Duration.ofNanos(System.nanoTime() - start).toMillis() + " ms, each: " + each);
+            return each;
+        }
     }
 
     private static Executable cycle(WorkQueue<String> queue) {
