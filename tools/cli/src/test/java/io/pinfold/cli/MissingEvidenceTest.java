@@ -42,6 +42,7 @@ class MissingEvidenceTest {
             status                 | --connect {ensemble}
             status HOST:PORT       | {admin}
             why                    | --connect {servers} /locks/held
+            queue list             | --connect {servers} /queue
             ls                     | --connect {servers} /app
             get                    | --connect {servers} /app
             stat                   | --connect {servers} /app
@@ -79,6 +80,7 @@ class MissingEvidenceTest {
             0    | healthy: all 3 members serve       | status
             0    | ready                              | status HOST:PORT
             0    | nothing is wrong                   | why
+            0    | 1 item (0 held                     | queue list
             0    | child                              | ls, tree, find
             0    | data of the application            | get
             0    | version                            | stat
@@ -104,7 +106,7 @@ class MissingEvidenceTest {
             NO_QUORUM
             1    | no quorum: member 1                | status
             1    | the members [2, 3] are missing     | status HOST:PORT
-            69   | could not connect                  | why, get, watch, restore --dry-run, undo, bench, lock, elect, move check
+            69   | could not connect                  | why, queue list, get, watch, restore --dry-run, undo, bench, lock, elect, move check
             1    | may lack the latest changes        | backup, export
             503  | the members [2, 3] are missing     | GET /readyz
             200  |                                    | GET /startz, GET /livez, GET /commands/ruok
@@ -117,7 +119,7 @@ class MissingEvidenceTest {
             READ_ONLY
             1    | no quorum: member 1                | status
             1    | the members [2, 3] are missing     | status HOST:PORT
-            69   | could not connect                  | why, get, watch, restore --dry-run, undo, bench, lock, elect
+            69   | could not connect                  | why, queue list, get, watch, restore --dry-run, undo, bench, lock, elect
             1    | may lack the latest changes        | backup
             503  | the members [2, 3] are missing     | GET /readyz
             200  |                                    | GET /startz, GET /livez, GET /commands/ruok
@@ -133,7 +135,7 @@ class MissingEvidenceTest {
             0    | last change:                       | backup
             1    | may lack the latest changes        | export
             200  | ok                                 | GET /readyz
-            -    | a majority serves                  | why, ls, get, stat, tree, find, watch, restore --dry-run, undo, bench, lock, elect, watchdog, GET /startz, GET /livez, GET /commands/ruok
+            -    | a majority serves                  | why, queue list, ls, get, stat, tree, find, watch, restore --dry-run, undo, bench, lock, elect, watchdog, GET /startz, GET /livez, GET /commands/ruok
             -    | asks no server                     | backup --verify, history, import, config check, move verify
             -    | follows no ensemble                | move status, move check
             -    | see PagesBrowserTest               | GET /console/api/ensemble
@@ -143,14 +145,14 @@ class MissingEvidenceTest {
             0    | cannot be reached                  | status HOST:PORT
             1    | lack the latest changes            | backup, undo
             200  | ok                                 | GET /readyz
-            -    | a majority serves                  | why, ls, get, stat, tree, find, watch, restore --dry-run, bench, lock, elect, watchdog, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
+            -    | a majority serves                  | why, queue list, ls, get, stat, tree, find, watch, restore --dry-run, bench, lock, elect, watchdog, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
             -    | asks no server                     | backup --verify, history, export, import, config check, move verify
             -    | follows no ensemble                | move status, move check
 
             LAGGING_MEMBER
             1    | changes behind                     | status
             1    | has stored nothing for             | status HOST:PORT
-            69   | could not connect                  | why, get, watch, restore --dry-run, undo, bench, lock, elect
+            69   | could not connect                  | why, queue list, get, watch, restore --dry-run, undo, bench, lock, elect
             1    | may lack the latest changes        | backup
             503  | has stored nothing for             | GET /readyz, GET /startz
             200  |                                    | GET /livez, GET /commands/ruok
@@ -166,7 +168,7 @@ class MissingEvidenceTest {
             0    | last change:                       | backup
             1    | its disk is full                   | restore --dry-run, undo, bench, lock, elect
             200  |                                    | GET /readyz, GET /startz, GET /livez, GET /commands/ruok
-            -    | reads go on                        | why, ls, stat, tree, find, watch, watchdog
+            -    | reads go on                        | why, queue list, ls, stat, tree, find, watch, watchdog
             -    | asks no server                     | backup --verify, history, export, import, config check, move verify
             -    | follows no ensemble                | move status, move check
             200  | "space":"has only 0 MB of free     | GET /console/api/ensemble
@@ -174,7 +176,7 @@ class MissingEvidenceTest {
             PAUSED_SERVER
             1    | down: no server answers            | status
             1    | no admin server answers            | status HOST:PORT
-            69   | could not connect                  | why, get, watch, restore --dry-run, undo, bench, lock, elect, move check
+            69   | could not connect                  | why, queue list, get, watch, restore --dry-run, undo, bench, lock, elect, move check
             1    | does not answer                    | move status
             -    | like get                           | ls, stat, tree, find
             -    | has no other member                | backup
@@ -186,7 +188,7 @@ class MissingEvidenceTest {
             STOPPED_SERVERS
             1    | down: no server answers            | status
             1    | no admin server answers            | status HOST:PORT
-            69   | Connection refused                 | why, get, watch, restore --dry-run, undo, bench, lock, elect, move check
+            69   | Connection refused                 | why, queue list, get, watch, restore --dry-run, undo, bench, lock, elect, move check
             1    | does not answer                    | move status
             1    | may lack the latest changes        | backup, export
             -    | like get                           | ls, stat, tree, find
@@ -200,11 +202,12 @@ class MissingEvidenceTest {
             1    | is not a Pinfold backup            | backup --verify, restore --dry-run
             1    | neither a snapshot nor a log       | import
             1    | has not taken over from ZooKeeper  | move verify
-            -    | reads no directory                 | status, status HOST:PORT, why, ls, get, stat, tree, find, watch, bench, lock, elect, move status, move check, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
+            -    | reads no directory                 | status, status HOST:PORT, why, queue list, ls, get, stat, tree, find, watch, bench, lock, elect, move status, move check, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
             -    | may begin with an empty one        | config check, watchdog
 
             NO_PERMISSION
             77   | /app                               | ls, get, stat, tree, find, watch, restore --dry-run
+            77   | /queue                             | queue list
             77   | /locks/held                        | why
             -    | reads no znode                     | status, status HOST:PORT, bench, lock, elect, config check, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok
             -    | reads files                        | backup, backup --verify, history, undo, export, import, move verify
@@ -213,7 +216,7 @@ class MissingEvidenceTest {
 
             NO_CERTIFICATE
             1    | unknown:                           | status
-            69   | could not connect                  | why, get, watch, restore --dry-run, undo, bench, lock, elect, move check
+            69   | could not connect                  | why, queue list, get, watch, restore --dry-run, undo, bench, lock, elect, move check
             1    |                                    | move status
             -    | like get                           | ls, stat, tree, find
             -    | asks no server                     | backup, backup --verify, history, export, import, config check, move verify
@@ -225,14 +228,14 @@ class MissingEvidenceTest {
             1    |                                    | move status
             0    | ready                              | status HOST:PORT
             1    | larger than the old ones is unknown | restore --dry-run
-            -    | uses no such word                  | why, ls, get, stat, tree, find, watch, backup, backup --verify, history, undo, export, import, move check, move verify, bench, lock, elect, config check, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok
+            -    | uses no such word                  | why, queue list, ls, get, stat, tree, find, watch, backup, backup --verify, history, undo, export, import, move check, move verify, bench, lock, elect, config check, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok
             -    | see PagesBrowserTest               | GET /console/api/ensemble
 
             ANOTHER_ENSEMBLE
             1    | belong to 2 ensembles              | status
             1    | lack the latest changes            | undo
             1    | /app                               | ls, get, stat, tree, find
-            1    | the path does not exist            | why
+            1    | the path does not exist            | why, queue list
             0    | 4 znodes to create                 | restore --dry-run
             -    | serves without peers               | backup
             -    | cannot know                        | status HOST:PORT, watch, bench, lock, elect, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
@@ -242,6 +245,7 @@ class MissingEvidenceTest {
             CLOCK_AHEAD
             1    | issue old fencing tokens again     | restore --dry-run
             0    | healthy: one server                | status
+            0    | 1 item (0 held                     | queue list
             0    | nothing is wrong                   | why
             0    | last change:                       | backup
             0    | /gone is restored                  | undo
@@ -267,6 +271,10 @@ class MissingEvidenceTest {
             "set",
             "create",
             "delete",
+            "queue pause",
+            "queue resume",
+            "queue retry",
+            "queue purge",
             "restore",
             "move finish",
             "move back");

@@ -9,7 +9,9 @@ import io.pinfold.Acl;
 import io.pinfold.PinfoldException;
 import io.pinfold.QuotaExceededException;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.Codec;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.queue.WorkQueue;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
 import io.pinfold.testing.ServerProcess;
@@ -92,6 +94,7 @@ final class OperatorScene implements AutoCloseable {
         DistributedLock.builder(client, "/locks/held").build().tryAcquire().orElseThrow();
         places.put("backup", dir.resolve("backup").toString());
         prepare("backup --data {data} --connect {servers} {backup}");
+        WorkQueue.at(client, "/queue", Codec.TEXT).put("item");
         places.put("stopped", dir.resolve("stopped").toString());
         places.put("zookeeper", dir.resolve("zookeeper").toString());
         try (PinfoldServer stopped =
@@ -147,7 +150,7 @@ final class OperatorScene implements AutoCloseable {
                 places.put("backup", Files.createFile(dir.resolve("nothing")).toString());
             }
             case NO_PERMISSION ->
-                List.of("/app", "/locks/held")
+                List.of("/app", "/locks/held", "/queue/items")
                         .forEach(path -> client.setAcl(path, List.of(new Acl(Acl.ALL, "digest", "alice:unknown"))));
             case NO_CERTIFICATE -> {
                 places.put("servers", "127.0.0.1:" + securePort + " --tls-trust " + CERTIFICATES.resolve("ca.pem"));

@@ -11,6 +11,7 @@ import io.pinfold.Stat;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.console.diagnosis.DeadLetters;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Waiting;
@@ -213,17 +214,14 @@ final class ChangeRequests {
     private CompletableFuture<Void> retryAll(Viewer viewer, String path) {
         return ItemsView.aclOfDeadLetters(queries, viewer, path)
                 .thenCompose(acl -> clients.run(viewer.person(), acl, client -> {
-                    putAllBack(client, path);
+                    putAllBack(client, path, acl);
                     return null;
                 }));
     }
 
-    /** Only the application knows the capacity of its queue. A move takes no more space on the server. */
-    private static void putAllBack(PinfoldClient client, String path) {
-        try (WorkQueue<byte[]> queue = WorkQueue.builder(client, path, Codec.BYTES)
-                .maxItems(Integer.MAX_VALUE)
-                .build()) {
-            if (queue.retryDeadLetters() == 0) {
+    private static void putAllBack(PinfoldClient client, String path, List<Acl> acl) {
+        try {
+            if (DeadLetters.retryAll(client, path, acl) == 0) {
                 throw new IllegalArgumentException(
                         "nothing was put back, because the dead letters are claimed or paused");
             }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The tree as a client sees it. Znodes that it may not read count as missing. */
-record ClientTree(PinfoldClient client) implements RecipeLayout.Tree {
+public record ClientTree(PinfoldClient client) implements RecipeLayout.Tree {
     /** A larger directory beside a lock is not listed just to rule out a semaphore. */
     private static final int MAX_PERMITS_LISTED = 1_000;
 

@@ -34,6 +34,8 @@ public final class RecipeLayout {
     public static final String PAUSED = "paused";
     /** A queue's dead letters, which have the layout of a queue. */
     public static final String DEAD = "dead";
+    /** The children without which a queue is incomplete, so that using it may create znodes. */
+    public static final List<String> QUEUE_PARTS = List.of(ITEMS, CLAIMS, "producers", "clock");
 
     private static final Pattern BUCKET = Pattern.compile("\\d{10}");
     private static final Pattern ITEM =
@@ -208,17 +210,31 @@ public final class RecipeLayout {
 
     /** {@return why an item became a dead letter; empty if its data do not say} */
     public static String deadLetterReason(byte @Nullable [] data) {
+        return itemData(data).reason();
+    }
+
+    /**
+     * The data of an item's znode.
+     *
+     * @param reason why it became a dead letter; empty if it is not one
+     * @param payload the application's bytes
+     */
+    public record ItemData(String reason, ByteBuffer payload) {}
+
+    /** {@return the parts of an item's data; all of them are the payload if another program wrote them} */
+    public static ItemData itemData(byte @Nullable [] data) {
+        ItemData foreign = new ItemData("", ByteBuffer.wrap(data == null ? new byte[0] : data));
         if (data == null || data.length == 0 || data[0] != ITEM_FORMAT) {
-            return "";
+            return foreign;
         }
         ByteBuffer in = ByteBuffer.wrap(data).position(1);
         try {
             text(in); // the key
             text(in); // the dedup key
             in.getInt(); // how often it became a dead letter
-            return UTF_8.decode(text(in)).toString();
+            return new ItemData(UTF_8.decode(text(in)).toString(), in.slice());
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            return ""; // another program wrote the data
+            return foreign; // only the first byte was like that of an item
         }
     }
 

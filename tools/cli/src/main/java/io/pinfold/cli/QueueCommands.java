@@ -1,0 +1,142 @@
+package io.pinfold.cli;
+
+import io.pinfold.Acl;
+import io.pinfold.NoAuthException;
+import io.pinfold.PinfoldException;
+import io.pinfold.console.diagnosis.DeadLetters;
+import io.pinfold.framework.Codec;
+import io.pinfold.queue.WorkQueue;
+import io.pinfold.shell.ConnectedCommands;
+import java.io.PrintWriter;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** {@code pinfold queue}, and its subcommands that pause, resume and retry. */
+@Command(
+        name = "queue",
+        description = "Lists, pauses, resumes or purges a work queue, or retries its dead letters.",
+        mixinStandardHelpOptions = true)
+final class QueueCommands {
+    private QueueCommands() {}
+
+    static void add(CommandLine pinfold) {
+        CommandLine queue = new CommandLine(new QueueCommands());
+        ConnectedCommands.add(queue, ServerOptions::ofShortCommand, QueueListCommand::new);
+        ConnectedCommands.add(queue, ServerOptions::ofShortCommand, Pause::new);
+        ConnectedCommands.add(queue, ServerOptions::ofShortCommand, Resume::new);
+        ConnectedCommands.add(queue, ServerOptions::new, Retry::new);
+        ConnectedCommands.add(queue, ServerOptions::new, QueuePurgeCommand::new);
+        pinfold.addSubcommand(queue);
+    }
+
+    /** Servers show an x for each digest to a client without the ADMIN permission. A copy would lock those users out. */
+    private static List<Acl> requireCopyable(List<Acl> acl, String path) {
+        if (acl.stream()
+                .anyMatch(entry -> entry.scheme().equals("digest") && entry.id().endsWith(":x"))) {
+            throw new NoAuthException(
+                    path,
+                    "nothing was changed, because the ACL in " + path
+                            + " cannot be copied: the server shows its digests only to a user with the ADMIN permission");
+        }
+        return acl;
+    }
+
+    @Command(
+            name = "pause",
+            description = "Stops the delivery to all consumers until the queue is resumed.",
+            footer = {
+                "",
+                "Consumers finish the items that they hold, and producers can still put items.",
+                "",
+                "The pause is a znode with the ACL of its parent, PATH/claims. Copying an ACL with digests requires the"
+                        + " ADMIN permission."
+            })
+    private static final class Pause extends QueueSubcommand {
+        Pause(ServerOptions servers) {
+            super(servers);
+        }
+
+        @Override
+        int run(QueueZnodes queue, PrintWriter out) {
+            if (!queue.isPaused()) {
+                List<Acl> acl = requireCopyable(queue.client().getAcl(queue.claimsPath()), queue.claimsPath());
+                try (WorkQueue<byte[]> work = WorkQueue.builder(queue.client(), queue.path(), Codec.BYTES)
+                        .acl(acl)
+                        .build()) {
+                    work.pause();
+                }
+            }
+            out.println(queue.path() + " is paused; consumers hold " + counted(queue.held(), "item"));
+            return 0;
+        }
+    }
+
+    @Command(name = "resume", description = "Resumes the delivery of a paused queue.")
+    private static final class Resume extends QueueSubcommand {
+        Resume(ServerOptions servers) {
+            super(servers);
+        }
+
+        @Override
+        int run(QueueZnodes queue, PrintWriter out) {
+            boolean wasPaused = queue.isPaused();
+            try (WorkQueue<byte[]> work = WorkQueue.at(queue.client(), queue.path(), Codec.BYTES)) {
+                work.resume();
+            }
+            out.println(queue.path() + (wasPaused ? " is resumed" : " was not paused"));
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "retry",
+            description = "Moves all dead letters back into the queue, the oldest first.",
+            footer = {
+                "",
+                "The command ignores the capacity of the queue, which only the application knows. It exits with code 1 if"
+                        + " dead letters stay because they are held or paused.",
+                "",
+                "The items keep the ACL of the dead letters, so all of these must have the same one. Copying an ACL with"
+                        + " digests requires the ADMIN permission."
+            })
+    private static final class Retry extends QueueSubcommand {
+        Retry(ServerOptions servers) {
+            super(servers);
+        }
+
+        @Override
+        int run(QueueZnodes queue, PrintWriter out) throws InterruptedException {
+            QueueZnodes dead = queue.deadLetters();
+            List<QueueZnodes.Entry> letters = dead.entries();
+            List<List<Acl>> acls = QueueZnodes.readEach(
+                    letters, letter -> queue.client().async().getAcl(letter.path()));
+            if (acls.stream().map(Set::copyOf).distinct().count() > 1) {
+                warn("nothing was changed, because the dead letters of " + queue.path()
+                        + " have different ACLs; retry them one at a time in the console");
+                return 1;
+            }
+            int moved = acls.isEmpty() ? 0 : retry(queue, requireCopyable(acls.get(0), dead.path()));
+            Set<QueueZnodes.Entry> remaining = new HashSet<>(dead.entries());
+            out.println(queue.path() + ": " + counted(moved, "dead letter") + " retried, " + remaining.size()
+                    + " remaining");
+            long skipped = letters.stream().filter(remaining::contains).count();
+            if (skipped > 0) {
+                String reason = dead.isPaused() ? dead.path() + " is paused" : "held letters are skipped";
+                warn(counted(skipped, "dead letter") + " could not be retried, because " + reason);
+            }
+            return skipped == 0 ? 0 : 1;
+        }
+
+        private int retry(QueueZnodes queue, List<Acl> acl) throws InterruptedException {
+            try {
+                return DeadLetters.retryAll(queue.client(), queue.path(), acl);
+            } catch (PinfoldException e) {
+                warn("some dead letters may have been moved before the following failure; the command can be repeated");
+                throw e;
+            }
+        }
+    }
+}

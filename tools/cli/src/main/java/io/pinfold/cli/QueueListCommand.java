@@ -1,0 +1,192 @@
+package io.pinfold.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.pinfold.NoNodeException;
+import io.pinfold.client.Node;
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.console.diagnosis.RecipeLayout;
+import io.pinfold.shell.DataText;
+import io.pinfold.shell.JsonLine;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** {@code pinfold queue list}. Confined to the thread that runs it. */
+@Command(
+        name = "list",
+        description = "Shows the counts of a queue, whether it is paused, and its first items.",
+        footer = {
+            "",
+            "Items are sorted by priority and arrival, and dead letters by their death. Each line has the ID, the state,"
+                    + " the time of the put or the death, and the first " + QueueListCommand.SHOWN_BYTES
+                    + " bytes, with control characters escaped.",
+            "",
+            "The command writes nothing, so it uses the clock of this machine to decide which items are delayed."
+        })
+final class QueueListCommand extends QueueSubcommand {
+    static final int SHOWN_BYTES = 80;
+    private static final int MAX_UTF8_BYTES = 4;
+
+    private record Summary(String path, boolean isPaused, int total, long held, long delayed, int deadTotal) {}
+
+    @SuppressWarnings("ArrayRecordComponent") // rows are only printed
+    private record Row(
+            RecipeLayout.Item item, String state, Instant since, int bytes, byte[] beginning, String reason) {
+        boolean isTruncated() {
+            return beginning.length < bytes;
+        }
+    }
+
+    @Option(names = "--dead", description = "Show the dead letters and their reasons instead of the items.")
+    private boolean dead;
+
+    @Option(
+            names = "--json",
+            description =
+                    "Print one line of JSON. The beginning of an item is in the field data, or in base64 if it is not text.")
+    private boolean json;
+
+    private int limit = 20;
+
+    QueueListCommand(ServerOptions servers) {
+        super(servers);
+    }
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "Maximum number of items to show; default 20. With 0, only the counts are shown.")
+    void setLimit(int limit) {
+        if (limit < 0) {
+            throw new ParameterException(spec.commandLine(), "--limit must be at least 0, not " + limit);
+        }
+        this.limit = limit;
+    }
+
+    @Override
+    int run(QueueZnodes queue, PrintWriter out) throws IOException {
+        long now = System.currentTimeMillis();
+        List<QueueZnodes.Entry> items = queue.entries();
+        long delayed =
+                items.stream().filter(entry -> entry.item().dueMillis() > now).count();
+        Summary summary = new Summary(
+                queue.path(),
+                queue.isPaused(),
+                items.size(),
+                queue.held(),
+                delayed,
+                queue.deadLetters().size());
+        Stream<QueueZnodes.Entry> sorted = dead
+                ? queue.deadLetters().entries().stream()
+                : items.stream()
+                        .sorted(Comparator.comparingInt(entry -> entry.item().priority()));
+        List<Row> rows = sorted.flatMap(entry -> read(queue.client(), entry, now).stream())
+                .limit(limit)
+                .toList();
+        if (json) {
+            out.println(JsonLine.of(fields -> write(summary, rows, fields)));
+        } else {
+            print(summary, rows, out);
+        }
+        if (out.checkError()) {
+            throw new IOException("the output is incomplete, because it could not be written");
+        }
+        return 0;
+    }
+
+    /** The items are read one at a time, because each may have a megabyte. */
+    private static Optional<Row> read(PinfoldClient client, QueueZnodes.Entry entry, long nowMillis) {
+        Node node;
+        try {
+            node = client.get(entry.path());
+        } catch (NoNodeException e) {
+            return Optional.empty(); // a consumer has finished it
+        }
+        RecipeLayout.ItemData data = RecipeLayout.itemData(node.data());
+        String unclaimed = entry.item().dueMillis() > nowMillis ? "delayed" : "waiting";
+        return Optional.of(new Row(
+                entry.item(),
+                node.stat().numChildren() > 0 ? "held" : unclaimed,
+                Instant.ofEpochMilli(node.stat().ctime()),
+                data.payload().limit(),
+                beginning(data.payload()),
+                data.reason()));
+    }
+
+    /** It does not end within a UTF-8 character, which would make all of a text look like binary data. */
+    private static byte[] beginning(ByteBuffer payload) {
+        int length = Math.min(payload.limit(), SHOWN_BYTES);
+        while (length < payload.limit()
+                && length > SHOWN_BYTES - MAX_UTF8_BYTES
+                && (payload.get(length) & 0xc0) == 0x80) {
+            length--;
+        }
+        byte[] bytes = new byte[length];
+        payload.get(0, bytes);
+        return bytes;
+    }
+
+    private void print(Summary summary, List<Row> rows, PrintWriter out) {
+        out.println(summary.path() + ": " + counted(summary.total(), "item") + " (" + summary.held() + " held, "
+                + summary.delayed() + " delayed), " + counted(summary.deadTotal(), "dead letter")
+                + (summary.isPaused() ? ", paused" : ""));
+        for (Row row : rows) {
+            out.printf(
+                    "  %s  %-7s  %s  %s%s%n",
+                    row.item().id(),
+                    row.state(),
+                    row.since().truncatedTo(ChronoUnit.SECONDS),
+                    oneLine(row.beginning()),
+                    row.isTruncated() ? "..." : "");
+            if (!row.reason().isEmpty()) {
+                out.println("    reason: " + oneLine(row.reason().getBytes(UTF_8)));
+            }
+        }
+        int omitted = (dead ? summary.deadTotal() : summary.total()) - limit;
+        if (limit > 0 && omitted > 0) {
+            out.println("  and " + omitted + " more; raise --limit to see them");
+        }
+    }
+
+    private static String oneLine(byte[] data) {
+        return DataText.visible(data).replace("\n", "\\x0a").replace("\t", "\\x09");
+    }
+
+    /** The names are those of the console's API, where it has the same field. */
+    private void write(Summary summary, List<Row> rows, JsonGenerator fields) throws IOException {
+        fields.setHighestNonEscapedChar('~'); // JSON itself permits the control characters from DEL upwards
+        fields.writeStringField("path", summary.path());
+        fields.writeBooleanField("isPaused", summary.isPaused());
+        fields.writeNumberField("total", summary.total());
+        fields.writeNumberField("held", summary.held());
+        fields.writeNumberField("delayed", summary.delayed());
+        fields.writeNumberField("deadTotal", summary.deadTotal());
+        fields.writeArrayFieldStart(dead ? "dead" : "items");
+        for (Row row : rows) {
+            fields.writeStartObject();
+            fields.writeStringField("id", row.item().id());
+            fields.writeStringField("state", row.state());
+            fields.writeNumberField("priority", row.item().priority());
+            fields.writeNumberField("since", row.since().toEpochMilli());
+            fields.writeNumberField("bytes", row.bytes());
+            fields.writeBooleanField("isTruncated", row.isTruncated());
+            JsonLine.data(fields, row.beginning());
+            if (!row.reason().isEmpty()) {
+                fields.writeStringField("reason", row.reason());
+            }
+            fields.writeEndObject();
+        }
+        fields.writeEndArray();
+    }
+}

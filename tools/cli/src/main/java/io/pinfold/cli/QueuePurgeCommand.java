@@ -1,0 +1,86 @@
+package io.pinfold.cli;
+
+import io.pinfold.PinfoldException;
+import io.pinfold.framework.Codec;
+import io.pinfold.queue.WorkQueue;
+import io.pinfold.shell.DurationConverter;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code pinfold queue purge}. Confined to the thread that runs it. */
+@Command(
+        name = "purge",
+        description = "Removes the items that no consumer holds, including delayed ones.",
+        footer = {
+            "",
+            "An item that waits for its redelivery is held. To remove every item, pause the queue, wait until"
+                    + " 'pinfold queue list' shows that none is held, and then purge it. The queue stays paused.",
+            "",
+            "Purging also ends jobs that reschedule themselves. Items that are put meanwhile may stay.",
+            "",
+            "An item's age counts from its put or its due time, whichever is later, and a dead letter's age from its"
+                    + " death. The purge uses the leader's clock, but the estimate uses the clock of this machine."
+        })
+final class QueuePurgeCommand extends QueueSubcommand {
+    @Option(names = "--dead", description = "Remove the dead letters instead of the items.")
+    private boolean dead;
+
+    @Option(
+            names = "--older-than",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "Remove only those of at least this age, such as 30m or 7d.")
+    private @Nullable Duration olderThan;
+
+    @Option(
+            names = "--yes",
+            description =
+                    "Remove them. Without this option, the command only estimates their number, and exits with code 2.")
+    private boolean yes;
+
+    QueuePurgeCommand(ServerOptions servers) {
+        super(servers);
+    }
+
+    @Override
+    int run(QueueZnodes queue, PrintWriter out) throws InterruptedException {
+        QueueZnodes target = dead ? queue.deadLetters() : queue;
+        String noun = dead ? "dead letter" : "item";
+        if (!yes) {
+            out.println(queue.path() + ": about " + estimate(target) + " of " + counted(target.size(), noun)
+                    + " would be removed");
+            warn("nothing was removed; add --yes to purge");
+            return CommandLine.ExitCode.USAGE;
+        }
+        try (WorkQueue<byte[]> work = WorkQueue.at(target.client(), target.path(), Codec.BYTES)) {
+            int removed = olderThan == null ? work.purge() : work.purge(olderThan);
+            out.println(queue.path() + ": " + counted(removed, noun) + " removed, " + work.size() + " remaining ("
+                    + target.held() + " held)");
+            return 0;
+        } catch (PinfoldException e) {
+            warn("some " + noun + "s may have been removed before the following failure; the command can be repeated");
+            throw e;
+        }
+    }
+
+    /** Asking for the leader's time would be a write. */
+    private long estimate(QueueZnodes target) throws InterruptedException {
+        if (olderThan == null) {
+            return Math.max(0, target.size() - target.held());
+        }
+        long cutoffMillis = System.currentTimeMillis() - olderThan.toMillis();
+        List<QueueZnodes.Entry> due = target.entries().stream()
+                .filter(entry -> entry.item().dueMillis() <= cutoffMillis)
+                .toList();
+        return QueueZnodes.readEach(due, entry -> target.client().async().exists(entry.path())).stream()
+                .flatMap(Optional::stream)
+                .filter(stat -> stat.numChildren() == 0 && stat.ctime() <= cutoffMillis)
+                .count();
+    }
+}

@@ -1,0 +1,47 @@
+package io.pinfold.cli;
+
+import io.pinfold.ZnodePath;
+import io.pinfold.client.PinfoldClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** A subcommand of {@code pinfold queue}, which runs only if its path is a queue. Confined to the thread that runs it. */
+@Command(mixinStandardHelpOptions = true, sortOptions = false)
+abstract class QueueSubcommand implements Callable<Integer> {
+    @Spec
+    CommandSpec spec;
+
+    @Parameters(index = "0", paramLabel = "PATH", description = "Path of a work queue in Pinfold's format.")
+    private String path = "";
+
+    private final ServerOptions servers;
+
+    QueueSubcommand(ServerOptions servers) {
+        this.servers = servers;
+    }
+
+    /** {@return the exit code} */
+    abstract int run(QueueZnodes queue, PrintWriter out) throws IOException, InterruptedException;
+
+    @Override
+    public final Integer call() throws IOException, InterruptedException {
+        Logging.errorsOnly();
+        ZnodePath.check(path);
+        try (PinfoldClient client = servers.connect("queue")) {
+            return run(QueueZnodes.open(client, path), spec.commandLine().getOut());
+        }
+    }
+
+    final void warn(String sentence) {
+        spec.commandLine().getErr().println("pinfold: " + sentence);
+    }
+
+    static String counted(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
+    }
+}
