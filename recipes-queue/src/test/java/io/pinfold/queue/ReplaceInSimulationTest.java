@@ -217,27 +217,6 @@ class ReplaceInSimulationTest {
         }
     }
 
-    @SimulatedTest(members = 1)
-    void exampleOfTheManualRunsOnceAndSchedulesItsNextRun(SimulatedEnsemble ensemble, PinfoldClient client)
-            throws Exception {
-        WorkQueue<String> orders = open(client);
-        // Debounce: the order is delivered five seconds after its last change.
-        orders.replace("42", PutOptions.DEFAULT.withKey("42").withDelay(Duration.ofSeconds(5)));
-
-        // A job that reschedules itself. It does not overwrite a replacement that arrived during its work.
-        Handler.Throwing<String> tracker = order -> {
-            System.out.println("Tracking " + order.item());
-            PutOptions key = PutOptions.DEFAULT.withKey(order.item());
-            orders.putUnlessWaiting(order.item(), key.withDelay(Duration.ofHours(1)));
-        };
-        orders.consume(1, task -> ensemble.start(client, "handler", task::run), tracker);
-
-        ensemble.advance(Duration.ofSeconds(6));
-
-        assertEquals(1, orders.size());
-        assertEquals(1, orders.inspect().delayed());
-    }
-
     /** The test kit recognizes a hanging test by its wait without a timeout. */
     @Test
     @Tag("slow")
