@@ -58,7 +58,8 @@ class TimeoutsTest {
             "RetryPolicy.exponential",
             "RetryPolicy.within",
             "SharedFuture.completeOnTimeout",
-            "SharedFuture.orTimeout");
+            "SharedFuture.orTimeout",
+            "WorkQueue.purge");
 
     private enum Server {
         SILENT,
