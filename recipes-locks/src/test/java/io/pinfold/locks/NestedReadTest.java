@@ -173,6 +173,21 @@ class NestedReadTest {
     }
 
     @SimulatedTest
+    void lockWhosePathIsAPrefixOrAnExtensionDoesNotShareTheLease(PinfoldClient client, PinfoldClient writer)
+            throws Exception {
+        for (String path : List.of("/app/cat", "/app", PATH + "s", PATH + "/books")) {
+            DistributedReadWriteLock.at(writer, path)
+                    .write()
+                    .withLock(writing -> read(client)
+                            .withLock(outer -> assertFalse(
+                                    DistributedReadWriteLock.at(client, path)
+                                            .read()
+                                            .tryWithLock(Duration.ZERO, inner -> {}),
+                                    "a reader ran beside the writer of " + path)));
+        }
+    }
+
+    @SimulatedTest
     void writerSharesItsLeaseOnlyAfterADowngrade(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         DistributedReadWriteLock.at(client, PATH).write().withLock(writing -> {
             var unused = queueWriter(ensemble);

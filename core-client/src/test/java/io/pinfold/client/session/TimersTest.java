@@ -67,6 +67,23 @@ class TimersTest {
         assertEquals(List.of(handshakeSent, pingSent), harness.heartbeatAnswered);
     }
 
+    /** Otherwise, a lease would outlast its session if the second ping never arrives. */
+    @Test
+    void answerProvesOnlyTheOlderOfTwoPingsInFlight() {
+        SessionHarness harness = SessionHarness.attached(1);
+        harness.heartbeatAnswered.clear();
+        harness.pass(T / 6);
+        long firstSent = harness.now;
+        harness.event(3, "/a"); // keeps the connection open
+        harness.pass(T / 6);
+        assertEquals(2, harness.takePings());
+
+        harness.pong();
+        assertEquals(List.of(firstSent), harness.heartbeatAnswered);
+        harness.pong();
+        assertEquals(List.of(firstSent, firstSent + T / 6), harness.heartbeatAnswered);
+    }
+
     @Test
     void repliesToOtherRequestsProveNothing() {
         SessionHarness harness = SessionHarness.attached(1);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,23 @@ class AddressChecksTest {
         play("run 4000");
         assertMoved(1, 2, 3);
         assertEquals(Map.of(), unusable());
+    }
+
+    @Test
+    void newPeerPortIsStoredOnlyOnceItWorks() {
+        play(Bounds.following(members));
+        IntSupplier storedPort =
+                () -> script.cluster.oracle.agreed().members().get(2).peerPort();
+        int oldPort = storedPort.getAsInt();
+        play(restart("1 2 3", members + " new-port 3"));
+        link();
+        play("run 4000");
+        assertEquals(oldPort, storedPort.getAsInt(), "a port that does not work was stored");
+        assertEquals(Set.of(3), unusable().keySet());
+
+        network = (voter, member) -> NEW;
+        play("run 4000");
+        assertEquals(oldPort + 1, storedPort.getAsInt());
     }
 
     @ParameterizedTest

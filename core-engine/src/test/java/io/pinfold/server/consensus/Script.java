@@ -154,15 +154,22 @@ final class Script {
         }
     }
 
-    /** {@return the membership that words such as {@code voters 1 2 observers 3 moved 2 wildcard 1} describe} */
+    /** {@return the membership that words such as {@code voters 1 2 observers 3 moved 2 wildcard 1 new-port 3} describe} */
     static ClusterMembership members(List<String> words) {
         List<Integer> moved = ids(named(words, "moved"));
         List<Integer> wildcard = ids(named(words, "wildcard"));
+        List<Integer> newPort = ids(named(words, "new-port"));
         return ClusterMembership.of(
                 SmallCluster.membership(ids(named(words, "voters")), ids(named(words, "observers"))).members().stream()
                         .map(member -> moved.contains(member.id()) ? member.withHost("new-" + member.host()) : member)
                         .map(member -> wildcard.contains(member.id()) ? member.withHost("0.0.0.0") : member)
+                        .map(member -> newPort.contains(member.id()) ? withNextPeerPort(member) : member)
                         .toList());
+    }
+
+    private static ClusterMember withNextPeerPort(ClusterMember m) {
+        return new ClusterMember(
+                m.id(), m.incarnation(), m.observer(), m.host(), m.peerPort() + 1, m.electionPort(), m.clients());
     }
 
     static List<String> words(String line) {
