@@ -20,6 +20,7 @@
     <micrometer.version>1.15.12</micrometer.version><!-- what it comes with -->
     <logback.version>1.5.34</logback.version><!-- the same -->
     <jackson3.version>3.1.9</jackson3.version><!-- that of Spring Boot 4 -->
+    <excludePackageNames>io.pinfold.spring.internal.*</excludePackageNames><!-- from the Javadoc -->
   </properties>
 
   <profiles>
@@ -247,6 +248,7 @@
           <parameters>true</parameters><!-- for the keys in the tests, and for binding properties -->
           <compilerArgs combine.children="append">
             <arg>-Xlint:-classfile</arg><!-- annotations of libraries that only some applications have -->
+            <arg>-Xdoclint/package:io.pinfold.spring</arg><!-- only the API must document each parameter -->
           </compilerArgs>
           <annotationProcessorPaths combine.children="append">
             <path>

@@ -30,7 +30,7 @@ import org.objectweb.asm.ClassReader;
  * {@code mvn test -pl checks/rules -am -Dtest=ApiTest -Dpinfold.api.add=true -Dsurefire.failIfNoSpecifiedTests=false}; nothing removes one.
  */
 class ApiTest {
-    /** It has no module descriptor, because Spring Boot has none. Its API is the public part of its only package. */
+    /** It has no module descriptor, because Spring Boot has none. Its API is the public part of its top package. */
     private static final String SPRING_STARTER = "integrations/spring-boot-starter";
 
     @ParameterizedTest

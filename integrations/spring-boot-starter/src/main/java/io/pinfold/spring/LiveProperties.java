@@ -1,5 +1,8 @@
 package io.pinfold.spring;
 
+import io.pinfold.spring.internal.binding.BindingTrace;
+import io.pinfold.spring.internal.binding.LiveBean;
+import io.pinfold.spring.internal.binding.Placeholders;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,5 +1,6 @@
 package io.pinfold.spring;
 
+import io.pinfold.spring.internal.binding.Placeholders;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;

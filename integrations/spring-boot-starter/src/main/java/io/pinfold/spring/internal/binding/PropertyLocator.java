@@ -1,4 +1,4 @@
-package io.pinfold.spring;
+package io.pinfold.spring.internal.binding;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;

@@ -1,6 +1,6 @@
-package io.pinfold.spring;
+package io.pinfold.spring.internal.binding;
 
-import io.pinfold.spring.PropertyLocator.Location;
+import io.pinfold.spring.internal.binding.PropertyLocator.Location;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.pinfold.spring;
+package io.pinfold.spring.internal.binding;
 
 import static java.util.Objects.requireNonNull;
 
@@ -26,9 +26,9 @@ import org.springframework.core.env.Environment;
  *
  * <p>Changes are applied one at a time.
  */
-final class LiveBean {
+public final class LiveBean {
     /** Runs Spring Boot's binder for this bean. */
-    interface Binding {
+    public interface Binding {
         /** Binds an object, with a handler around Spring Boot's own. */
         void bind(Object target, UnaryOperator<BindHandler> handler);
     }
@@ -45,7 +45,7 @@ final class LiveBean {
     private final Set<ConfigurationPropertyName> merging = new HashSet<>();
 
     /** Is created before the first binding of the bean. */
-    LiveBean(
+    public LiveBean(
             Object bean,
             ConfigurationPropertyName prefix,
             Environment environment,
@@ -59,24 +59,24 @@ final class LiveBean {
         this.kept = new KeptProperties(bean, prefix);
     }
 
-    ConfigurationPropertyName prefix() {
+    public ConfigurationPropertyName prefix() {
         return prefix;
     }
 
     /** Records a binding that Spring has made by itself, if its target was this bean. */
     @SuppressWarnings("ReferenceEquality")
-    void afterFirstBinding(@Nullable Object target, BindingTrace trace) {
+    public void afterFirstBinding(@Nullable Object target, BindingTrace trace) {
         if (target == defaults.bean()) {
             kept.afterFirstBinding(trace);
         }
     }
 
-    void afterInitMethods() {
+    public void afterInitMethods() {
         kept.afterInitMethods();
     }
 
     /** Applies the present configuration, from which some properties were deleted. Throws an exception if it is rejected. */
-    void update(List<ConfigurationPropertyName> deletedProperties) {
+    public void update(List<ConfigurationPropertyName> deletedProperties) {
         deletedProperties.stream().filter(prefix::isAncestorOf).forEach(deleted::add);
         kept.beforeChange();
         try {

@@ -1,7 +1,7 @@
-package io.pinfold.spring;
+package io.pinfold.spring.internal.binding;
 
-import io.pinfold.spring.BindingTrace.Setting;
-import io.pinfold.spring.PropertyLocator.Location;
+import io.pinfold.spring.internal.binding.BindingTrace.Setting;
+import io.pinfold.spring.internal.binding.PropertyLocator.Location;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.HashMap;

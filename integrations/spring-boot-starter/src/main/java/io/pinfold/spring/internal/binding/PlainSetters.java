@@ -1,4 +1,4 @@
-package io.pinfold.spring;
+package io.pinfold.spring.internal.binding;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.pinfold.spring;
+package io.pinfold.spring.internal.binding;
 
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +21,7 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /** Knows to which properties the settings below each prefix refer with placeholders. Thread-safe. */
-final class Placeholders {
+public final class Placeholders {
     /**
      * A setting with its placeholders resolved.
      *
@@ -29,18 +29,18 @@ final class Placeholders {
      *     chooses a property, nothing shows whether that property has changed, and no two readings are equal
      * @param references the properties to which it refers, directly or through others, whether or not they exist
      */
-    record Resolved(String text, boolean isRandom, Set<ConfigurationPropertyName> references) {}
+    public record Resolved(String text, boolean isRandom, Set<ConfigurationPropertyName> references) {}
 
     private final ConfigurableEnvironment environment;
     private final Map<ConfigurationPropertyName, Set<ConfigurationPropertyName>> referencesByPrefix =
             new ConcurrentHashMap<>();
 
-    Placeholders(ConfigurableEnvironment environment) {
+    public Placeholders(ConfigurableEnvironment environment) {
         this.environment = environment;
     }
 
     /** {@return whether a binding of the prefix has referred to one of the properties} */
-    boolean refersToAny(ConfigurationPropertyName prefix, List<String> properties) {
+    public boolean refersToAny(ConfigurationPropertyName prefix, List<String> properties) {
         Set<ConfigurationPropertyName> references = referencesByPrefix.get(prefix);
         return references != null
                 && properties.stream()
@@ -48,7 +48,7 @@ final class Placeholders {
     }
 
     /** {@return a handler that records the references of one binding, even if it fails} */
-    BindHandler recorder(BindHandler parent) {
+    public BindHandler recorder(BindHandler parent) {
         return new AbstractBindHandler(parent) {
             private ConfigurationPropertyName prefix = ConfigurationPropertyName.EMPTY;
 
@@ -89,7 +89,7 @@ final class Placeholders {
         }
     }
 
-    Resolved resolve(ConfigurationProperty setting) {
+    public Resolved resolve(ConfigurationProperty setting) {
         String text = String.valueOf(setting.getValue());
         if (!text.contains("${")) {
             return new Resolved(text, false, Set.of());

@@ -1,4 +1,4 @@
-package io.pinfold.spring;
+package io.pinfold.spring.internal.binding;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,7 +15,7 @@ import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /** Records what the binder does in one binding of a bean, and changes nothing. Not thread-safe. */
-final class BindingTrace extends AbstractBindHandler {
+public final class BindingTrace extends AbstractBindHandler {
     /**
      * The text of a setting, as in {@link Placeholders.Resolved}.
      *
@@ -33,7 +33,7 @@ final class BindingTrace extends AbstractBindHandler {
     private final Set<ConfigurationPropertyName> empty = new HashSet<>();
     private final Set<Class<?>> nestedTypes = new HashSet<>();
 
-    BindingTrace(BindHandler parent, Placeholders placeholders) {
+    public BindingTrace(BindHandler parent, Placeholders placeholders) {
         super(parent);
         this.placeholders = placeholders;
     }
