@@ -53,12 +53,14 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigCache implements AutoCloseable {
     private static final int OVERHEAD = 200;
 
+    private final RecipeClient client;
     private final KeyPaths keys;
     private final WatchedTree tree;
     private final AsyncClient async;
     private final AsyncCache<String, Look> cache;
 
     private ConfigCache(RecipeClient client, KeyPaths keys, long maxBytes) {
+        this.client = client;
         this.keys = keys;
         this.async = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
         this.cache = Caffeine.newBuilder()
@@ -146,7 +148,9 @@ public final class ConfigCache implements AutoCloseable {
      */
     public <T> Optional<T> get(String key, Codec<T> codec) {
         requireNonNull(codec, "codec");
-        return BlockingRead.await(() -> getAsync(key), keys.path(key)).map(entry -> codec.decode(entry.data()));
+        String path = keys.path(key);
+        Codec<T> checked = BinaryNumberCodec.wrap(codec, client, path, BinaryNumberCodec.Use.SETTING);
+        return BlockingRead.await(() -> getAsync(key), path).map(entry -> checked.decode(entry.data()));
     }
 
     /**

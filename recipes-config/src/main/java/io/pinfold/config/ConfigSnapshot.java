@@ -2,6 +2,7 @@ package io.pinfold.config;
 
 import static java.util.Objects.requireNonNull;
 
+import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.TreeSnapshot;
 import java.util.ArrayList;
@@ -23,12 +24,15 @@ public final class ConfigSnapshot {
     private final boolean exact;
     private final @Nullable TreeSnapshot tree;
     private final SortedMap<String, ConfigEntry> saved;
+    /** Remembers which warnings were logged. Is set in each snapshot with keys that an application can get. */
+    private final @Nullable RecipeClient client;
 
     /** A configuration as received from the server; what the client may not read is as it was in an earlier one. */
     ConfigSnapshot(KeyPaths keys, TreeSnapshot tree, ConfigSnapshot earlier) {
         this.keys = keys;
         this.zxid = tree.zxid();
         this.tree = tree;
+        this.client = earlier.client;
         this.saved = tree.unreadable().isEmpty() ? Collections.emptySortedMap() : new TreeMap<>();
         if (!tree.unreadable().isEmpty()) {
             earlier.entries().stream()
@@ -46,6 +50,17 @@ public final class ConfigSnapshot {
         this.exact = exact;
         this.tree = null;
         this.saved = saved;
+        this.client = null;
+    }
+
+    /** The first configuration of a client. */
+    ConfigSnapshot(ConfigSnapshot loaded, RecipeClient client) {
+        this.keys = loaded.keys;
+        this.zxid = loaded.zxid;
+        this.exact = loaded.exact;
+        this.tree = loaded.tree;
+        this.saved = loaded.saved;
+        this.client = client;
     }
 
     static ConfigSnapshot empty(KeyPaths keys) {
@@ -132,7 +147,10 @@ public final class ConfigSnapshot {
      */
     public <T> Optional<T> get(String key, Codec<T> codec) {
         requireNonNull(codec, "codec");
-        return entry(key).map(entry -> codec.decode(entry.data()));
+        Codec<T> checked = client == null
+                ? codec
+                : BinaryNumberCodec.wrap(codec, client, keys.path(key), BinaryNumberCodec.Use.SETTING);
+        return entry(key).map(entry -> checked.decode(entry.data()));
     }
 
     @Override

@@ -89,7 +89,8 @@ public final class ConfigTree implements AutoCloseable {
         this.lastGoodFile = file;
         this.savesOnlyAccepted = builder.savesOnlyAccepted;
         this.member = builder.member;
-        this.atFirst = file == null ? ConfigSnapshot.empty(keys) : file.load().orElse(ConfigSnapshot.empty(keys));
+        ConfigSnapshot empty = ConfigSnapshot.empty(keys);
+        this.atFirst = new ConfigSnapshot(file == null ? empty : file.load().orElse(empty), client);
         Predicate<String> leftOut = builder.leftOut;
         this.tree = WatchedTree.builder(client, keys.root())
                 .maxDepth(builder.maxDepth)

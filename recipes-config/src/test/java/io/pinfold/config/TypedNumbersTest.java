@@ -15,6 +15,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.function.Executable;
@@ -90,6 +92,29 @@ class TypedNumbersTest {
             String warning = "number-ambiguous path=/config/timeout binary=" + binary + " text=" + typed.strip();
             assertEquals(isNumber ? List.of(warning) : List.of(), warnings());
         }
+    }
+
+    @SimulatedTest
+    void snapshotsLogAnAmbiguousSettingOnce(PinfoldClient client) throws Exception {
+        client.create("/timeout", Codec.TEXT.encode("3000"));
+        ConfigTree config = ConfigTree.at(client, "/timeout");
+        config.awaitReady(Duration.ofMinutes(1));
+
+        assertLoggedOnce(() -> config.snapshot().get("", Codec.INT));
+    }
+
+    @SimulatedTest
+    void cacheLogsAnAmbiguousSettingOnce(PinfoldClient client) {
+        client.create("/timeout", Codec.TEXT.encode("3000"));
+        ConfigCache cache = ConfigCache.bounded(client, "/timeout", 1000);
+
+        assertLoggedOnce(() -> cache.get("", Codec.INT));
+    }
+
+    private void assertLoggedOnce(Supplier<Optional<Integer>> read) {
+        assertEquals(Optional.of(858_796_080), read.get());
+        assertEquals(Optional.of(858_796_080), read.get());
+        assertEquals(List.of("number-ambiguous path=/timeout binary=858796080 text=3000"), warnings());
     }
 
     @SimulatedTest
