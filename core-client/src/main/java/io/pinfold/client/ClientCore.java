@@ -1,6 +1,7 @@
 package io.pinfold.client;
 
 import io.pinfold.client.net.ClientEnvironment;
+import io.pinfold.client.net.ConnectString;
 import io.pinfold.client.net.NettyEnvironment;
 import io.pinfold.client.session.AbandonedSession;
 import io.pinfold.client.session.ClientSession;
@@ -83,6 +84,7 @@ final class ClientCore {
         this.rules = new ChangeRules(settings.rule(), settings.acl());
         this.runtime = new DefaultClientRuntime(environment, settings.operationTimeout(), observers);
         runtime.shared(Shutdown.class, () -> shutdown);
+        runtime.shared(ConnectString.class, settings::servers); // the starter compares it with its settings
         if (settings.shutdownGrace() != null) {
             shutdown.extendRecipeGrace(settings.shutdownGrace());
         }
