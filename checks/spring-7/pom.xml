@@ -98,6 +98,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-context</artifactId>
+      <version>5.1.1</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
       <version>${h2.version}</version>
@@ -141,11 +147,14 @@
                 <include>io/pinfold/stack/*.java</include>
                 <include>io/pinfold/spring/Applications.java</include>
                 <include>io/pinfold/spring/StartableBean.java</include>
+                <include>io/pinfold/spring/SimulatedApplication.java</include>
                 <include>io/pinfold/spring/ClosingTest.java</include>
                 <include>io/pinfold/spring/ConsumerBeansTest.java</include>
                 <include>io/pinfold/spring/DeletedKeyTest.java</include>
+                <include>io/pinfold/spring/FreshSnapshotsTest.java</include>
                 <include>io/pinfold/spring/JobsTest.java</include>
                 <include>io/pinfold/spring/JsonCodecsTest.java</include>
+                <include>io/pinfold/spring/LiveTest.java</include>
                 <include>io/pinfold/spring/LostLeaseTest.java</include>
                 <include>io/pinfold/spring/ProtectionCheckTest.java</include>
                 <include>io/pinfold/spring/WithLockMethodsTest.java</include>

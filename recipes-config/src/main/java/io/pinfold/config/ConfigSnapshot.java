@@ -126,8 +126,14 @@ public final class ConfigSnapshot {
                 && tree.unreadable().stream().anyMatch(hidden -> path.equals(hidden) || path.startsWith(hidden + '/'));
     }
 
-    /** {@return whether it is inexact, although the client may read all of its keys} */
-    boolean isTorn() {
+    /**
+     * {@return whether it is not {@linkplain #exact exact}, although the client may read all of its keys} It may then have
+     * only a part of a transaction, and an exact snapshot follows when the writes slow down. An unreadable key can keep
+     * snapshots inexact indefinitely, so code that waits for whole transactions should use this method.
+     *
+     * @since 1.0.0
+     */
+    public boolean isTorn() {
         return !exact && entries().stream().map(ConfigEntry::key).noneMatch(this::isUnreadable);
     }
 

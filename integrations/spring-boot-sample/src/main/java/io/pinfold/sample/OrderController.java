@@ -1,6 +1,7 @@
 package io.pinfold.sample;
 
 import io.pinfold.PinfoldException;
+import io.pinfold.spring.Live;
 import io.pinfold.spring.LockNotAcquiredException;
 import java.util.List;
 import org.springframework.http.HttpStatus;
@@ -14,11 +15,13 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** The HTTP interface of the service. */
 @RestController
-record OrderController(Orders orders, ProductRepository products) {
+record OrderController(Orders orders, ProductRepository products, Live<OrderLimits> liveLimits) {
     @PutMapping("/orders/{id}")
     ResponseEntity<String> place(@PathVariable String id, @RequestParam String product, @RequestParam int units) {
-        if (units < 1) {
-            return ResponseEntity.badRequest().body("An order needs at least one unit\n");
+        OrderLimits limits = liveLimits.get();
+        if (units < limits.minUnits() || units > limits.maxUnits()) {
+            return ResponseEntity.badRequest()
+                    .body("Order " + limits.minUnits() + " to " + limits.maxUnits() + " units\n");
         }
         return orders.place(new Order(id, product, units))
                 ? ResponseEntity.ok("Placed\n")

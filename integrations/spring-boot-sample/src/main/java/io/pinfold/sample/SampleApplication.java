@@ -7,8 +7,11 @@ import io.pinfold.queue.WorkQueue;
 import io.pinfold.sample.Shipping.Shipment;
 import io.pinfold.spring.JsonCodecs;
 import io.pinfold.spring.Leaders;
+import io.pinfold.spring.Live;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -29,10 +32,16 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @SpringBootApplication
 @EnableScheduling
+@EnableConfigurationProperties(OrderLimits.class)
 public class SampleApplication {
     /** Starts an instance. */
     public static void main(String[] args) {
         SpringApplication.run(SampleApplication.class, args);
+    }
+
+    @Bean
+    Live<OrderLimits> liveLimits(ApplicationContext context) {
+        return Live.follow(context, OrderLimits.class);
     }
 
     @Bean

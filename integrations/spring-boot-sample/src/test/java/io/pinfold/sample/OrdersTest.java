@@ -9,10 +9,13 @@ import io.pinfold.LeaseLostException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
+import io.pinfold.config.ConfigTree;
+import io.pinfold.framework.Codec;
 import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.PinfoldTest;
 import io.pinfold.testing.kit.TestEnsemble;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,6 +73,19 @@ class OrdersTest {
         await().until(dropped::isDone);
         await().until(() -> statusOf("1").equals(List.of("SHIPPED")));
         assertEquals(3, database.queryForObject("select shipped from totals where product = 'coffee'", Integer.class));
+    }
+
+    @Test
+    void requestsFollowTheLimits(@Autowired OrderController controller, @Autowired ConfigTree config) {
+        assertEquals(
+                "Order 1 to 1000 units\n", controller.place("empty", "tea", 0).getBody());
+
+        config.publish(Map.of(
+                "orders/min-units", Codec.INT_TEXT.encode(2000), "orders/max-units", Codec.INT_TEXT.encode(3000)));
+
+        await().untilAsserted(() -> assertEquals(
+                "Order 2000 to 3000 units\n",
+                controller.place("empty", "tea", 0).getBody()));
     }
 
     private List<String> statusOf(String id) {

@@ -64,6 +64,13 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
             client.close();
             throw e;
         }
+        install(context, client, tree, tls);
+    }
+
+    /** Lets a context follow a loaded configuration, and close it with its client. */
+    static void install(ConfigurableApplicationContext context, PinfoldClient client, ConfigTree tree, ClientTls tls) {
+        ConfigurableEnvironment environment = context.getEnvironment();
+        MutablePropertySources sources = environment.getPropertySources();
         ConfigProperties source = new ConfigProperties(tree, tls);
         // What the command line, the system's properties and the environment say stays true; the rest gives way.
         if (sources.contains(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)) {
@@ -72,7 +79,8 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
             sources.addLast(source);
         }
         context.getBeanFactory().registerSingleton(BEAN, tree);
-        LiveProperties live = new LiveProperties(context, source);
+        LiveProperties live =
+                new LiveProperties(context, source, client.runtime().callbackExecutor());
         context.getBeanFactory().addBeanPostProcessor(live.recorder());
         context.getBeanFactory().registerSingleton(LiveProperties.BEAN, live);
         context.getBeanFactory().registerSingleton(LiveProperties.BEAN + "Advisor", live.advisor());

@@ -16,6 +16,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -78,6 +79,21 @@ final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
     private void saveIfAccepted() {
         if (isAccepted.getAsBoolean()) {
             getSource().accept(snapshot);
+        }
+    }
+
+    /** {@return whether the properties may contain only a part of a transaction} */
+    boolean isTorn() {
+        return whileUnchanged(() -> snapshot.isTorn());
+    }
+
+    /** {@return the result of a task, during which neither the properties change nor a listener runs} */
+    <T> T whileUnchanged(Supplier<T> task) {
+        lock.lock();
+        try {
+            return task.get();
+        } finally {
+            lock.unlock();
         }
     }
 

@@ -3,10 +3,15 @@ package io.pinfold.spring;
 import io.pinfold.spring.internal.binding.BindingTrace;
 import io.pinfold.spring.internal.binding.LiveBean;
 import io.pinfold.spring.internal.binding.Placeholders;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +33,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Sets the properties of beans with {@code @ConfigurationProperties} and setters anew when the live configuration changes.
- * Immutable beans keep their values, but the change is checked for them too. Thread-safe.
+ * Immutable beans keep their values, but the change is checked for them too. Then it replaces the snapshots of the beans
+ * that {@link Live} follows. Thread-safe.
  */
 final class LiveProperties {
     static final String BEAN = "pinfoldLiveProperties";
@@ -41,15 +47,43 @@ final class LiveProperties {
     private final ConfigurableApplicationContext context;
     private final ConfigProperties source;
     private final Placeholders placeholders;
+    private final SnapshotBinder snapshots;
+    private final Executor callbacks;
+    /** In the order of their creation, so that each comes after those on which it depends. */
+    private final List<FollowedBean<?>> followed = new CopyOnWriteArrayList<>();
+
     private final Map<String, LiveBean> beans = new ConcurrentHashMap<>();
     private final Map<String, ImmutableBean> immutableBeans = new ConcurrentHashMap<>();
-    /** The beans that have rejected the present configuration, and whether that affects health. */
+    /** The ordinary beans that have rejected the present configuration, and whether that affects health. */
     private final Map<String, Boolean> rejecting = new ConcurrentSkipListMap<>();
 
-    LiveProperties(ConfigurableApplicationContext context, ConfigProperties source) {
+    LiveProperties(ConfigurableApplicationContext context, ConfigProperties source, Executor callbacks) {
         this.context = context;
         this.source = source;
         this.placeholders = new Placeholders(context.getEnvironment());
+        this.snapshots = new SnapshotBinder(placeholders);
+        this.callbacks = callbacks;
+        source.onUpdate(this::markOutdated); // also while the application is starting
+    }
+
+    /** {@return the snapshots of a bean, which all callers share} */
+    @SuppressWarnings("unchecked") // the factory has checked the type of the bean with this name
+    <T> Live<T> follow(SnapshotFactory<T> factory) {
+        return source.whileUnchanged(() -> {
+            for (FollowedBean<?> known : followed) {
+                if (known.name().equals(factory.name())) {
+                    return (Live<T>) known;
+                }
+            }
+            FollowedBean<T> bean = new FollowedBean<>(factory, snapshots, callbacks, this::isContextOpen);
+            followed.add(bean);
+            return bean;
+        });
+    }
+
+    /** A context is still active while it stops and destroys its beans. */
+    private boolean isContextOpen() {
+        return context.isActive() && !context.isClosed();
     }
 
     /**
@@ -77,7 +111,7 @@ final class LiveProperties {
 
     private void remember(Object bean, String beanName) {
         ConfigurationPropertiesBean found = ConfigurationPropertiesBean.get(context, bean, beanName);
-        if (found == null) {
+        if (found == null || SnapshotBinder.isCreating(beanName)) {
             return;
         }
         ConfigurationPropertyName prefix =
@@ -96,7 +130,9 @@ final class LiveProperties {
             UnaryOperator<BindHandler> rebinding = REBINDING.get();
             REBINDING.remove(); // a setter may cause the first binding of another bean
             BindHandler parent = placeholders.recorder(handler);
-            return rebinding == null ? firstBinding(new BindingTrace(parent, placeholders)) : rebinding.apply(parent);
+            return rebinding == null
+                    ? firstBinding(new BindingTrace(snapshots.handler(parent), placeholders))
+                    : rebinding.apply(parent);
         };
     }
 
@@ -120,17 +156,31 @@ final class LiveProperties {
         source.onUpdate(this::bindAnew);
     }
 
-    /** {@return the beans with setters that have rejected a change below their own prefix} */
+    /** {@return the followed beans that have rejected a change, and those with setters if it was below their own prefix} */
     List<String> rejectingBeans() {
-        return rejecting.entrySet().stream()
-                .filter(Map.Entry::getValue)
-                .map(Map.Entry::getKey)
+        return Stream.concat(
+                        rejecting.entrySet().stream()
+                                .filter(Map.Entry::getValue)
+                                .map(Map.Entry::getKey),
+                        followed.stream().filter(FollowedBean::isRejecting).map(FollowedBean::name))
+                .distinct()
                 .toList();
     }
 
     /** {@return whether the beans have seen the present configuration, and none has rejected it} */
     boolean hasAcceptedAll() {
-        return context.isActive() && rejecting.isEmpty();
+        return context.isActive()
+                && rejecting.isEmpty()
+                && followed.stream().noneMatch(bean -> bean.isOutdated() || bean.isRejecting());
+    }
+
+    private void markOutdated(List<String> changed) {
+        followed.stream().filter(bean -> isAffected(bean.prefix(), changed)).forEach(FollowedBean::markOutdated);
+    }
+
+    private boolean isAffected(ConfigurationPropertyName prefix, List<String> changed) {
+        return namesOf(changed.stream()).stream().anyMatch(prefix::isAncestorOf)
+                || placeholders.refersToAny(prefix, changed);
     }
 
     private void bindAnew(List<String> changed) {
@@ -140,22 +190,43 @@ final class LiveProperties {
         List<ConfigurationPropertyName> names = namesOf(changed.stream());
         List<ConfigurationPropertyName> deleted =
                 namesOf(changed.stream().filter(each -> !source.containsProperty(each)));
+        Set<String> logged = new HashSet<>();
         beans.forEach((name, bean) -> {
             boolean isDirect = names.stream().anyMatch(bean.prefix()::isAncestorOf);
             if (isDirect || placeholders.refersToAny(bean.prefix(), changed)) {
-                judge(name, bean.prefix(), isDirect, () -> bean.update(deleted));
+                judge(name, bean.prefix(), isDirect, logged, () -> bean.update(deleted));
             }
         });
         immutableBeans.forEach((name, bean) -> {
-            if (names.stream().anyMatch(bean.prefix()::isAncestorOf)
-                    || placeholders.refersToAny(bean.prefix(), changed)) {
+            if (isAffected(bean.prefix(), changed)) {
                 judge(
                         name,
                         bean.prefix(),
                         false,
+                        logged,
                         () -> ConstructorBound.from(context.getBeanFactory(), name, bean.type()));
             }
         });
+        if (!source.isTorn()) { // otherwise, the tree reports again when it is exact
+            updateSnapshots(logged);
+        }
+    }
+
+    /** Listeners are notified last, so that they find all settings up to date. */
+    private void updateSnapshots(Set<String> logged) {
+        List<Runnable> notifications = new ArrayList<>();
+        for (FollowedBean<?> bean : followed) {
+            try {
+                if (bean.isOutdated() && isContextOpen()) {
+                    notifications.add(bean.update());
+                }
+            } catch (RuntimeException e) {
+                if (isContextOpen() && !logged.contains(bean.name())) {
+                    logRejection(bean.name(), bean.prefix(), e);
+                }
+            }
+        }
+        notifications.forEach(Runnable::run);
     }
 
     private static List<ConfigurationPropertyName> namesOf(Stream<String> properties) {
@@ -164,24 +235,34 @@ final class LiveProperties {
                 .toList();
     }
 
-    private void judge(String name, ConfigurationPropertyName prefix, boolean affectsHealth, Runnable binding) {
+    private void judge(
+            String name,
+            ConfigurationPropertyName prefix,
+            boolean affectsHealth,
+            Set<String> logged,
+            Runnable binding) {
         try {
             binding.run();
             rejecting.remove(name);
         } catch (RuntimeException e) {
             rejecting.merge(name, affectsHealth, Boolean::logicalOr);
-            List<String> withNewline = RejectionReason.finalNewlines(e, source, placeholders);
-            if (withNewline.isEmpty()) {
-                LOG.warn("config-rejected bean={} prefix={}", name, prefix, e);
-            } else {
-                LOG.warn(
-                        "config-rejected bean={} prefix={} reason=The likely cause is the newline at the end of {}."
-                                + " Write the value without it, for example with printf instead of echo",
-                        name,
-                        prefix,
-                        String.join(", ", withNewline),
-                        e);
-            }
+            logRejection(name, prefix, e);
+            logged.add(name);
+        }
+    }
+
+    private void logRejection(String name, ConfigurationPropertyName prefix, RuntimeException e) {
+        List<String> withNewline = RejectionReason.finalNewlines(e, source, placeholders);
+        if (withNewline.isEmpty()) {
+            LOG.warn("config-rejected bean={} prefix={}", name, prefix, e);
+        } else {
+            LOG.warn(
+                    "config-rejected bean={} prefix={} reason=The likely cause is the newline at the end of {}."
+                            + " Write the value without it, for example with printf instead of echo",
+                    name,
+                    prefix,
+                    String.join(", ", withNewline),
+                    e);
         }
     }
 

@@ -31,6 +31,31 @@ public record PinfoldProperties(
     /**
      * The settings below {@code pinfold.config}. Immutable.
      *
+     * <p>{@link Live} replaces the settings of a bean as a whole. The rest of this comment describes the updates in place,
+     * which each {@code @ConfigurationProperties} bean with setters gets, and which are not atomic.
+     *
+     * <p><b>Kept properties.</b> An update calls the setters of unchanged properties too, because one setter may depend on
+     * another. These properties keep their values until their own settings change:
+     *
+     * <ul>
+     *   <li>A random value, unless it chooses another property, as in {@code ${hosts.${random.int(2)}}}, or is in a
+     *       collection that has neither a getter nor a field of its name
+     *   <li>A collection or map without a setter
+     *   <li>A property that the application has altered since it was bound, for example in {@code @PostConstruct}
+     * </ul>
+     *
+     * <p><b>Alterations.</b> A collection, a map, a record or a nested object without a getter counts as one property. An
+     * alteration is not preserved inside a nested object that is bound through its constructor or whose setter does more
+     * than store it, nor behind accessors that delegate to another object. The collections of such a nested object are bound
+     * again, even if they are random or have no setter. A field of an element that is not a property, such as a cache,
+     * counts as altered only if an init method has changed it.
+     *
+     * <p><b>Collections and maps.</b> If the setter stores its argument, an update replaces the collection with one of the
+     * same class, so a request can finish reading the old one, but a saved reference does not follow. Otherwise, a changed
+     * collection is refilled in place, and a request that is reading it can fail. If the setter merges old and new elements
+     * or adds some of its own, or if the collection cannot be copied exactly, any update of the bean can refill it. Examples
+     * are priority queues, blocking queues and subclasses with their own fields.
+     *
      * @param root the znode whose descendants become properties of the application; without it there are none
      * @param lastGood a file of this process's own that keeps the last configuration, for a start without servers
      * @param timeout how long the start of the application waits for the configuration

@@ -1,6 +1,13 @@
 /**
- * Pinfold in applications with Spring Boot. With the starter, an otherwise empty application starts about 0.5 s later, and
- * takes 2 MB more heap and 30 MB more memory in all (JDK 17, Spring Boot 3.5, five starts each on two virtual processors).
+ * Pinfold in applications with Spring Boot.
+ *
+ * <p>Begin with {@link io.pinfold.spring.WithLock}, {@link io.pinfold.spring.OncePer} and {@link
+ * io.pinfold.spring.LeaderOnly}, which protect methods, and with {@link io.pinfold.spring.Live}, which follows settings.
+ * {@link io.pinfold.spring.PinfoldProperties} has the starter's own settings.
+ *
+ * <p>To read the implementation, begin with {@link io.pinfold.spring.PinfoldAutoConfiguration}, which defines the beans.
+ * Live configuration starts before any bean exists: {@code ConfigInitializer} loads it, and {@code LiveProperties} applies
+ * its changes.
  */
 @NullMarked
 package io.pinfold.spring;
