@@ -14,6 +14,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /** Adds the properties below {@code pinfold.config.root} before there are beans. Stateless. */
@@ -36,6 +37,9 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
                 Binder.get(environment).bind("pinfold", PinfoldProperties.class).orElse(null);
         MutablePropertySources sources = environment.getPropertySources();
         if (properties == null || properties.config().root() == null || sources.contains(ConfigProperties.NAME)) {
+            return;
+        }
+        if (isAuxiliaryOfSpringCloud(sources)) {
             return;
         }
         if (environment.getProperty("pinfold.embedded.enabled", Boolean.class, false)) {
@@ -65,6 +69,16 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
             throw e;
         }
         install(context, client, tree, tls);
+    }
+
+    /**
+     * Spring Cloud starts further contexts to bootstrap and to refresh, and copies their property sources into the
+     * application's. Ours would get the wrong precedence there, and update the beans of the wrong context.
+     */
+    private static boolean isAuxiliaryOfSpringCloud(MutablePropertySources sources) {
+        PropertySource<?> bootstrap = sources.get("bootstrap");
+        return sources.contains("refreshArgs")
+                || (bootstrap != null && bootstrap.containsProperty("spring.config.name"));
     }
 
     /** Lets a context follow a loaded configuration, and close it with its client. */

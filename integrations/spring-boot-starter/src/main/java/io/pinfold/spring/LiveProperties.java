@@ -110,6 +110,10 @@ final class LiveProperties {
     }
 
     private void remember(Object bean, String beanName) {
+        LiveBean known = beans.get(beanName);
+        if (known != null && known.isFor(bean)) {
+            return; // Spring Cloud's refresh initializes it again, when its values are no longer the defaults
+        }
         ConfigurationPropertiesBean found = ConfigurationPropertiesBean.get(context, bean, beanName);
         if (found == null || SnapshotBinder.isCreating(beanName)) {
             return;

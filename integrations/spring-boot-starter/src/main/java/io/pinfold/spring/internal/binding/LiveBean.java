@@ -63,10 +63,14 @@ public final class LiveBean {
         return prefix;
     }
 
-    /** Records a binding that Spring has made by itself, if its target was this bean. */
     @SuppressWarnings("ReferenceEquality")
+    public boolean isFor(@Nullable Object bean) {
+        return bean == defaults.bean();
+    }
+
+    /** Records a binding that Spring has made by itself, if its target was this bean. */
     public void afterFirstBinding(@Nullable Object target, BindingTrace trace) {
-        if (target == defaults.bean()) {
+        if (isFor(target)) {
             kept.afterFirstBinding(trace);
         }
     }
