@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +41,15 @@ record BeanProperty(
                 && !(wanted instanceof Map || wanted instanceof Collection);
         if (isNested && wanted != null && wanted.getClass().isInstance(present)) {
             copy(wanted, requireNonNull(present), name, depth + 1);
-        } else {
+            return;
+        }
+        try {
             property.write(to, present, wanted);
+        } catch (RuntimeException refused) {
+            // A bean that refuses each call of the setter has never taken the deleted value.
+            if (!Objects.deepEquals(wanted, present)) {
+                throw refused;
+            }
         }
     }
 
