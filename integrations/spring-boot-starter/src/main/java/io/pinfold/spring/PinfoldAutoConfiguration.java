@@ -88,6 +88,17 @@ public class PinfoldAutoConfiguration {
                 Stream.concat(Stream.of(tls), customizers.orderedStream())));
     }
 
+    @Bean
+    SmartInitializingSingleton pinfoldServersCheck(
+            PinfoldClient client, PinfoldProperties properties, ObjectProvider<EmbeddedServers> embedded) {
+        return () -> {
+            String servers = properties.servers();
+            if (servers != null && embedded.getIfAvailable() == null) {
+                ServersCheck.warnIfIgnored(servers, client);
+            }
+        };
+    }
+
     private static String nameOf(PinfoldProperties properties, Environment environment) {
         String name = properties.name();
         return name == null ? environment.getProperty(RecipePaths.APPLICATION, "client") : name;
