@@ -13,8 +13,17 @@ public class CloseTheDay {
                     .period(Period.ofDays(1), first) // each day at 02:00 in Berlin
                     .catchUp(3) // also runs up to three missed days
                     .build();
-            // Call this in every process, from any scheduler, as often as you like.
+            closeDueDays(nightly); // schedule this in every process, for example once a minute
+        }
+    }
+
+    static void closeDueDays(JobGuard nightly) {
+        try {
             while (nightly.runIfDue(run -> System.out.println("Closing the day of " + run.slotBegin()))) {}
+        } catch (RuntimeException e) { // a ScheduledExecutorService never repeats a task that has thrown
+            System.err.println("The job failed, and the next call will try again: " + e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -16,8 +16,11 @@ public class ImportTogether {
 
             DistributedDoubleBarrier barrier = DistributedDoubleBarrier.at(client, "/barriers/import-17", 3);
             DoubleBarrierEntry entry = barrier.enter(); // waits until three processes are here
-            System.out.println("Importing");
-            entry.leave(); // waits until all three are done
+            try {
+                System.out.println("Importing");
+            } finally {
+                entry.leave(); // waits until all three are done
+            }
 
             DistributedLatch parts = DistributedLatch.open(client, "/latches/import-17", 3);
             parts.countDown(args[0]); // a name is counted only once

@@ -23,7 +23,8 @@ public class SendRemindersAsync {
                     return CompletableFuture.completedFuture(null); // already done, or running elsewhere
                 }
                 JobRun run = due.get();
-                return sendReminders(run.fencingToken())
+                return CompletableFuture.completedFuture(run.fencingToken())
+                        .thenCompose(SendRemindersAsync::sendReminders) // closes the run even if the call throws
                         .thenCompose(sent -> run.completeAsync()) // records the period as done
                         .whenComplete((result, failure) -> run.close());
             });

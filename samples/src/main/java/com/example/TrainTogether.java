@@ -12,7 +12,7 @@ public class TrainTogether {
                 long round = rounds.await().round(); // waits until three processes are here
                 System.out.println("All three finished round " + round);
             } catch (BrokenRoundException e) {
-                System.out.println("A process left. Repeat round " + e.round());
+                System.out.println("A process left round " + e.round() + ". Repeat the step.");
             }
         }
     }
