@@ -56,6 +56,8 @@ class TidyTest {
             "LeaderBeans.java", // starts and stops users' beans
             "Work.java", // throws what users' code threw
             "Watchdog.java", // a check that fails must not be the last one
+            "MemberMonitor.java", // the same
+            "SupervisedLoop.java", // takes clients through a full heap, or stops them with the error
             "DiskThread.java", // stops the member when the log cannot be written
             "SnapshotThread.java", // drops a failed snapshot, so that the next one can be taken
             "LoopThread.java", // hands the failure of a simulation to the thread of the test

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -34,7 +35,6 @@ final class MemberMonitor implements MonitorProvider.Monitor {
     private static final Logger LOG = LoggerFactory.getLogger(MemberMonitor.class);
     private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long PAUSE_AFTER_ERROR_MILLIS = 1000;
     private static final int ROUNDS_PER_DELAY = 12;
     /** A survey takes the node loop for one slice, and then rests: 2 % of its time at most. */
     private static final long REST_NANOS = 49 * Scan.SLICE_NANOS;
@@ -102,7 +102,7 @@ final class MemberMonitor implements MonitorProvider.Monitor {
                 } catch (Error e) {
                     // Even waiting or logging has failed. The latest result becomes outdated if the heap stays full.
                     underWay = null;
-                    Thread.sleep(PAUSE_AFTER_ERROR_MILLIS);
+                    LockSupport.parkNanos(SHORTEST_PAUSE_NANOS); // needs no memory, and close() ends it
                 }
             }
         } catch (InterruptedException | RejectedExecutionException e) {
