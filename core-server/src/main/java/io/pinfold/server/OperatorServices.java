@@ -142,6 +142,10 @@ final class OperatorServices {
         return monitor.facts();
     }
 
+    String release() {
+        return info.release();
+    }
+
     /** The state of the member has changed. On the node loop. */
     void changed(MemberStatus status) {
         if (beans != null) {

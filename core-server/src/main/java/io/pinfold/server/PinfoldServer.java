@@ -283,10 +283,11 @@ public final class PinfoldServer implements AutoCloseable {
 
     private void announce() {
         LOG.info(
-                "listening member={} address={} tls={}",
+                "listening member={} address={} tls={} release={}",
                 config.memberId(),
                 ListenAddress.text(plainAddress),
-                ListenAddress.text(secureAddress));
+                ListenAddress.text(secureAddress),
+                operators.release());
         if (config.clientsKeptLocal()) {
             LOG.warn(
                     "clients-kept-local member={} address={} reason=the configuration names no address for clients"

@@ -117,6 +117,7 @@ public record FourLetterWords(MemberInfo info, AdminHttpServer.Member member) {
                 + "\nData free: " + (request.view().dataLimit() - request.view().dataSize())
                 + "\nQuotas enforced: " + request.view().enforcesQuotas()
                 + "\nRequest limit: " + request.info().maxRequestBytes()
+                + "\nRelease: " + request.info().release()
                 + "\nSessions: " + request.view().sessions().size()
                 + (follows
                         ? "\nFollows: ZooKeeper"

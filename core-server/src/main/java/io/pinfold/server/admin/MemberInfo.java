@@ -49,4 +49,9 @@ public record MemberInfo(
         Supplier<DataDirectoryInfo> directory,
         Supplier<Map<String, Instant>> certificates,
         Supplier<MonitorProvider.Monitor> monitor,
-        @Nullable Supplier<String> followed) {}
+        @Nullable Supplier<String> followed) {
+    /** {@return Pinfold's release, such as {@code 1.0.0}, without the ZooKeeper version and the build time that surround it} */
+    public String release() {
+        return version.replaceFirst(".*?-pinfold-([^,]*).*", "$1");
+    }
+}

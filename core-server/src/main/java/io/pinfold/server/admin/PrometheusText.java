@@ -54,6 +54,7 @@ final class PrometheusText extends Metrics {
 
     private void member() {
         MemberStatus status = request.view().status();
+        gauges("pinfold_build_info", "version", Map.of(request.info().release(), 1L), Long::longValue);
         gauge("pinfold_serving", status.serving() ? 1 : 0);
         gauge("pinfold_ready", request.view().readiness().isReady() ? 1 : 0);
         gauge("pinfold_voting", status.voting() ? 1 : 0);

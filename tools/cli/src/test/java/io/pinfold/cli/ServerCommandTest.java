@@ -53,6 +53,9 @@ class ServerCommandTest {
         assertEquals(143, first.exitValue());
         List<String> log = Files.readAllLines(dir.resolve("log"));
         assertTrue(log.get(0).contains("initLimit has no effect"), log.toString());
+        assertTrue(
+                log.stream().anyMatch(line -> line.matches(".*listening .* release=\\d+\\.\\d+\\.\\S+")),
+                log.toString());
         assertTrue(log.get(log.size() - 1).contains("stopped"), log.toString());
 
         Process second = launch("server", config.toString());

@@ -1,17 +1,21 @@
 package io.pinfold.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.client.net.FourLetterClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +41,30 @@ class StatusCommandTest {
         Invocation gone = Invocation.of("status 127.0.0.1:" + port);
         assertEquals(1, gone.exitCode());
         assertTrue(gone.err().contains("no admin server answers at 127.0.0.1:" + port), gone.err());
+    }
+
+    @Test
+    void jsonAndMetricsHaveTheReleaseThatSrvrShows() throws Exception {
+        InetAddress host = InetAddress.getLoopbackAddress();
+        try (PinfoldServer server = PinfoldServer.start(
+                ServerConfig.standalone().withClientPort(0).withAdminAddress(new InetSocketAddress(host, 0)))) {
+            assertTrue(server.awaitServing(Duration.ofSeconds(60)));
+            InetSocketAddress clients = new InetSocketAddress(host, server.clientPort());
+            String release =
+                    FourLetterClient.say("srvr", clients, 60_000).replaceFirst("(?s).*-pinfold-(.*?),.*", "$1");
+
+            assertEquals(release, FourLetterClient.ask(clients, 60_000, "load").get("Release"));
+            String json = Invocation.of("status", "--json", "--connect", server.connectString())
+                    .out();
+            assertTrue(json.contains("\"release\":\"" + release + "\""), json);
+            try (InputStream in = URI.create(
+                            "http://127.0.0.1:" + server.adminAddress().getPort() + "/metrics")
+                    .toURL()
+                    .openStream()) {
+                String metrics = new String(in.readAllBytes(), UTF_8);
+                assertTrue(metrics.contains("\npinfold_build_info{version=\"" + release + "\"} 1\n"), metrics);
+            }
+        }
     }
 
     @Test

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /** Whether an ensemble is healthy, and if not, what to do. Immutable. */
 public final class EnsembleStatus {
     private static final Pattern MEMBER =
-            Pattern.compile("(?m)^server\\.(\\d+)=(\\[[^]]*]|[^:]*):[^;]*?(?:;(?:(.*):)?(\\d+))?$");
+            Pattern.compile("(?m)^server\\.(\\d+)=(\\[[^]]*]|[^:]*):[^;]*?(?:;(?:([^;\\n]*):)?(\\d+))?$");
     /** So many changes arrive in a moment under load. */
     private static final long MUCH_BEHIND = 10_000;
     /** Four times the space with which a member refuses writes. */
@@ -352,7 +352,7 @@ public final class EnsembleStatus {
                 : "member " + member.name() + (member.address().isEmpty() ? "" : " (" + member.address() + ")");
     }
 
-    /** {@return one line with the verdict, then one for each member, and the number of sessions} */
+    /** {@return one line with the verdict, then one for each member, the number of sessions, and the releases if they differ} */
     public String toText() {
         StringBuilder text = new StringBuilder(verdict()).append('\n');
         for (MemberProbe member : members) {
@@ -374,7 +374,24 @@ public final class EnsembleStatus {
                     String.format(Locale.ROOT, "  %-3s %-28s %-15s%s%n", member.name(), member.address(), role, facts));
         }
         return text.append(sessions() < 0 ? "" : "  " + sessions() + " sessions\n")
+                .append(differentReleases())
                 .toString();
+    }
+
+    /** Different releases do not affect the verdict, because each step of a rolling upgrade waits for a healthy ensemble. */
+    private String differentReleases() {
+        Map<String, String> titles = new LinkedHashMap<>();
+        for (MemberProbe member : members) {
+            if (!member.release().isEmpty() && !member.wasRemoved(members)) {
+                titles.merge(member.release(), title(member), (earlier, next) -> earlier + ", " + next);
+            }
+        }
+        if (titles.size() < 2) {
+            return "";
+        }
+        return titles.entrySet().stream()
+                .map(release -> release.getKey() + " on " + release.getValue())
+                .collect(Collectors.joining("; ", "  The members run different releases: ", "\n"));
     }
 
     /**
@@ -409,6 +426,9 @@ public final class EnsembleStatus {
                 }
                 if (member.freeMegabytes() >= 0) {
                     json.writeNumberField("freeMegabytes", member.freeMegabytes());
+                }
+                if (!member.release().isEmpty()) {
+                    json.writeStringField("release", member.release());
                 }
                 json.writeEndObject();
             }

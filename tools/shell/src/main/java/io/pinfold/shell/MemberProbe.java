@@ -59,6 +59,8 @@ record MemberProbe(String name, String address, State state, Map<String, String>
     private static final String MODE = "Mode";
     private static final String READ_ONLY = "read-only";
     private static final String SPACE = "Disk free MB";
+    private static final String VERSION = "Zookeeper version";
+    private static final Pattern RELEASE = Pattern.compile("-pinfold-([^,]+)");
     private static final Pattern NEIGHBOUR = Pattern.compile("linked plain=(\\S*) secure=(\\S*)");
 
     /** {@return what a member says: to anybody, or only to a client with the right certificate} */
@@ -102,7 +104,7 @@ record MemberProbe(String name, String address, State state, Map<String, String>
         InetSocketAddress server = ConnectString.resolve(address);
         Map<String, String> facts =
                 new LinkedHashMap<>(FourLetterClient.ask(server, PATIENCE_MILLIS, security, "srvr"));
-        String version = facts.get("Zookeeper version");
+        String version = facts.get(VERSION);
         if (version == null || version.toLowerCase(Locale.ROOT).contains("pinfold")) {
             facts.putAll(FourLetterClient.ask(server, PATIENCE_MILLIS, security, "load"));
         }
@@ -223,6 +225,12 @@ record MemberProbe(String name, String address, State state, Map<String, String>
     /** {@return leader, follower, observer or standalone; empty if it does not say} */
     String role() {
         return facts.getOrDefault(MODE, "");
+    }
+
+    /** {@return its release of Pinfold; empty if it does not say} Releases before 1.0.0 report it only while they serve clients. */
+    String release() {
+        Matcher version = RELEASE.matcher(facts.getOrDefault(VERSION, ""));
+        return facts.getOrDefault("Release", version.find() ? version.group(1) : "");
     }
 
     /** {@return the last change that it has, or −1 if it does not say} */

@@ -16,6 +16,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.awaitility.Awaitility;
@@ -284,6 +285,37 @@ class EnsembleStatusTest {
             assertEquals(
                     "degraded: " + address + " is 36863 changes behind; check its disk and network", firstLine(status));
         }
+    }
+
+    /** Earlier releases report theirs only in {@code srvr}. */
+    @ParameterizedTest
+    @CsvSource({"3.9.5-pinfold-0.8.0, true", "3.9.5-pinfold-1.0.0, false", "3.9.5-293c895, false"})
+    void releasesAreMentionedIfTheyDiffer(String version, boolean differ) throws Exception {
+        try (ServerSocket leader = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                ServerSocket other = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            serve(() -> answer(leader, "Mode: leader\nZxid: 0x1\n", "Release: 1.0.0\n"));
+            serve(() -> answer(
+                    other, "Zookeeper version: " + version + ", built on 2027-01-02\nMode: follower\nZxid: 0x1\n", ""));
+            String first = "127.0.0.1:" + leader.getLocalPort();
+            String second = "127.0.0.1:" + other.getLocalPort();
+
+            EnsembleStatus status = EnsembleStatus.examine(new Unreachable(first + "," + second));
+
+            assertEquals("healthy: all 2 members serve", status.verdict());
+            assertEquals(
+                    differ
+                            ? List.of(
+                                    "  The members run different releases: 1.0.0 on " + first + "; 0.8.0 on " + second)
+                            : List.of(),
+                    status.toText().lines().skip(3).toList());
+            assertEquals(differ, status.toJson(more -> {}).contains("\"release\":\"0.8.0\""));
+        }
+    }
+
+    /** The other members report which of the two addresses suits this client. */
+    @Test
+    void twoClientAddressesAreNotTakenForOne() {
+        assertEquals(Map.of(), EnsembleStatus.clientAddresses("server.1=a:1:2:participant;a:2181;a:2281\nversion=1"));
     }
 
     private static void serve(Runnable answers) {
