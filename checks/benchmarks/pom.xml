@@ -93,6 +93,12 @@
       <scope>compile</scope>
     </dependency>
     <dependency>
+      <!-- BoringSSL, for ZooKeeper with TLS and for the imitated clients. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
       <scope>runtime</scope>

@@ -7,6 +7,7 @@ import io.pinfold.client.PinfoldClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Connected clients of one product. Confined to one thread. */
 interface Clients extends AutoCloseable {
@@ -27,13 +28,16 @@ interface Clients extends AutoCloseable {
 
     /** {@return clients that are connected} */
     static Clients connect(Product product, String addresses, Options options) {
-        return product == Product.ETCD ? new EtcdClients(addresses, options) : znodes(addresses, options);
+        return product == Product.ETCD ? new EtcdClients(addresses, options) : znodes(addresses, options, null);
     }
 
-    private static Clients znodes(String addresses, Options options) {
+    /** {@return connected clients of Pinfold or ZooKeeper, in plaintext if {@code tls} is null} */
+    static Clients znodes(String addresses, Options options, @Nullable MutualTls tls) {
         List<PinfoldClient> clients = new ArrayList<>();
         for (int i = 0; i < options.count; i++) {
-            clients.add(PinfoldClient.builder(addresses).operationTimeout(START).build());
+            clients.add(MutualTls.pinfoldClient(addresses, tls)
+                    .operationTimeout(START)
+                    .build());
         }
         ZnodeLoad load = ZnodeLoad.open(
                 clients, new ZnodeLoad.Options("/benchmark", options.depth, options.size, options.readPercent));

@@ -13,6 +13,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures recipes of several libraries, each on a server in a process of its own. They take turns, round by round; the first round of
@@ -25,6 +26,7 @@ final class Comparison implements AutoCloseable {
     private final Map<Product, Servers> servers = new EnumMap<>(Product.class);
     private final RecipesCommand options;
     private final Results results;
+    private final @Nullable MutualTls tls;
     private int opened;
 
     /** A library on a server. */
@@ -72,9 +74,16 @@ final class Comparison implements AutoCloseable {
         }
     }
 
-    Comparison(RecipesCommand options, Results results) {
+    Comparison(RecipesCommand options, Results results, @Nullable MutualTls tls) {
         this.options = options;
         this.results = results;
+        this.tls = tls;
+    }
+
+    /** {@return the certificates that clients need; null for plaintext} */
+    @Nullable
+    MutualTls tls() {
+        return tls;
     }
 
     /**
@@ -90,8 +99,9 @@ final class Comparison implements AutoCloseable {
         for (int round = 0; round <= options.rounds(); round++) {
             for (Pair pair : Pair.values()) {
                 Trial.Opening opening = libraries.get(pair.library);
-                boolean isCompared =
-                        options.members() == 1 || pair.library == Library.PINFOLD || pair.library == Library.CURATOR;
+                boolean isCompared = (options.members() == 1 && tls == null)
+                        || pair.library == Library.PINFOLD
+                        || pair.library == Library.CURATOR;
                 if (opening != null && isCompared && (round == 0 || measured.containsKey(pair))) {
                     Measured all = measured.computeIfAbsent(pair, first -> new Measured());
                     String failure = measure(pair, opening, round == 0 ? new Measured() : all);
@@ -123,7 +133,7 @@ final class Comparison implements AutoCloseable {
     private String measure(Pair pair, Trial.Opening opening, Measured into) throws IOException, InterruptedException {
         Servers server = servers.get(pair.product);
         if (server == null) {
-            server = Servers.start(pair.product, options.members());
+            server = Servers.start(pair.product, options.members(), tls);
             servers.put(pair.product, server);
         }
         Servers used = server;

@@ -65,20 +65,24 @@ final class LockTrials {
     private LockTrials() {}
 
     static void measure(Comparison comparison) throws IOException, InterruptedException {
+        MutualTls tls = comparison.tls();
         comparison.row(
                 "lock: acquire and release",
-                with(connect -> (servers, path) -> new Alone(connect.to(servers), path, false)));
+                with(tls, connect -> (servers, path) -> new Alone(connect.to(servers), path, false)));
         comparison.row(
                 "lock: a new path each time, 1 thread",
-                with(connect -> (servers, path) -> new Alone(connect.to(servers), path, true)));
+                with(tls, connect -> (servers, path) -> new Alone(connect.to(servers), path, true)));
         comparison.row(
                 "lock: a new path each time, " + THREADS + " threads",
-                with(connect -> (servers, path) -> new NewPaths(connect.to(servers), path)));
+                with(tls, connect -> (servers, path) -> new NewPaths(connect.to(servers), path)));
         for (int contenders : new int[] {2, 10, 100}) {
             int ofEach = 2 * TURNS / contenders;
             comparison.row(
                     "lock: hand-over, " + contenders + " contenders",
-                    with(connect -> (servers, path) -> new Crowd(connect, servers, path, contenders, ofEach)));
+                    with(tls, connect -> (servers, path) -> new Crowd(connect, servers, path, contenders, ofEach)));
+        }
+        if (tls != null) {
+            return; // the remaining rows measure the cost of long queues
         }
         for (int contenders : new int[] {100, 1000, CROWD}) {
             comparison.row(
@@ -99,10 +103,10 @@ final class LockTrials {
                         (servers, path) -> new Crowd(Curator::new, servers, path, FRONT, 1).before(CROWD - FRONT)));
     }
 
-    private static Map<Library, Trial.Opening> with(Function<Connect, Trial.Opening> trial) {
+    private static Map<Library, Trial.Opening> with(@Nullable MutualTls tls, Function<Connect, Trial.Opening> trial) {
         return Map.of(
-                Library.PINFOLD, trial.apply(Pinfold::new),
-                Library.CURATOR, trial.apply(Curator::new),
+                Library.PINFOLD, trial.apply(servers -> new Pinfold(servers, tls)),
+                Library.CURATOR, trial.apply(servers -> new Curator(servers, tls)),
                 Library.REDISSON, trial.apply(Redisson::new),
                 Library.JETCD, trial.apply(Etcd::new));
     }
@@ -382,7 +386,11 @@ final class LockTrials {
         private final PinfoldClient client;
 
         Pinfold(String servers) {
-            client = PinfoldClient.connect(servers);
+            this(servers, null);
+        }
+
+        Pinfold(String servers, @Nullable MutualTls tls) {
+            client = MutualTls.pinfoldClient(servers, tls).build();
         }
 
         @Override
@@ -405,7 +413,12 @@ final class LockTrials {
         private final CuratorFramework client;
 
         Curator(String servers) {
-            client = CuratorFrameworkFactory.newClient(servers, 30_000, 30_000, new RetryOneTime(50));
+            this(servers, null);
+        }
+
+        Curator(String servers, @Nullable MutualTls tls) {
+            client = CuratorFrameworkFactory.newClient(
+                    servers, 30_000, 30_000, new RetryOneTime(50), MutualTls.zooKeeperClient(tls));
             client.start();
         }
 

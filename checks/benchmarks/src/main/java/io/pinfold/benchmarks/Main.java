@@ -18,6 +18,7 @@ import picocli.CommandLine.Spec;
             ReadShareCommand.class,
             FailuresCommand.class,
             GapsCommand.class,
+            ReconnectCommand.class,
             SlowCommand.class,
             ScaleCommand.class,
             ListingCommand.class

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,6 +46,9 @@ final class OperationsCommand implements Callable<Integer> {
             description = "What to compare; default all: pinfold, zookeeper, etcd.")
     private List<Product> products = List.of();
 
+    @Option(names = "--tls", description = "Use mutual TLS, and leave out etcd.")
+    private boolean useTls;
+
     private final Map<Product, Map<Row, List<Sample>>> samples = new EnumMap<>(Product.class);
 
     /** A workload with a number of operations under way. */
@@ -74,11 +78,15 @@ final class OperationsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        String name = "operations-" + members;
+        String name = "operations-" + members + (useTls ? "-tls" : "");
+        MutualTls tls = useTls ? MutualTls.create() : null;
+        products = products.stream()
+                .filter(product -> !useTls || product != Product.ETCD)
+                .toList();
         try (Results results = new Results(run.results, name, "round,product,workload," + Sample.COLUMNS)) {
             for (int round = 1; round <= run.rounds; round++) {
                 for (Product product : products) {
-                    measure(product, round, results);
+                    measure(product, tls, round, results);
                 }
             }
         }
@@ -86,14 +94,17 @@ final class OperationsCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void measure(Product product, int round, Results results) throws IOException, InterruptedException {
-        try (Servers servers = Servers.start(product, members)) {
+    private void measure(Product product, @Nullable MutualTls tls, int round, Results results)
+            throws IOException, InterruptedException {
+        try (Servers servers = Servers.start(product, members, tls)) {
             for (Row row : Row.values()) {
                 if (product == Product.ETCD && !EtcdClients.can(row.workload)) {
                     continue;
                 }
                 Clients.Options load = new Clients.Options(row.clients, row.depth, SIZE, READ_PERCENT);
-                try (Clients clients = Clients.connect(product, servers.addresses(), load)) {
+                try (Clients clients = tls == null
+                        ? Clients.connect(product, servers.addresses(), load)
+                        : Clients.znodes(servers.addresses(), load, tls)) {
                     Load running = clients.start(row.workload);
                     Sample sample = Sample.take(running, servers, time.warmup, time.duration);
                     results.add(round, product.title, row.title(), sample);

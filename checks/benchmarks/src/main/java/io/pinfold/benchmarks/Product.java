@@ -17,6 +17,13 @@ enum Product {
             return List.of(Checkout.root().resolve("pinfold").toString(), "server", zooCfg(directory, ports, member));
         }
     },
+    /** The same with {@code pinfold.nativeCrypto}, which matters only with TLS. */
+    PINFOLD_NATIVE("Pinfold with nativeCrypto", "") {
+        @Override
+        List<String> command(Path directory, Ports ports, int member) throws IOException {
+            return PINFOLD.command(directory, ports, member);
+        }
+    },
     /** The release on the class path, with the heap that its own script gives it. */
     ZOOKEEPER("ZooKeeper", "1000m") {
         @Override
@@ -83,7 +90,7 @@ enum Product {
     abstract List<String> command(Path directory, Ports ports, int member) throws IOException;
 
     /** The ports of all members. */
-    record Ports(List<Integer> clients, List<Integer> peers, List<Integer> elections) {}
+    record Ports(List<Integer> clients, List<Integer> peers, List<Integer> elections, List<Integer> secure) {}
 
     private static String zooCfg(Path directory, Ports ports, int member) throws IOException {
         Path data = Files.createDirectories(directory.resolve("data"));

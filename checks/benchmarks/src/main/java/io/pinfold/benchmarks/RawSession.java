@@ -7,6 +7,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
@@ -31,15 +32,23 @@ final class RawSession implements AutoCloseable {
         socket.setTcpNoDelay(true);
         out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), 1 << 12));
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 10));
-        out.writeInt(4 + 8 + 4 + 8 + 4 + PASSWORD_BYTES);
-        out.writeInt(0); // version of the protocol
-        out.writeLong(0); // last zxid seen
-        out.writeInt(TIMEOUT_MILLIS);
-        out.writeLong(0); // a new session
-        out.writeInt(PASSWORD_BYTES);
-        out.write(new byte[PASSWORD_BYTES]);
+        out.write(connectRequest(TIMEOUT_MILLIS, 0, new byte[PASSWORD_BYTES]));
         out.flush();
         in.skipNBytes(in.readInt());
+    }
+
+    /** {@return the frame that continues a session, or opens one if the ID is 0} */
+    static byte[] connectRequest(int timeoutMillis, long sessionId, byte[] password) {
+        int length = 4 + 8 + 4 + 8 + 4 + password.length;
+        return ByteBuffer.allocate(4 + length)
+                .putInt(length)
+                .putInt(0) // version of the protocol
+                .putLong(0) // last zxid seen
+                .putInt(timeoutMillis)
+                .putLong(sessionId)
+                .putInt(password.length)
+                .put(password)
+                .array();
     }
 
     /** Watches znodes that do not exist: {@code prefix} with each number from 0 on. */

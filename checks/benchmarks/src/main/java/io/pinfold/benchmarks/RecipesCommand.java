@@ -39,6 +39,9 @@ final class RecipesCommand implements Callable<Integer> {
             description = "Servers of an ensemble; default 1. With more, only Pinfold and ZooKeeper are compared.")
     private int members;
 
+    @Option(names = "--tls", description = "Use mutual TLS, and measure only the locks of Pinfold and Curator.")
+    private boolean useTls;
+
     int members() {
         return members;
     }
@@ -58,9 +61,12 @@ final class RecipesCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         String columns = "recipe,library,median_us,p99_us,client_cpu_us,server_cpu_us,client_heap_bytes";
-        try (Results results = new Results(run.results, "recipes", columns);
-                Comparison comparison = new Comparison(this, results)) {
+        try (Results results = new Results(run.results, useTls ? "recipes-tls" : "recipes", columns);
+                Comparison comparison = new Comparison(this, results, useTls ? MutualTls.create() : null)) {
             LockTrials.measure(comparison);
+            if (useTls) {
+                return 0;
+            }
             FirstLockTrial.measure(comparison);
             ElectionTrials.measure(comparison);
             QueueTrials.measure(comparison);

@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 
 /** An ensemble of one product, each member a process. Its data are deleted at the end. Confined to one thread. */
 final class Servers implements AutoCloseable {
@@ -48,9 +50,17 @@ final class Servers implements AutoCloseable {
     private final Product product;
     private final String heap;
     private final Environment environment;
+    private final @Nullable MutualTls tls;
     private final List<Process> processes = new ArrayList<>();
 
-    private Servers(Product product, Path directory, Product.Ports ports, String heap, Environment environment) {
+    private Servers(
+            Product product,
+            Path directory,
+            Product.Ports ports,
+            String heap,
+            Environment environment,
+            @Nullable MutualTls tls) {
+        this.tls = tls;
         this.environment = environment;
         this.heap = heap;
         this.product = product;
@@ -69,10 +79,24 @@ final class Servers implements AutoCloseable {
     }
 
     static Servers start(Product product, int members, String heap, Environment environment) throws IOException {
-        List<Integer> free = freePorts(3 * members);
+        return start(product, members, heap, environment, null);
+    }
+
+    /** As {@link #start(Product, int)}, with mutual TLS for clients and between members unless {@code tls} is null. */
+    static Servers start(Product product, int members, @Nullable MutualTls tls) throws IOException {
+        return start(product, members, product.heap, (member, home, ports) -> Map.of(), tls);
+    }
+
+    private static Servers start(
+            Product product, int members, String heap, Environment environment, @Nullable MutualTls tls)
+            throws IOException {
+        List<Integer> free = freePorts(4 * members);
         Product.Ports ports = new Product.Ports(
-                free.subList(0, members), free.subList(members, 2 * members), free.subList(2 * members, 3 * members));
-        Servers servers = new Servers(product, Files.createTempDirectory("benchmark-"), ports, heap, environment);
+                free.subList(0, members),
+                free.subList(members, 2 * members),
+                free.subList(2 * members, 3 * members),
+                free.subList(3 * members, 4 * members));
+        Servers servers = new Servers(product, Files.createTempDirectory("benchmark-"), ports, heap, environment, tls);
         try {
             for (int i = 0; i < members; i++) {
                 Files.createDirectory(servers.home(i));
@@ -101,6 +125,9 @@ final class Servers implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(
                         ProcessBuilder.Redirect.appendTo(home.resolve("out.log").toFile()));
+        if (tls != null) {
+            Files.write(home.resolve("zoo.cfg"), tls.settings(product, securePort(member)), StandardOpenOption.APPEND);
+        }
         Map<String, String> variables = environment.of(member, home, ports);
         process.environment().putAll(variables);
         if (!heap.isEmpty()) {
@@ -140,7 +167,8 @@ final class Servers implements AutoCloseable {
 
     /** {@return the clients' ports, comma-separated, with the host} */
     String addresses() {
-        return ports.clients().stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+        return (tls == null ? ports.clients() : ports.secure())
+                .stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     }
 
     /** {@return a member's port for clients} */
@@ -148,10 +176,22 @@ final class Servers implements AutoCloseable {
         return ports.clients().get(member);
     }
 
+    int securePort(int member) {
+        return ports.secure().get(member);
+    }
+
+    ProcessHandle process(int member) {
+        return processes.get(member).toHandle();
+    }
+
+    boolean isLeader(int member) {
+        return says(port(member), "Mode: leader", ANSWER_MILLIS);
+    }
+
     /** {@return the member that leads, by its answer to {@code srvr}} */
     int leader() {
         return IntStream.range(0, size())
-                .filter(i -> says(ports.clients().get(i), "Mode: leader", ANSWER_MILLIS))
+                .filter(this::isLeader)
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("No member of " + product.title + " leads"));
     }

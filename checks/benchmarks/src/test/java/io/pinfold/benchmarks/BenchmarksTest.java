@@ -44,6 +44,28 @@ class BenchmarksTest {
     }
 
     @Test
+    void operationsAreMeasuredWithTls() throws Exception {
+        List<String> rows = run("operations", "--tls", "--duration", "300ms", "--warmup", "100ms");
+
+        assertEquals(1 + 2 * 7, rows.size(), rows::toString);
+    }
+
+    @Test
+    void locksAreMeasuredWithTls() throws Exception {
+        List<String> rows = run("recipes", "--tls", "--only", "acquire and release", "--limit", "10m");
+
+        assertEquals(5, rows.size(), rows::toString);
+    }
+
+    @Test
+    void sessionsMoveToTheOtherMembersOfEachProduct() throws Exception {
+        List<String> rows = run("reconnect", "--clients", "5", "--bystanders", "2");
+
+        assertEquals(4, rows.size(), rows::toString);
+        rows.subList(1, 4).forEach(row -> assertTrue(row.matches("1,[^,]+,5,5,.*"), row));
+    }
+
+    @Test
     void startSessionsAndWatchersAreMeasured() throws Exception {
         List<String> rows = run("clients", "--watchers", "10", "--duration", "300ms", "--warmup", "100ms");
 
