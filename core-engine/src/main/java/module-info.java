@@ -47,6 +47,9 @@ module io.pinfold.engine {
             io.pinfold.migration,
             io.pinfold.server,
             io.pinfold.testing;
+    exports io.pinfold.server.threads to
+            io.pinfold.migration,
+            io.pinfold.server;
     exports io.pinfold.server.tree to
             io.pinfold.console,
             io.pinfold.health,

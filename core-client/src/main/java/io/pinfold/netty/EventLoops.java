@@ -13,4 +13,9 @@ public final class EventLoops {
     public static EventLoopGroup newLoop(ThreadFactory thread) {
         return new NioEventLoopGroup(1, thread);
     }
+
+    /** Waits until all loops of a group have ended. The future of the group itself never completes if Netty cannot start a thread. */
+    public static void awaitTermination(EventLoopGroup group) {
+        group.forEach(loop -> loop.terminationFuture().awaitUninterruptibly());
+    }
 }

@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
 final class DynamicConfigFile {
     private static final Logger LOG = LoggerFactory.getLogger(DynamicConfigFile.class);
 
+    /** Calls {@link #write}. It is always the same object, so that writes which wait for a thread do not pile up. */
+    final Runnable writer = this::write;
+
     private final Path file;
     private final int self;
     private final ReentrantLock writing = new ReentrantLock();

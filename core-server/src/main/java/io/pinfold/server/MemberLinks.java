@@ -84,7 +84,7 @@ final class MemberLinks {
             node.inputLater(engine -> {
                 if (engine.status().inService()) {
                     dynamic.offer(engine.membership());
-                    node.beside(dynamic::write);
+                    node.beside(dynamic.writer);
                 }
             });
         }

@@ -14,6 +14,7 @@ import io.pinfold.server.admin.ZooKeeperBeans;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.MemberStatus;
 import io.pinfold.server.move.LiveMove;
+import io.pinfold.server.tls.Handshakes;
 import io.pinfold.server.transport.ClientAcceptor;
 import io.pinfold.server.transport.NodeLoop;
 import io.pinfold.tls.netty.ReloadingSslContext;
@@ -32,6 +33,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,6 +59,7 @@ final class OperatorServices {
     private final Map<String, Supplier<@Nullable Instant>> certificates = new ConcurrentHashMap<>();
 
     private volatile MonitorProvider.Monitor monitor = MonitorProvider.Monitor.NONE;
+    private volatile IntSupplier waitingHandshakes = () -> 0;
     private volatile Optional<AdminHttpServer> admin = Optional.empty();
     private volatile Optional<AdminHttpServer> metrics = Optional.empty();
 
@@ -90,6 +93,7 @@ final class OperatorServices {
                 config.fileText(),
                 scanner::last,
                 this::certificateEnds,
+                () -> waitingHandshakes.getAsInt(),
                 () -> monitor,
                 follows ? move::status : null);
         this.beans = config.jmx() ? new ZooKeeperBeans(info, member, node::beside) : null;
@@ -155,6 +159,7 @@ final class OperatorServices {
 
     /** Starts the alarms and opens the ports, if there are any. The engine runs. */
     void open(ClientAcceptor clients, MemberLinks links) throws IOException {
+        waitingHandshakes = clients::waitingHandshakes;
         certificates.put("clients", clients::certificateEnd);
         certificates.put("members", links::certificateEnd);
         OperatorLogins logins = new OperatorLogins(config, node, clients);
@@ -198,7 +203,7 @@ final class OperatorServices {
             throws IOException {
         AdminHttpServer.Tls tls = null;
         if (config.adminTls() != null) {
-            tls = new AdminHttpServer.Tls(ReloadingSslContext.forServer(config.adminTls()), clients::notEncrypted);
+            tls = new AdminHttpServer.Tls(ReloadingSslContext.forServer(config.adminTls()), new Handshakes(clients));
             certificates.put("operators", tls.keys()::certificateEnd);
             node.every(ClientAcceptor.KEY_SECONDS, tls.keys()::refresh);
         }

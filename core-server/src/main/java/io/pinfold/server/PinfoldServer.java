@@ -17,6 +17,7 @@ import io.pinfold.server.storage.DiskFullException;
 import io.pinfold.server.storage.InMemoryDisk;
 import io.pinfold.server.storage.SplitDisk;
 import io.pinfold.server.storage.Storage;
+import io.pinfold.server.threads.ThreadShortage;
 import io.pinfold.server.transport.AuditLog;
 import io.pinfold.server.transport.ClientAcceptor;
 import io.pinfold.server.transport.DiskThread;
@@ -578,7 +579,14 @@ public final class PinfoldServer implements AutoCloseable {
 
     /** After a failure nobody may get an answer any more. Called on the node loop, which must not wait for its own end. */
     private void stopBecause(String sentence) {
-        CompletableFuture.runAsync(() -> stop(false), task -> new Thread(task, "pinfold-stop").start())
+        CompletableFuture.runAsync(() -> stop(false), PinfoldServer::startStopThread)
                 .whenComplete((done, problem) -> failure.complete(sentence));
+    }
+
+    /** Blocks until a thread is available. The loop has nothing else to do, and the liveness probe fails meanwhile. */
+    private static void startStopThread(Runnable task) {
+        while (!ThreadShortage.tryStart(() -> new Thread(task, "pinfold-stop").start())) {
+            LockSupport.parkNanos(ThreadShortage.RETRY_DELAY.toNanos());
+        }
     }
 }

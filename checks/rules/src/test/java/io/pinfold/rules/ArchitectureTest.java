@@ -75,7 +75,7 @@ class ArchitectureTest {
             "shell",
             "backup",
             "shell client.net evidence tls.netty wire server.admin server.consensus server.engine"
-                    + " server.migration server.recovery server.storage server.tree",
+                    + " server.migration server.recovery server.storage server.threads server.tree",
             "move",
             "shell client.net client.session evidence wire server.config server.consensus server.engine"
                     + " server.engine.members server.learner server.migration server.recovery server.storage server.tree",

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -42,7 +43,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReloadingSslContext implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReloadingSslContext.class);
-    private static final int HANDSHAKE_MILLIS = 10_000;
+    /** How long a handshake may take. */
+    public static final int HANDSHAKE_MILLIS = 10_000;
+
     private static final int THREADS = 2;
     /** How long before its end a certificate should have been replaced. */
     private static final Duration EARLY = Duration.ofDays(21);
@@ -147,6 +150,13 @@ public final class ReloadingSslContext implements AutoCloseable {
     /** {@return the TLS handler for a connection that this server accepted} */
     public SslHandler accepted(ByteBufAllocator allocator) {
         return withDeadline(loaded.context.newHandler(allocator, arithmetic));
+    }
+
+    /** As {@link #accepted(ByteBufAllocator)}, for a caller that schedules the computations and enforces the timeout itself. */
+    public SslHandler accepted(ByteBufAllocator allocator, Executor computations) {
+        SslHandler handler = loaded.context.newHandler(allocator, computations);
+        handler.setHandshakeTimeoutMillis(0);
+        return handler;
     }
 
     /** {@return the TLS handler for a connection to a host; verifies its name if the configuration requires that} */

@@ -6,6 +6,7 @@ import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.migration.TakeoverFile;
 import io.pinfold.server.move.TakeoverCaller;
 import io.pinfold.server.move.TakeoverNetwork;
+import io.pinfold.server.threads.ThreadShortage;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -153,7 +154,7 @@ public final class Cutover implements AutoCloseable {
                 },
                 "pinfold-cutover-timer");
         timer.setDaemon(true);
-        timer.start();
+        ThreadShortage.startOrThrow(timer::start);
         try {
             return lines.readLine();
         } catch (ClosedChannelException e) {

@@ -2,6 +2,7 @@ package io.pinfold.server.learner;
 
 import io.pinfold.server.engine.Engine;
 import io.pinfold.server.move.LiveMove;
+import io.pinfold.server.threads.ThreadShortage;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.SecureRandom;
@@ -42,7 +43,7 @@ final class HostEnvironment implements LearnerEnvironment {
     @Override
     public Thread start(String name, Runnable task) {
         Thread thread = daemon(name, task);
-        thread.start();
+        ThreadShortage.startOrThrow(thread::start);
         return thread;
     }
 
@@ -71,7 +72,7 @@ final class HostEnvironment implements LearnerEnvironment {
 
     @Override
     public ExecutorService worker(String name) {
-        return new ThreadPoolExecutor(
+        ThreadPoolExecutor worker = new ThreadPoolExecutor(
                 1,
                 1,
                 0,
@@ -79,6 +80,8 @@ final class HostEnvironment implements LearnerEnvironment {
                 new LinkedBlockingQueue<>(),
                 task -> daemon(name, task),
                 new ThreadPoolExecutor.DiscardPolicy());
+        ThreadShortage.startOrThrow(worker::prestartCoreThread); // a failure on the node loop would stop the member
+        return worker;
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.pinfold.server.learner;
 
 import io.pinfold.server.migration.TreeComparison;
 import io.pinfold.server.migration.ZooKeeperCopy;
+import io.pinfold.server.threads.ThreadShortage;
+import io.pinfold.server.threads.ThreadShortageException;
 import io.pinfold.server.tree.DataTree;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -72,7 +74,12 @@ final class SecondSnapshot implements AutoCloseable {
             return;
         }
         dueNanos = environment.nanoTime() + NEXT_NANOS;
-        thread = environment.start("pinfold-" + memberId + "-comparison", () -> run(ensemble, memberId));
+        try {
+            thread = environment.start("pinfold-" + memberId + "-comparison", () -> run(ensemble, memberId));
+        } catch (ThreadShortageException e) {
+            dueNanos = environment.nanoTime() + ThreadShortage.RETRY_DELAY.toNanos();
+            isBusy.set(false);
+        }
     }
 
     private void run(ZooKeeperFollower.Ensemble ensemble, int memberId) {

@@ -42,6 +42,7 @@ import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.handler.timeout.WriteTimeoutHandler;
 import io.pinfold.netty.EventLoops;
 import io.pinfold.server.engine.EngineView;
+import io.pinfold.server.tls.Handshakes;
 import io.pinfold.tls.netty.ReloadingSslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -101,9 +102,9 @@ public final class AdminHttpServer implements AutoCloseable {
      * How a port is encrypted.
      *
      * @param keys closed with the port
-     * @param onRefusal gets the connections whose TLS failed, and the reason
+     * @param handshakes closed with the port
      */
-    public record Tls(ReloadingSslContext keys, BiConsumer<Channel, String> onRefusal) {}
+    public record Tls(ReloadingSslContext keys, Handshakes handshakes) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminHttpServer.class);
     private static final long PATIENCE_SECONDS = 2;
@@ -175,11 +176,7 @@ public final class AdminHttpServer implements AutoCloseable {
         connections.add(channel);
         ChannelPipeline pipeline = channel.pipeline();
         if (tls != null) {
-            String host =
-                    ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
-            pipeline.addLast(
-                    tls.keys.accepted(channel.alloc()),
-                    tls.keys.ready(host, reason -> tls.onRefusal.accept(channel, reason)));
+            pipeline.addLast(tls.handshakes.newHandler(tls.keys), new EarlyEndHandler());
         }
         pipeline.addLast(
                 new SilenceTimeoutHandler(IDLE_SECONDS),
@@ -213,9 +210,11 @@ public final class AdminHttpServer implements AutoCloseable {
         if (content.transfers != null) {
             content.transfers.close();
         }
-        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        EventLoops.awaitTermination(group);
         if (tls != null) {
             tls.keys.close();
+            tls.handshakes.close();
         }
     }
 

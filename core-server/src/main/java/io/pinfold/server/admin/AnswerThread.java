@@ -1,5 +1,6 @@
 package io.pinfold.server.admin;
 
+import io.pinfold.server.threads.ThreadShortage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
@@ -16,7 +17,7 @@ final class AnswerThread {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons("pinfold-answers"));
         executor.allowCoreThreadTimeOut(true);
-        return executor;
+        return ThreadShortage.guard(executor);
     }
 
     static ThreadFactory daemons(String name) {

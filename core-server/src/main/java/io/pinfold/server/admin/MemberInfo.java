@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param configuration the configuration file as it was read, without secrets; empty without one
  * @param directory what the data directory held a moment ago; never blocks
  * @param certificates when those expire that this server shows to {@code clients}, {@code members} and {@code operators}
+ * @param waitingHandshakes how many TLS handshakes of clients wait for a thread
  * @param monitor knows the alarms
  * @param followed how a ZooKeeper ensemble is followed, as one JSON object in one line; null if there is none
  */
@@ -48,6 +50,7 @@ public record MemberInfo(
         String configuration,
         Supplier<DataDirectoryInfo> directory,
         Supplier<Map<String, Instant>> certificates,
+        IntSupplier waitingHandshakes,
         Supplier<MonitorProvider.Monitor> monitor,
         @Nullable Supplier<String> followed) {
     /** {@return Pinfold's release, such as {@code 1.0.0}, without the ZooKeeper version and the build time that surround it} */

@@ -79,6 +79,7 @@ abstract sealed class Metrics permits FlatMetrics, PrometheusText {
         gauge("packets_sent", traffic.sent());
         gauge("num_alive_connections", view.connections().size());
         gauge("outstanding_requests", view.outstanding());
+        gauge("outstanding_tls_handshake", request.info().waitingHandshakes().getAsInt());
         gauge("uptime", request.uptimeMillis());
         gauge("znode_count", view.znodes());
         gauge("watch_count", view.watches());

@@ -31,6 +31,9 @@ public final class ZooKeeperBeans implements Consumer<MemberStatus>, AutoCloseab
 
     private final MemberInfo info;
     private final Executor executor;
+    /** Always the same object, so that registrations which wait for a thread do not pile up. */
+    private final Runnable registration = this::register;
+
     private final ReadOnlyBean server;
     private final ReadOnlyBean tree;
     private final ReadOnlyBean quorum;
@@ -58,7 +61,7 @@ public final class ZooKeeperBeans implements Consumer<MemberStatus>, AutoCloseab
         String now = status.serving() ? name(status.role()) : "";
         if (!now.equals(role)) {
             role = now;
-            executor.execute(this::register);
+            executor.execute(registration);
         }
     }
 

@@ -2,6 +2,7 @@ package io.pinfold.server.kerberos;
 
 import io.pinfold.kerberos.JaasSection;
 import io.pinfold.kerberos.KerberosTickets;
+import io.pinfold.server.threads.ThreadShortageException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;
@@ -63,6 +64,7 @@ public final class KerberosMembers implements AutoCloseable {
         this.options = options;
         this.keytab = KerberosService.keytab(options.server);
         this.tickets = new KerberosTickets(options.learner, options.minReloginMillis);
+        tickets.execute(() -> {}); // starts their thread, without which the steps of later attempts would pile up
     }
 
     /**
@@ -98,7 +100,11 @@ public final class KerberosMembers implements AutoCloseable {
     /** {@return the name of a host in principals, as it was last resolved} Does not block: it resolves the name again in the background. */
     public String nameOf(String host) {
         if (options.canonicalizes) {
-            threads.execute(() -> resolve(host));
+            try {
+                threads.execute(() -> resolve(host));
+            } catch (ThreadShortageException e) {
+                // The last known name stays in use until the next call.
+            }
         }
         return canonicalNames.getOrDefault(host, host);
     }

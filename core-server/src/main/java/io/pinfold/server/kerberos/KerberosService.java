@@ -2,6 +2,7 @@ package io.pinfold.server.kerberos;
 
 import io.pinfold.AuthId;
 import io.pinfold.kerberos.KerberosTickets;
+import io.pinfold.server.threads.ThreadShortage;
 import java.io.File;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ public final class KerberosService {
                 new LinkedBlockingQueue<>(),
                 KerberosTickets::newThread);
         pool.allowCoreThreadTimeOut(true);
-        return pool;
+        return ThreadShortage.guard(pool);
     }
 
     /** The principal of a keytab with its keys, which are read again when the file changes. */

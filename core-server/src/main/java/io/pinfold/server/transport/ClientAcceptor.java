@@ -3,6 +3,7 @@ package io.pinfold.server.transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
@@ -12,9 +13,9 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.pinfold.server.engine.AuditLine;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.stats.Latencies;
+import io.pinfold.server.tls.Handshakes;
 import io.pinfold.server.tree.Limit;
 import io.pinfold.tls.netty.ReloadingSslContext;
-import io.pinfold.tls.netty.TlsReadyHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -32,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Where clients connect. Opened and closed by any thread; everything else is confined to the node loop unless it says otherwise. */
-public final class ClientAcceptor implements AutoCloseable {
+public final class ClientAcceptor implements AutoCloseable, Handshakes.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ClientAcceptor.class);
     private static final int BACKLOG = 1024;
     /** How often it is looked whether keys and certificates changed. */
@@ -68,6 +69,7 @@ public final class ClientAcceptor implements AutoCloseable {
     private final LoginOptions logins;
     private final MemoryBudget memory;
     private final ClientEventLoops loops;
+    private final Handshakes handshakes = new Handshakes(this);
     private final AtomicInteger connections = new AtomicInteger();
     private final List<Channel> listening = new CopyOnWriteArrayList<>();
     private final List<ReloadingSslContext> keys = new CopyOnWriteArrayList<>();
@@ -99,6 +101,7 @@ public final class ClientAcceptor implements AutoCloseable {
      */
     public InetSocketAddress open(ListenAddress at) throws IOException {
         ReloadingSslContext tls = at.tls() == null ? null : ReloadingSslContext.forServer(at.tls());
+        loops.start();
         ServerBootstrap bootstrap = node.newPort(loops.group())
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.TCP_NODELAY, true)
@@ -125,12 +128,8 @@ public final class ClientAcceptor implements AutoCloseable {
         sockets.add(channel);
         ChannelPipeline pipeline = channel.pipeline().addLast(new ConnectionLimitHandler(this));
         if (tls != null) {
-            TlsReadyHandler ready = tls.ready(host(channel), reason -> notEncrypted(channel, reason));
-            if (isTlsOptional) {
-                pipeline.addLast(new OptionalTlsHandler(() -> tls.accepted(channel.alloc()), ready));
-            } else {
-                pipeline.addLast(tls.accepted(channel.alloc()), ready);
-            }
+            ChannelHandler encryption = handshakes.newHandler(tls);
+            pipeline.addLast(isTlsOptional ? new OptionalTlsHandler(encryption) : encryption);
         }
         pipeline.addLast(loops.onNodeLoop(new ClientHandler(node, this), channel));
     }
@@ -150,10 +149,24 @@ public final class ClientAcceptor implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** Somebody connected to a port with TLS, and was refused before anything else was read. Any thread. */
-    public void notEncrypted(Channel channel, String reason) {
-        LOG.info("connection-refused client={} reason={}", channel.remoteAddress(), reason);
+    /** {@return the number of TLS handshakes that wait for a thread} Any thread. */
+    public int waitingHandshakes() {
+        return handshakes.waiting();
+    }
+
+    @Override
+    public void onDropped() {
+        countRejection();
+    }
+
+    private void countRejection() {
         node.inputLater(engine -> engine.latencies().increment(Latencies.Event.CONNECTION_REJECTED));
+    }
+
+    @Override
+    public void onRefused(Channel channel, String reason) {
+        LOG.info("connection-refused client={} reason={}", channel.remoteAddress(), reason);
+        countRejection();
         String host = host(channel);
         node.auditLog()
                 .write(
@@ -248,6 +261,7 @@ public final class ClientAcceptor implements AutoCloseable {
         listening.forEach(port -> port.close().awaitUninterruptibly());
         sockets.close().awaitUninterruptibly();
         loops.close();
+        handshakes.close();
         keys.forEach(ReloadingSslContext::close);
     }
 }

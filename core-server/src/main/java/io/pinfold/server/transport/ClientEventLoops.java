@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.EventExecutor;
+import io.pinfold.netty.EventLoops;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,11 @@ final class ClientEventLoops implements AutoCloseable {
         }
     }
 
+    /** Netty would start each thread with its first socket, when the process may not get another thread. */
+    void start() {
+        group.forEach(loop -> loop.execute(() -> {}));
+    }
+
     EventLoopGroup group() {
         return group;
     }
@@ -54,7 +60,7 @@ final class ClientEventLoops implements AutoCloseable {
     public void close() {
         stop();
         if (group != node.group()) {
-            group.terminationFuture().awaitUninterruptibly();
+            EventLoops.awaitTermination(group);
         }
     }
 }

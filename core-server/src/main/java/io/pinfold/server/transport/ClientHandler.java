@@ -11,6 +11,7 @@ import io.pinfold.AuthId;
 import io.pinfold.server.engine.ClientLink;
 import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.SaslStep;
+import io.pinfold.server.threads.ThreadShortageException;
 import io.pinfold.server.tree.Limit;
 import io.pinfold.wire.FrameDecoder;
 import io.pinfold.wire.FrameLimits;
@@ -334,7 +335,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter
     }
 
     private void failed(Throwable cause) {
-        boolean orderly = cause instanceof IOException || cause instanceof WriteTimeoutException;
+        boolean orderly = cause instanceof IOException
+                || cause instanceof WriteTimeoutException
+                || cause instanceof ThreadShortageException
+                || cause.getCause() instanceof ThreadShortageException;
         if (!orderly) {
             node.requestFailed(String.valueOf(connection), cause);
         }

@@ -1,10 +1,8 @@
 package io.pinfold.server.transport;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.ssl.SslHandler;
-import io.pinfold.tls.netty.TlsReadyHandler;
-import java.util.function.Supplier;
 
 /**
  * Waits for the first byte of a connection, which tells whether it speaks TLS, and makes way for what follows from that. Those
@@ -17,20 +15,17 @@ final class OptionalTlsHandler extends HandshakeStep {
     private static final int TLS_HANDSHAKE = 22;
     private static final int FIRST_BYTE_SECONDS = 10;
 
-    private final Supplier<SslHandler> tls;
-    private final TlsReadyHandler tlsReady;
+    private final ChannelHandler tls;
 
-    OptionalTlsHandler(Supplier<SslHandler> tls, TlsReadyHandler tlsReady) {
+    OptionalTlsHandler(ChannelHandler tls) {
         super("TLS", FIRST_BYTE_SECONDS, reason -> {}); // a silent connection is not worth a log line
         this.tls = tls;
-        this.tlsReady = tlsReady;
     }
 
     @Override
     void receive(ChannelHandlerContext context, ByteBuf in) {
         if (in.getByte(in.readerIndex()) == TLS_HANDSHAKE) {
-            context.pipeline().addAfter(context.name(), "gate", tlsReady);
-            context.pipeline().addAfter(context.name(), "tls", tls.get());
+            context.pipeline().addAfter(context.name(), "tls", tls);
         }
         succeed(context);
     }

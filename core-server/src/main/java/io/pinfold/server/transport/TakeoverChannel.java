@@ -169,8 +169,8 @@ public final class TakeoverChannel implements TakeoverNetwork {
             } else if (proof != null && hosts.stream().noneMatch(proof.names())) {
                 refused("the " + proof.what() + " of " + context.channel().remoteAddress() + " is not one of a member");
                 context.close();
-            } else {
-                node.beside(() -> serve(called, context.channel()));
+            } else if (!node.tryBeside(() -> serve(called, context.channel()))) {
+                context.close();
             }
         }
 

@@ -11,6 +11,7 @@
  *   <li>The disk thread appends to the log and calls fsync, and the snapshot thread writes snapshots.
  *   <li>The {@code pinfold-tls} threads do TLS handshakes, and the {@code pinfold-kerberos} threads the steps of
  *       logins, which may ask a KDC or write files.
+ *   <li>The {@code -beside} threads run other tasks that block, such as reloading certificates ({@code BackgroundTasks}).
  *   <li>The admin thread serves HTTP requests of operators. The {@code pinfold-answers} threads write long answers, and
  *       the {@code pinfold-console} threads the pages of the web console.
  * </ul>

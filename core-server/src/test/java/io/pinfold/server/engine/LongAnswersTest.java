@@ -105,6 +105,7 @@ class LongAnswersTest {
                 "",
                 () -> DataDirectoryInfo.NONE,
                 Map::of,
+                () -> 0,
                 () -> MonitorProvider.Monitor.NONE,
                 null);
         int number = 0;

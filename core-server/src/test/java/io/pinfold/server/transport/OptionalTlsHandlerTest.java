@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.pinfold.tls.netty.TlsReadyHandler;
@@ -23,7 +25,15 @@ import org.junit.jupiter.api.Test;
 class OptionalTlsHandlerTest {
     private final List<String> heard = new ArrayList<>();
     private final EmbeddedChannel channel = new EmbeddedChannel(
-            new OptionalTlsHandler(OptionalTlsHandlerTest::tls, new TlsReadyHandler(heard::add)),
+            new OptionalTlsHandler(new ChannelInitializer<>() {
+                @Override
+                protected void initChannel(Channel encrypted) {
+                    encrypted
+                            .pipeline()
+                            .addAfter("tls", null, new TlsReadyHandler(heard::add))
+                            .addAfter("tls", null, tls());
+                }
+            }),
             new ChannelInboundHandlerAdapter() {
                 @Override
                 public void channelActive(ChannelHandlerContext context) {

@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.ReferenceCountUtil;
 import io.pinfold.server.admin.SnapshotProvider;
+import io.pinfold.server.threads.ThreadShortage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,12 @@ public final class SnapshotCommands implements SnapshotProvider {
                         HttpResponseStatus.TOO_MANY_REQUESTS, "another snapshot or restore is running at this member");
             }
             thread.setDaemon(true);
-            thread.start();
+            if (!ThreadShortage.tryStart(thread::start)) {
+                running.set(null);
+                throw new CommandFailure(
+                        HttpResponseStatus.SERVICE_UNAVAILABLE,
+                        "the server cannot start another thread; try again later");
+            }
         }
 
         /** Takes a connection over with its first request for one of the commands. Confined to the thread of the port. */

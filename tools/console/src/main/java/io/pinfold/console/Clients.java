@@ -76,9 +76,9 @@ final class Clients {
     /** As {@link #run(Person, Function)}, and gives new znodes an access control list. */
     <T> CompletableFuture<T> run(Person person, List<Acl> acl, Function<PinfoldClient, T> task) {
         Open used = open.computeIfAbsent(new Actor(person, acl), this::connect);
-        used.tasks++;
-        return CompletableFuture.supplyAsync(() -> task.apply(used.client), blocking)
-                .whenCompleteAsync((result, failure) -> done(used), console);
+        CompletableFuture<T> running = CompletableFuture.supplyAsync(() -> task.apply(used.client), blocking);
+        used.tasks++; // only now, because the pool may fail to start a thread
+        return running.whenCompleteAsync((result, failure) -> done(used), console);
     }
 
     private Open connect(Actor actor) {

@@ -158,11 +158,11 @@ final class SlotFile {
         }
         report(saving.join());
         Map<Integer, byte[]> parts = new TreeMap<>(unsaved);
-        unsaved.clear();
         byte[] all = image.clone();
         boolean needsAll = !problem.isEmpty();
         savingSinceNanos = System.nanoTime();
         saving = CompletableFuture.supplyAsync(() -> store(to, parts, all, needsAll), writer);
+        unsaved.clear(); // only now, because the writer may fail to start its thread
         return saving;
     }
 
