@@ -102,6 +102,7 @@
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot4.version>4.2.1</spring-boot4.version>
     <spring-integration4.version>7.2.1</spring-integration4.version><!-- that of Spring Boot 4 -->
+    <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <h2.version>2.3.232</h2.version>
 
     <compiler.plugin.version>3.16.0</compiler.plugin.version>

@@ -197,6 +197,14 @@
                     </data>
                     <data>
                       <type>directory</type>
+                      <src>${project.basedir}/../cli/target/native</src>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/usr/share/pinfold/lib/native</prefix>
+                      </mapper>
+                    </data>
+                    <data>
+                      <type>directory</type>
                       <src>${project.basedir}/../cli/src/main/resources/META-INF/licenses</src>
                       <mapper>
                         <type>perm</type>

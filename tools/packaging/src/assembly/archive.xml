@@ -42,6 +42,10 @@
   </files>
   <fileSets>
     <fileSet>
+      <directory>../cli/target/native</directory>
+      <outputDirectory>lib/native</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>src/monitoring</directory>
       <outputDirectory>monitoring</outputDirectory>
     </fileSet>

@@ -209,6 +209,16 @@ public final class ServerConfig {
         return values.get(Setting.JMX);
     }
 
+    /**
+     * {@return whether the file sets {@code pinfold.nativeCrypto}} Only the command {@code pinfold server} acts on it. A server inside an
+     * application never changes the security providers of its JVM.
+     *
+     * @since 1.0.0
+     */
+    public boolean nativeCrypto() {
+        return values.get(Setting.NATIVE_CRYPTO);
+    }
+
     /** {@return how operators are served over HTTPS; null for HTTP} */
     public @Nullable TlsConfig adminTls() {
         return values.get(ADMIN_TLS);

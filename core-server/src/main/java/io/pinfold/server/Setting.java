@@ -183,6 +183,7 @@ class Setting<T extends @Nullable Object> {
     static final Setting<ConsoleMode> CONSOLE =
             new Setting<>("pinfold.console", PROPERTY, ConsoleMode.OFF, ConfigValues::console);
     static final Setting<Boolean> JMX = flag("pinfold.jmx", PROPERTY, false);
+    static final Setting<Boolean> NATIVE_CRYPTO = flag("pinfold.nativeCrypto", PROPERTY, false);
     static final Range ALARM_DELAY = seconds("pinfold.alarmDelaySeconds", MonitorProvider.Limits.DEFAULT.delay());
     static final Range ALARM_WAIT = seconds("pinfold.alarmWaitSeconds", MonitorProvider.Limits.DEFAULT.longestWait());
     static final Setting<List<String>> ALARM_IGNORED = list("pinfold.alarmIgnoredPaths", ConfigValues::subtrees);

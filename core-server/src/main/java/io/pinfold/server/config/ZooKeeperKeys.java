@@ -187,8 +187,12 @@ public final class ZooKeeperKeys {
                 all,
                 "members always verify host names, unless ssl.quorum.hostnameVerification=false",
                 "ssl.quorum.clientHostnameVerification");
+        put(
+                all,
+                "the server uses the JDK's TLS; for faster handshakes, set pinfold.nativeCrypto=true",
+                "ssl.sslProvider ssl.quorum.sslProvider");
         put(all, "the server uses the JDK's TLS; the configuration page lists its keys", """
-            fips-mode ssl.sslProvider ssl.quorum.sslProvider ssl.allowReverseDnsLookup ssl.quorum.allowReverseDnsLookup
+            fips-mode ssl.allowReverseDnsLookup ssl.quorum.allowReverseDnsLookup
             ssl.handshakeDetectionTimeoutMillis ssl.quorum.handshakeDetectionTimeoutMillis\
             """);
         put(

@@ -94,6 +94,9 @@ final class ServerCommand implements Callable<Integer> {
                     .filter(property -> property.startsWith("zookeeper."))
                     .forEach(property -> log.warn("-D{} has no effect without a configuration file", property));
         }
+        if (config.nativeCrypto()) {
+            NativeCrypto.install();
+        }
         BackgroundLog background = Logging.inBackground(config.dataDir());
         try {
             while (true) {

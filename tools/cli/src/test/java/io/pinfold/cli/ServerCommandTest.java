@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,28 @@ class ServerCommandTest {
             assertEquals("value", new String(client.get("/kept").data(), UTF_8));
         } finally {
             second.destroyForcibly();
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @EnabledOnOs(
+            value = OS.LINUX,
+            architectures = {"amd64", "aarch64"})
+    @CsvSource({"., native-crypto-enabled", "zoo.cfg/not-a-directory, native-crypto-unavailable"})
+    void serverStartsWhetherOrNotNativeCryptoCanBeUnpacked(String temporary, String event)
+            throws IOException, InterruptedException {
+        Path config = Files.writeString(
+                dir.resolve("zoo.cfg"),
+                "dataDir=" + dir.resolve("data") + "\nclientPort=0\npinfold.nativeCrypto=true\n");
+
+        Process server = launch(List.of("-Djava.io.tmpdir=" + dir.resolve(temporary)), "server", config.toString());
+        try (PinfoldClient client = PinfoldClient.connect(address(server))) {
+            assertTrue(client.exists("/").isPresent());
+            String log = Files.readString(dir.resolve("log"));
+            assertTrue(log.contains(event), log);
+        } finally {
+            server.destroyForcibly().waitFor();
         }
     }
 

@@ -81,12 +81,13 @@ class ContainersTest {
     @Test
     void serverRunsUnderAnyUidWithAReadOnlyRootAndStopsCleanly() throws Exception {
         sandbox.run(RUN + "--user 4711:4712 --read-only --read-only-tmpfs=false --cap-drop ALL"
-                + " --env PINFOLD_ALLOW_PLAINTEXT=clients pinfold");
+                + " --env ZOO_CFG_EXTRA=pinfold.nativeCrypto=true --env PINFOLD_ALLOW_PLAINTEXT=clients pinfold");
         awaitServing();
 
         sandbox.run(PINFOLD + " create /kept yes");
         sandbox.run("podman healthcheck run server");
         assertContains("libnetty_transport_native_epoll", sandbox.run("podman exec server cat /proc/1/maps"));
+        assertContains("native-crypto-enabled", sandbox.run("podman logs server"));
         sandbox.run("podman stop --time 120 server");
 
         assertEquals("143", sandbox.run("podman inspect --format '{{.State.ExitCode}}' server"));

@@ -83,6 +83,8 @@ class PackagesTest {
         run(home.resolve("bin/pinfold").toString(), "--help");
         assertFalse(Files.readString(dir.resolve("output")).contains("  sim "));
         assertTrue(Files.exists(home.resolve("licenses/README.txt")));
+        assertTrue(Files.exists(home.resolve("lib/native/AmazonCorrettoCryptoProvider-linux-x86_64.jar")));
+        assertTrue(Files.exists(home.resolve("lib/native/AmazonCorrettoCryptoProvider-linux-aarch_64.jar")));
         assertTrue(Files.readString(home.resolve("bin/pinfold.cmd")).startsWith("@echo off\r\n"));
         run(home.resolve("bin/pinfold").toString(), "sample", "fenced-table"); // needs h2.jar
     }
