@@ -7,6 +7,8 @@ import io.pinfold.ErrorCode;
 import io.pinfold.NoAuthException;
 import io.pinfold.NoNodeException;
 import io.pinfold.PinfoldException;
+import io.pinfold.QuotaExceededException;
+import io.pinfold.TransactionFailedException;
 import io.pinfold.client.Blocking;
 import io.pinfold.client.Node;
 import io.pinfold.framework.Failures;
@@ -15,6 +17,7 @@ import io.pinfold.internal.SyncedRead;
 import io.pinfold.internal.shutdown.Admission;
 import io.pinfold.queue.source.Item;
 import io.pinfold.queue.source.SourceLayout;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -71,10 +74,40 @@ final class DeadLetterRetry {
             send(readAll(batch));
             batch.stream().map(Item::bucket).distinct().forEach(new Buckets(dead)::deleteIfUsedUp);
             if (failure != null) {
-                throw failure;
+                throw toReport(failure);
             }
         }
         return moved;
+    }
+
+    /**
+     * {@return the exception for a failed move} For compatibility with 0.8.0, which claimed each letter first, the failure
+     * of a claim takes precedence. A refused put does not show whether a claim would fail, so this method attempts one.
+     */
+    private PinfoldException toReport(PinfoldException ofMove) throws InterruptedException {
+        if (ofMove instanceof NoAuthException || ofMove instanceof QuotaExceededException) {
+            try {
+                claimAndRelease();
+            } catch (ConnectionLostException ofClaim) {
+                // A claim waits for disk space until it times out, and only the move names that cause.
+                return new ConnectionLostException(dead.layout().root(), String.valueOf(ofMove.getMessage()));
+            } catch (PinfoldException ofClaim) {
+                return ofClaim;
+            }
+        }
+        return ofMove;
+    }
+
+    /** Waits for the release, because the next call would skip a letter that is still claimed. */
+    private void claimAndRelease() throws InterruptedException {
+        ClaimDelivery<?> letter = dispatcher
+                .begin(Waiters.Kind.BOUNDED_CALLER)
+                .await(Duration.ZERO)
+                .orElse(null);
+        if (letter != null) {
+            letter.returnUnseen();
+            Waiting.inTime(letter.closeAsync(), dead.runtime().operationTimeout());
+        }
     }
 
     /** Only an item that an application has put among the dead letters itself can be delayed. */
@@ -110,8 +143,12 @@ final class DeadLetterRetry {
                 if (node.stat().numChildren() == 0) {
                     moves.add(prepare(batch.get(i), node));
                 }
-            } catch (NoNodeException | NoAuthException e) {
+            } catch (NoNodeException e) {
                 notMoved(e);
+            } catch (NoAuthException e) {
+                // The type is that of a refused claim, see toReport.
+                String path = dead.layout().item(batch.get(i));
+                notMoved(new TransactionFailedException(0, List.of(e.code()), path, String.valueOf(e.getMessage())));
             }
         }
         return moves;

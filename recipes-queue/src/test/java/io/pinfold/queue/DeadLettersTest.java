@@ -156,6 +156,21 @@ class DeadLettersTest {
         assertEquals(200, queue.size());
     }
 
+    @SimulatedTest(members = 1)
+    void retryReportsAFullDiskLikeAnOutage(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = builder(client).build();
+        List<String> items = reject(queue, 3, PutOptions.DEFAULT);
+        ensemble.faults().setDiskFull(1, true);
+
+        Exception failure = assertThrows(ConnectionLostException.class, queue::retryDeadLetters);
+        assertTrue(failure.getMessage().contains("disk is full"), failure.getMessage());
+
+        ensemble.faults().setDiskFull(1, false);
+        ensemble.advance(Duration.ofMinutes(1));
+        assertEquals(3, queue.retryDeadLetters());
+        assertEquals(items, QueueContract.drain(queue));
+    }
+
     private static List<String> reject(WorkQueue<String> queue, int count, PutOptions options)
             throws InterruptedException {
         List<String> items =

@@ -10,6 +10,7 @@ import io.pinfold.ErrorCode;
 import io.pinfold.Op;
 import io.pinfold.PinfoldException;
 import io.pinfold.QuotaExceededException;
+import io.pinfold.TransactionFailedException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
@@ -358,6 +359,23 @@ class FullQuotaTest {
 
         assertEquals(items, handled.size(), handled.toString());
         queue.put("there is space again");
+    }
+
+    @Test
+    void retryReportsAFailedTransactionIfTheQuotaIsExceeded() throws Exception {
+        start(false);
+        try (PinfoldClient client = PinfoldClient.connect(address)) {
+            WorkQueue<String> application = WorkQueue.at(client, "/app/queue", Codec.TEXT);
+            application.putAll(Collections.nCopies(40, "item"));
+            application.take().reject("broken");
+            setQuota(client);
+            WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT);
+
+            assertEquals(
+                    ErrorCode.QUOTA_EXCEEDED,
+                    assertThrows(TransactionFailedException.class, queue::retryDeadLetters)
+                            .code());
+        }
     }
 
     private static void setQuota(PinfoldClient client) {

@@ -9,8 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.pinfold.Acl;
 import io.pinfold.BadArgumentsException;
 import io.pinfold.ErrorCode;
+import io.pinfold.NoAuthException;
 import io.pinfold.Op;
-import io.pinfold.PinfoldException;
+import io.pinfold.TransactionFailedException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.LeaseLost;
@@ -323,6 +324,25 @@ class QueueRepairContractTest extends QueueContract {
     }
 
     @Test
+    void refusedRetryReportsAFailedTransactionOnlyIfClaimsAreRefusedToo() throws Exception {
+        queue.put("letter");
+        next(queue).reject("broken");
+        other.setAcl(new OwnLayout(path).bucket(0), Acl.READ_ONLY);
+
+        assertThrows(NoAuthException.class, queue::retryDeadLetters);
+        assertEquals(List.of(), queue.deadLetters().inspect().claims());
+        Delivery<String> letter = next(queue.deadLetters());
+        assertEquals(1, letter.count());
+        letter.closeAsync().get();
+
+        other.setAcl(path + "/dead/claims", Acl.READ_ONLY);
+        assertEquals(
+                ErrorCode.NO_AUTH,
+                assertThrows(TransactionFailedException.class, queue::retryDeadLetters)
+                        .code());
+    }
+
+    @Test
     void deadLetterThatMayNotBeReadDoesNotBlockTheRetryOfOthers() throws Exception {
         for (String item : List.of("secret", "open")) {
             queue.put(item, PutOptions.DEFAULT.withPriority(item.equals("secret") ? 0 : 1));
@@ -334,7 +354,8 @@ class QueueRepairContractTest extends QueueContract {
 
         assertEquals(
                 ErrorCode.NO_AUTH,
-                assertThrows(PinfoldException.class, queue::retryDeadLetters).code());
+                assertThrows(TransactionFailedException.class, queue::retryDeadLetters)
+                        .code());
         assertEquals(List.of("open"), drain(queue));
     }
 }
