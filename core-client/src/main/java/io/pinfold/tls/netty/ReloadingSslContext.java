@@ -1,6 +1,7 @@
 package io.pinfold.tls.netty;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
@@ -154,7 +155,15 @@ public final class ReloadingSslContext implements AutoCloseable {
 
     /** As {@link #accepted(ByteBufAllocator)}, for a caller that schedules the computations and enforces the timeout itself. */
     public SslHandler accepted(ByteBufAllocator allocator, Executor computations) {
-        SslHandler handler = loaded.context.newHandler(allocator, computations);
+        SslHandler handler = new SslHandler(loaded.context.newEngine(allocator), computations) {
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                // A computation can fail after its connection has closed, and Netty would warn of that.
+                if (!context.isRemoved()) {
+                    context.fireExceptionCaught(cause);
+                }
+            }
+        };
         handler.setHandshakeTimeoutMillis(0);
         return handler;
     }

@@ -110,6 +110,14 @@ final class ClientSocket {
      */
     void answer(Consumer<Channel> sender, Runnable closed) {
         channel.closeFuture().addListener(done -> node.execute(closed));
+        onItsLoop(() -> {
+            if (channel.isOpen()) { // Netty overflows its stack if a handler that it has removed deregisters
+                handOver(sender);
+            }
+        });
+    }
+
+    private void handOver(Consumer<Channel> sender) {
         // Netty 4.2 can wait no more for a socket whose other side ended its output, unless it is registered anew
         EventLoop loop = channel.eventLoop();
         context.deregister()

@@ -249,6 +249,22 @@ class HandshakeGateTest implements Handshakes.Listener {
     }
 
     @Test
+    void certificateThatFailsAfterAResetIsReportedOnlyOnce() throws IOException {
+        clientKeys = TestCertificates.clientContext("stranger");
+        Connection stranger = start(1).get(0);
+        computeOne();
+        computations.remove().run();
+        stranger.reset();
+        Connection early = start(1).get(0);
+        computeOne();
+        early.reset();
+        computeAll();
+
+        early.server.checkException();
+        assertEquals(2, refusals.size());
+    }
+
+    @Test
     void waitingClientCannotFillTheHeap() {
         Connection waiting = start(2).get(1);
         waiting.send(new byte[64 * 1024]);

@@ -61,6 +61,7 @@ class MemberMonitorTest {
                 "",
                 () -> null,
                 Map::of,
+                () -> 0,
                 () -> null,
                 null);
         AdminHttpServer.Member member = (AdminHttpServer.Member) Proxy.newProxyInstance(
