@@ -1,7 +1,6 @@
 package io.pinfold.tls.netty;
 
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
@@ -23,7 +22,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -31,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -153,19 +152,9 @@ public final class ReloadingSslContext implements AutoCloseable {
         return withDeadline(loaded.context.newHandler(allocator, arithmetic));
     }
 
-    /** As {@link #accepted(ByteBufAllocator)}, for a caller that schedules the computations and enforces the timeout itself. */
-    public SslHandler accepted(ByteBufAllocator allocator, Executor computations) {
-        SslHandler handler = new SslHandler(loaded.context.newEngine(allocator), computations) {
-            @Override
-            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-                // A computation can fail after its connection has closed, and Netty would warn of that.
-                if (!context.isRemoved()) {
-                    context.fireExceptionCaught(cause);
-                }
-            }
-        };
-        handler.setHandshakeTimeoutMillis(0);
-        return handler;
+    /** {@return an engine with the current keys, for a server that schedules its handshakes itself} */
+    public SSLEngine newEngine(ByteBufAllocator allocator) {
+        return loaded.context.newEngine(allocator);
     }
 
     /** {@return the TLS handler for a connection to a host; verifies its name if the configuration requires that} */

@@ -144,7 +144,7 @@ final class HandshakeGate extends ChannelInboundHandlerAdapter {
     }
 
     private void startTls(ChannelHandlerContext ctx) {
-        SslHandler handler = keys.accepted(ctx.alloc(), computation -> submit(ctx, computation));
+        SslHandler handler = new GatedSslHandler(keys.newEngine(ctx.alloc()), computation -> submit(ctx, computation));
         tls = handler;
         var unused = handler.handshakeFuture().addListener(done -> settle(ctx));
         String host = ctx.channel().remoteAddress() instanceof InetSocketAddress from
