@@ -35,7 +35,7 @@ class EventsTest {
     @BeforeAll
     void readTheSources() {
         Repository.javaSources().stream()
-                .filter(EventsTest::isLibrary)
+                .filter(file -> isLibrary(file) || file.endsWith("NativeCrypto.java"))
                 .forEach(file -> linesOf(Repository.read(file), lines));
         // This class writes its event directly to an appender, and has no logger.
         LITERAL.matcher(Repository.read(
