@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * What servers of this process say to their operators, from INFO up. Classes of tests with it need
  * {@code @ResourceLock(ServerWords.LOG)}. Thread-safe: a list that copies itself.
  */
-final class ServerWords implements AutoCloseable {
+public final class ServerWords implements AutoCloseable {
     /** The levels and appenders of the loggers, which all tests of a process share. */
     static final String LOG = "log";
 
@@ -29,14 +29,13 @@ final class ServerWords implements AutoCloseable {
 
     ServerWords() {
         ear.start();
-        logger.setAdditive(false);
         logger.setLevel(Level.INFO);
         storage.setLevel(Level.INFO);
         logger.addAppender(ear);
     }
 
     /** {@return a logger; waits while another test starts the logging system} */
-    static Logger logger(String name) {
+    public static Logger logger(String name) {
         while (true) {
             if (LoggerFactory.getLogger(name) instanceof Logger found) {
                 return found;
@@ -58,7 +57,6 @@ final class ServerWords implements AutoCloseable {
     @Override
     public void close() {
         logger.detachAppender(ear);
-        logger.setAdditive(true);
         logger.setLevel(null);
         storage.setLevel(usual);
     }

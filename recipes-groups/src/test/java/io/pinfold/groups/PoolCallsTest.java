@@ -27,10 +27,12 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** Asynchronous requests and sticky choices of a {@link ServicePool}. */
 @SuppressWarnings("deprecation") // Strategy.STICKY must keep working
+@Isolated("reads the log")
 class PoolCallsTest {
     private final IOException refused = new IOException("refused");
 

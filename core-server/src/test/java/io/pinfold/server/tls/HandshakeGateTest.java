@@ -18,6 +18,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandler;
+import io.pinfold.server.ServerWords;
 import io.pinfold.tls.netty.ReloadingSslContext;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -37,7 +38,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.LoggerFactory;
 
 /** Real TLS engines in memory, with one permit, a simulated clock, and computations that run when the test says so. */
 @Tag("slow")
@@ -58,7 +58,7 @@ class HandshakeGateTest implements Handshakes.Listener {
     private final List<Connection> served = new ArrayList<>();
     private final List<String> refusals = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
-    private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+    private final Logger root = ServerWords.logger(Logger.ROOT_LOGGER_NAME);
     private AppenderBase<ILoggingEvent> log;
     private ReloadingSslContext serverKeys;
     private SSLContext clientKeys;
