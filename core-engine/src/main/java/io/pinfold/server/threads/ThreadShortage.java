@@ -1,7 +1,6 @@
 package io.pinfold.server.threads;
 
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,10 +51,5 @@ public final class ThreadShortage {
         if (!tryStart(action)) {
             throw new ThreadShortageException();
         }
-    }
-
-    /** {@return a view of a thread pool that rejects a task with a {@link ThreadShortageException} if it cannot start a thread} */
-    public static Executor guard(Executor pool) {
-        return task -> startOrThrow(() -> pool.execute(task));
     }
 }

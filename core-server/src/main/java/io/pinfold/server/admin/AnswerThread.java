@@ -1,11 +1,8 @@
 package io.pinfold.server.admin;
 
-import io.pinfold.server.threads.ThreadShortage;
+import io.pinfold.server.threads.OnDemandPool;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /** Runs tasks for operators one at a time, because anybody may ask. The thread ends when it has been idle for a while. */
 final class AnswerThread {
@@ -14,10 +11,7 @@ final class AnswerThread {
     private AnswerThread() {}
 
     static Executor create() {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons("pinfold-answers"));
-        executor.allowCoreThreadTimeOut(true);
-        return ThreadShortage.guard(executor);
+        return new OnDemandPool(1, IDLE_SECONDS, daemons("pinfold-answers"));
     }
 
     static ThreadFactory daemons(String name) {

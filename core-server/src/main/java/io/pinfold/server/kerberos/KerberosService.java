@@ -2,15 +2,12 @@ package io.pinfold.server.kerberos;
 
 import io.pinfold.AuthId;
 import io.pinfold.kerberos.KerberosTickets;
-import io.pinfold.server.threads.ThreadShortage;
+import io.pinfold.server.threads.OnDemandPool;
 import java.io.File;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.security.auth.Subject;
 import javax.security.auth.kerberos.KerberosPrincipal;
@@ -44,15 +41,7 @@ public final class KerberosService {
 
     /** Threads for steps that may read and write files; they end when there is nothing to do. */
     static Executor threads() {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                THREADS,
-                THREADS,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                KerberosTickets::newThread);
-        pool.allowCoreThreadTimeOut(true);
-        return ThreadShortage.guard(pool);
+        return new OnDemandPool(THREADS, IDLE_SECONDS, KerberosTickets::newThread);
     }
 
     /** The principal of a keytab with its keys, which are read again when the file changes. */

@@ -4,12 +4,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.pinfold.server.threads.ThreadShortage;
+import io.pinfold.server.threads.OnDemandPool;
 import io.pinfold.tls.netty.ReloadingSslContext;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /** The threads and the queue that the TLS handshakes of one or more ports share. Thread-safe. */
 public final class Handshakes implements AutoCloseable {
@@ -30,8 +26,7 @@ public final class Handshakes implements AutoCloseable {
     }
 
     private final Listener listener;
-    private final ThreadPoolExecutor pool;
-    private final Executor threads;
+    private final OnDemandPool threads;
     private final HandshakeQueue queue;
 
     /** Starts no thread before the first handshake. */
@@ -39,15 +34,7 @@ public final class Handshakes implements AutoCloseable {
         int count = threadsFor(NettyRuntime.availableProcessors());
         this.listener = listener;
         this.queue = new HandshakeQueue(count, System::nanoTime);
-        this.pool = new ThreadPoolExecutor(
-                count,
-                count,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory("pinfold-tls", true));
-        this.threads = ThreadShortage.guard(pool);
-        pool.allowCoreThreadTimeOut(true);
+        this.threads = new OnDemandPool(count, IDLE_SECONDS, new DefaultThreadFactory("pinfold-tls", true));
     }
 
     /** Leaves one CPU to the connected clients. */
@@ -67,6 +54,6 @@ public final class Handshakes implements AutoCloseable {
 
     @Override
     public void close() {
-        pool.shutdown();
+        threads.shutdown();
     }
 }
