@@ -2,6 +2,7 @@ package io.pinfold.server.engine;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import io.pinfold.Acl;
 import io.pinfold.server.admin.AdminHttpServer;
 import io.pinfold.server.admin.Answer;
@@ -30,18 +31,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LongAnswersTest {
     private static final int CLIENTS = 100_000;
-    private static final long MOST_MILLIS = 50;
+    /** About 40 bytes for each client, which is less than any line about it. */
+    private static final long MAX_STEP_BYTES = 4_000_000;
+
+    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final Set<String> WORDS = Set.of("stat", "cons", "dump", "wchc", "wchp", "mntr");
 
-    /** Measures how long the node loop works at a time, whatever else the machine does. */
+    /** Measures the node loop's largest step by the memory that it allocates, because its time depends on the machine. */
     private final class MeasuredMember implements AdminHttpServer.Member {
-        long mostNanos;
+        long mostBytes;
 
         @Override
         public <T> CompletableFuture<T> ask(BiFunction<EngineView, Long, T> question) {
-            long begun = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+            long begun = THREADS.getCurrentThreadAllocatedBytes();
             T answer = question.apply(harness.engine.inspect(), 0L);
-            mostNanos = Math.max(mostNanos, ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - begun);
+            mostBytes = Math.max(mostBytes, THREADS.getCurrentThreadAllocatedBytes() - begun);
             return CompletableFuture.completedFuture(answer);
         }
     }
@@ -86,6 +90,13 @@ class LongAnswersTest {
     @ParameterizedTest
     @ValueSource(strings = {"stat", "cons", "dump", "wchc", "wchp", "mntr"})
     void nobodyWaitsLongForTheAnswerToAnOperator(String word) {
+        largestStepOf(word); // loads the classes
+        long bytes = largestStepOf(word);
+
+        assertTrue(bytes > 0 && bytes < MAX_STEP_BYTES, () -> "a step allocated " + bytes + " bytes");
+    }
+
+    private long largestStepOf(String word) {
         MeasuredMember member = new MeasuredMember();
         MemberInfo info = new MemberInfo(
                 "",
@@ -124,6 +135,6 @@ class LongAnswersTest {
             length += part.length;
         } while (!answer.isComplete());
         assertTrue(length > 0);
-        assertTrue(member.mostNanos < MOST_MILLIS * 1_000_000, () -> member.mostNanos / 1_000_000 + " ms");
+        return member.mostBytes;
     }
 }
