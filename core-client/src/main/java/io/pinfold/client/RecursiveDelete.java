@@ -48,7 +48,7 @@ final class RecursiveDelete {
     /** Whether a descendant may have been deleted since the top znode was last seen to be the original one. */
     private boolean hasUncheckedDeletions;
 
-    private boolean lostReply;
+    private int lostReplies;
 
     /** @param calls completes its futures without the callback executor, whose thread may be the caller */
     RecursiveDelete(AsyncClient calls) {
@@ -118,10 +118,16 @@ final class RecursiveDelete {
         for (Step step = steps.poll(); step != null; step = steps.poll()) {
             List<String> paths = step.isEmptied() ? List.of(step.path()) : listChildren(step);
             for (int from = 0; from < paths.size(); from += MOST_PENDING) {
-                if (isGone(top, czxid, lostReply)) {
-                    return true;
-                }
-                List<String> parents = deleteLeaves(paths.subList(from, Math.min(from + MOST_PENDING, paths.size())));
+                List<String> parents = paths.subList(from, Math.min(from + MOST_PENDING, paths.size()));
+                int attempts = step.isEmptied() ? 1 : ROUNDS;
+                int lostBefore;
+                do { // repeating the batch is much faster than examining each znode whose reply was lost
+                    if (isGone(top, czxid, lostReplies > 0)) {
+                        return true;
+                    }
+                    lostBefore = lostReplies;
+                    parents = deleteLeaves(parents);
+                } while (lostReplies > lostBefore && --attempts > 0);
                 if (!step.isEmptied()) { // otherwise the next round finds what remains
                     parents.forEach(parent -> steps.push(new Step(parent)));
                 }
@@ -191,7 +197,7 @@ final class RecursiveDelete {
                 }
                 parents.add(paths.get(i)); // leaving it to the next round would change the order of the subtrees
                 hasUncheckedDeletions = true;
-                lostReply = true;
+                lostReplies++;
             }
         }
         return parents;

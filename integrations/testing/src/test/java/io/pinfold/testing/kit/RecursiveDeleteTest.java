@@ -1,6 +1,7 @@
 package io.pinfold.testing.kit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -63,6 +64,21 @@ class RecursiveDeleteTest {
         client.deleteRecursively("/app");
 
         assertTrue(dropped.isDone());
+        assertEquals(Optional.empty(), client.exists("/app"));
+    }
+
+    @SimulatedTest
+    void deletionsStayPipelinedAfterALostConnection(SimulatedEnsemble ensemble, PinfoldClient client) {
+        create(client, "/app");
+        create(client, IntStream.range(0, 500).mapToObj(i -> "/app/" + i).toArray(String[]::new));
+        CompletableFuture<Void> dropped =
+                ensemble.faults().dropRequestOf(client, OpType.DELETE).once();
+        CompletableFuture<?> twentyChecks = ensemble.faults().onRequest(client, OpType.EXISTS, 20);
+
+        client.deleteRecursively("/app");
+
+        assertTrue(dropped.isDone());
+        assertFalse(twentyChecks.isDone());
         assertEquals(Optional.empty(), client.exists("/app"));
     }
 
