@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 
 /** Whether an ensemble is healthy, and if not, what to do. Immutable. */
 public final class EnsembleStatus {
-    private static final Pattern MEMBER =
-            Pattern.compile("(?m)^server\\.(\\d+)=(\\[[^]]*]|[^:]*):[^;]*?(?:;(?:([^;\\n]*):)?(\\d+))?$");
+    private static final Pattern MEMBER = Pattern.compile("(?m)^server\\.(\\d+)=(\\[[^]]*]|[^:]*):[^;\\n]*;?(.*)$");
+    private static final Pattern CLIENT_ADDRESS = Pattern.compile("(?:(.*):)?(\\d+)");
     /** So many changes arrive in a moment under load. */
     private static final long MUCH_BEHIND = 10_000;
     /** Four times the space with which a member refuses writes. */
@@ -81,8 +81,10 @@ public final class EnsembleStatus {
         given.stream()
                 .filter(member -> !member.wasRemoved(given))
                 .forEach(member -> neighbours.putAll(member.neighbours()));
-        Map<String, String> addresses =
-                new TreeMap<>(given.stream().allMatch(MemberProbe::opensNoSession) ? Map.of() : configured(connector));
+        Map<String, String> addresses = new TreeMap<>(
+                given.stream().allMatch(MemberProbe::opensNoSession)
+                        ? Map.of()
+                        : configured(connector, neighbours.keySet()));
         neighbours.forEach((name, neighbour) -> addresses.merge(
                 name, reachable(neighbour, connector), (configured, told) -> configured.isEmpty() ? told : configured));
         given.forEach(member -> {
@@ -120,25 +122,41 @@ public final class EnsembleStatus {
     }
 
     /** {@return the addresses for clients in the configuration of the ensemble, by number; empty ones if it has none} */
-    private static Map<String, String> configured(Connector connector) {
+    private static Map<String, String> configured(Connector connector, Set<String> reported) {
         try (PinfoldClient client = connector.connect("status", null, true)) {
             byte[] data = client.get("/zookeeper/config").data();
-            return clientAddresses(data == null ? "" : new String(data, UTF_8));
+            return clientAddresses(data == null ? "" : new String(data, UTF_8), connector.tls() != null, reported);
         } catch (PinfoldException e) {
             return Map.of(); // without a quorum, or permission, only those are known that the given ones tell
         }
     }
 
-    static Map<String, String> clientAddresses(String config) {
+    /**
+     * {@return an entry for every member's line} In ZooKeeper, a second client address is the one for TLS.
+     *
+     * @param reported the members whose real addresses a Pinfold server reports, which then apply instead of such a pair
+     */
+    static Map<String, String> clientAddresses(String config, boolean useTls, Set<String> reported) {
         Map<String, String> addresses = new TreeMap<>();
         Matcher member = MEMBER.matcher(config);
         while (member.find()) {
-            String host = member.group(3);
-            boolean isAny = host == null || host.matches("[0.:\\[\\]]*");
-            String port = member.group(4);
-            addresses.put(member.group(1), port == null ? "" : (isAny ? member.group(2) : host) + ":" + port);
+            String[] clients = member.group(3).split(";", 2);
+            String chosen = clients[useTls ? clients.length - 1 : 0];
+            boolean isOverruled = clients.length > 1 && reported.contains(member.group(1));
+            addresses.put(member.group(1), isOverruled ? "" : withHost(chosen, member.group(2)));
         }
         return addresses;
+    }
+
+    /** {@return a client address with a host that can be reached, or an empty string if it has no port} */
+    private static String withHost(String clientAddress, String peerHost) {
+        Matcher address = CLIENT_ADDRESS.matcher(clientAddress);
+        if (!address.matches()) {
+            return "";
+        }
+        String host = address.group(1);
+        boolean isAny = host == null || host.matches("[0.:\\[\\]]*");
+        return (isAny ? peerHost : host) + ":" + address.group(2);
     }
 
     private static String reachable(Neighbour neighbour, Connector connector) {

@@ -232,7 +232,9 @@ class EnsembleStatusTest {
         String host = member.clientHost().isEmpty() ? member.host() : member.clientHost();
         String expected = member.clientPort() == 0 ? "" : new ServerAddress(host, member.clientPort()).toString();
 
-        assertEquals(Map.of("7", expected), EnsembleStatus.clientAddresses("server.7=" + value + "\nversion=1"));
+        assertEquals(
+                Map.of("7", expected),
+                EnsembleStatus.clientAddresses("server.7=" + value + "\nversion=1", false, Set.of()));
     }
 
     @Test
@@ -312,10 +314,15 @@ class EnsembleStatusTest {
         }
     }
 
-    /** The other members report which of the two addresses suits this client. */
     @Test
-    void twoClientAddressesAreNotTakenForOne() {
-        assertEquals(Map.of(), EnsembleStatus.clientAddresses("server.1=a:1:2:participant;a:2181;a:2281\nversion=1"));
+    void memberWithTwoClientAddressesIsAskedAtTheOneThatSuitsThisClient() {
+        String config = "server.1=a:1:2;a:2181;0.0.0.0:2281\nserver.2=b:1:2;;2281\nserver.3=c:1:2;nonsense\nversion=1";
+
+        assertEquals(Map.of("1", "a:2181", "2", "", "3", ""), EnsembleStatus.clientAddresses(config, false, Set.of()));
+        assertEquals(
+                Map.of("1", "a:2281", "2", "b:2281", "3", ""), EnsembleStatus.clientAddresses(config, true, Set.of()));
+        assertEquals(
+                "", EnsembleStatus.clientAddresses(config, true, Set.of("1")).get("1"));
     }
 
     private static void serve(Runnable answers) {
