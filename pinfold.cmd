@@ -26,8 +26,8 @@ if not "%~1"=="server" goto start
 rem Java 27 has renamed the threshold for marking, which server.options explains. Java prints a line such as "openjdk 17.0.9+9".
 set "_version=0"
 for /f "tokens=2 delims=.+- " %%v in ('call "%_java%" --full-version') do set "_version=%%v"
-set _opts="@%_file%" -XX:InitiatingHeapOccupancyPercent=70
-if %_version% GEQ 27 set _opts="@%_file%" -XX:G1IHOP=70
+set _opts=-XX:InitiatingHeapOccupancyPercent=70 "@%_file%"
+if %_version% GEQ 27 set _opts=-XX:G1IHOP=70 "@%_file%"
 
 :start
 rem The line is expanded before endlocal runs, so the command of "pinfold lock" does not inherit these variables.

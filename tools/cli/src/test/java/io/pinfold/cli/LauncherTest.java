@@ -146,7 +146,9 @@ class LauncherTest {
                             .filter(word -> word.matches("-XX:(Initiating|G1IHOP).*"))
                             .toList());
         }
-        assertTrue(Files.readString(Path.of("../../pinfold.cmd")).contains(option));
+        // The file comes later, so that a threshold in an edited file applies.
+        assertTrue(run(Map.of(), "server").out().contains(option + " @"));
+        assertTrue(Files.readString(Path.of("../../pinfold.cmd")).contains(option + " \"@"));
     }
 
     @Test
