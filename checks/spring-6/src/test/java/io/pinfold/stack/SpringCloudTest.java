@@ -2,12 +2,16 @@ package io.pinfold.stack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.config.ConfigTree;
+import io.pinfold.framework.Codec;
 import io.pinfold.spring.Live;
 import io.pinfold.testing.junit.PinfoldTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,7 +23,13 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.bootstrap.config.PropertySourceLocator;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.security.crypto.encrypt.TextEncryptor;
 
 /** Live configuration beside Spring Cloud's bootstrap context and its refresh. */
 @PinfoldTest
@@ -38,6 +48,46 @@ class SpringCloudTest {
     @EnableConfigurationProperties(Settings.class)
     @ImportAutoConfiguration({RefreshAutoConfiguration.class, ConfigurationPropertiesRebinderAutoConfiguration.class})
     static class Shop {}
+
+    /** Stands for the client of a configuration server, whose address is in a znode. */
+    static class Locator {
+        @Bean
+        PropertySourceLocator locator(Environment environment, ConfigTree tree) {
+            String found = environment.getProperty("address") + " in "
+                    + tree.snapshot().root();
+            return any -> new MapPropertySource("remote", Map.of("located", found));
+        }
+    }
+
+    @Test
+    void bootstrapUsesZnodesForProfilesLocatorsAndDecryption(PinfoldClient client, @TempDir Path directory)
+            throws IOException {
+        TextEncryptor encryptor = new EncryptorFactory().create("key");
+        Path file = Files.writeString(
+                directory.resolve("application.properties"), "shop.limit=1\nother={cipher}" + encryptor.encrypt("x"));
+        Map.of("address", "vault", "spring/profiles/active", "prod", "shop/limit", "{cipher}" + encryptor.encrypt("7"))
+                .forEach((key, value) -> client.create(
+                        "/bootstrap/" + key, Codec.TEXT.encode(value), CreateOptions.PERSISTENT.withParents()));
+        try (var application = new LiveApplication(
+                client,
+                Shop.class,
+                "pinfold.config.root=/bootstrap",
+                "encrypt.key=key",
+                "spring.cloud.bootstrap.enabled=true",
+                "spring.cloud.bootstrap.sources=" + Locator.class.getName(),
+                "spring.config.import=" + file.toUri())) {
+            Environment environment = application.context().getEnvironment();
+            assertThat(environment.getActiveProfiles()).containsExactly("prod");
+            assertThat(environment.getProperty("located")).isEqualTo("vault in /bootstrap");
+            assertThat(application.bean(Settings.class).limit).isEqualTo(7);
+
+            client.set("/bootstrap/address", Codec.TEXT.encode("moved"));
+            application.bean(ContextRefresher.class).refresh();
+
+            assertThat(environment.getProperty("located")).isEqualTo("moved in /bootstrap");
+            assertThat(application.bean(Settings.class).limit).isEqualTo(7);
+        }
+    }
 
     @Test
     void znodesOverrideTheApplicationsFileDespiteABootstrapContext(PinfoldClient client, @TempDir Path directory)

@@ -7,15 +7,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
-import org.springframework.core.env.PropertySource;
-import org.springframework.core.env.StandardEnvironment;
 
 /** Adds the properties below {@code pinfold.config.root} before there are beans. Stateless. */
 final class ConfigInitializer implements ApplicationContextInitializer<ConfigurableApplicationContext> {
@@ -36,12 +32,15 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
         PinfoldProperties properties =
                 Binder.get(environment).bind("pinfold", PinfoldProperties.class).orElse(null);
         MutablePropertySources sources = environment.getPropertySources();
+        if (CloudBootstrap.isRefreshContext(context)) {
+            sources.remove(
+                    ConfigProperties.NAME); // it is about to be closed, and would replace the application's source
+            return;
+        }
         if (properties == null || properties.config().root() == null || sources.contains(ConfigProperties.NAME)) {
             return;
         }
-        if (isAuxiliaryOfSpringCloud(sources)) {
-            return;
-        }
+
         if (environment.getProperty("pinfold.embedded.enabled", Boolean.class, false)) {
             throw new IllegalStateException("pinfold.config.root needs servers that run before the application does:"
                     + " remove it, or set pinfold.servers instead of pinfold.embedded.enabled");
@@ -71,45 +70,15 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
         install(context, client, tree, tls);
     }
 
-    /**
-     * Spring Cloud starts further contexts to bootstrap and to refresh, and copies their property sources into the
-     * application's. Ours would get the wrong precedence there, and update the beans of the wrong context.
-     */
-    private static boolean isAuxiliaryOfSpringCloud(MutablePropertySources sources) {
-        PropertySource<?> bootstrap = sources.get("bootstrap");
-        return sources.contains("refreshArgs")
-                || (bootstrap != null && bootstrap.containsProperty("spring.config.name"));
-    }
-
     /** Lets a context follow a loaded configuration, and close it with its client. */
     static void install(ConfigurableApplicationContext context, PinfoldClient client, ConfigTree tree, ClientTls tls) {
-        ConfigurableEnvironment environment = context.getEnvironment();
-        MutablePropertySources sources = environment.getPropertySources();
-        ConfigProperties source = new ConfigProperties(tree, tls);
-        // What the command line, the system's properties and the environment say stays true; the rest gives way.
-        if (sources.contains(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)) {
-            sources.addAfter(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME, source);
+        LoadedConfig config = new LoadedConfig(client, new ConfigProperties(tree, tls));
+        config.addTo(context);
+        if (CloudBootstrap.isBootstrapContext(context)) {
+            CloudBootstrap.keepForChild(context, config);
         } else {
-            sources.addLast(source);
+            config.followIn(context);
         }
-        context.getBeanFactory().registerSingleton(BEAN, tree);
-        LiveProperties live =
-                new LiveProperties(context, source, client.runtime().callbackExecutor());
-        context.getBeanFactory().addBeanPostProcessor(live.recorder());
-        context.getBeanFactory().registerSingleton(LiveProperties.BEAN, live);
-        context.getBeanFactory().registerSingleton(LiveProperties.BEAN + "Advisor", live.advisor());
-        context.addApplicationListener(event -> {
-            if (event instanceof ContextRefreshedEvent refreshed
-                    && refreshed.getApplicationContext().equals(context)) {
-                source.acceptWhile(live::hasAcceptedAll);
-            }
-        });
-        context.addBeanFactoryPostProcessor(beans -> LiveLogLevels.follow(source, environment, beans));
-        // Also closed if the application does not start.
-        ((DefaultSingletonBeanRegistry) context.getBeanFactory()).registerDisposableBean(BEAN, () -> {
-            tree.close();
-            client.close();
-        });
     }
 
     private static ConfigTree read(PinfoldClient client, PinfoldProperties.Config config) {

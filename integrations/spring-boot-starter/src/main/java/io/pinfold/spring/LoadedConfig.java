@@ -1,0 +1,46 @@
+package io.pinfold.spring;
+
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.config.ConfigTree;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.StandardEnvironment;
+
+/** The live configuration and its own client. Thread-safe. */
+record LoadedConfig(PinfoldClient client, ConfigProperties source) {
+    /** Gives a context the properties and the tree, and closes both with that context. */
+    void addTo(ConfigurableApplicationContext context) {
+        ConfigTree tree = source.getSource();
+        MutablePropertySources sources = context.getEnvironment().getPropertySources();
+        // What the command line, the system's properties and the environment say stays true; the rest gives way.
+        if (sources.contains(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)) {
+            sources.addAfter(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME, source);
+        } else {
+            sources.addLast(source);
+        }
+        context.getBeanFactory().registerSingleton(ConfigInitializer.BEAN, tree);
+        // Also closed if the application does not start.
+        ((DefaultSingletonBeanRegistry) context.getBeanFactory()).registerDisposableBean(ConfigInitializer.BEAN, () -> {
+            tree.close();
+            client.close();
+        });
+    }
+
+    /** Applies changes to the beans and log levels of a context, and saves those that it accepts. */
+    void followIn(ConfigurableApplicationContext context) {
+        LiveProperties live =
+                new LiveProperties(context, source, client.runtime().callbackExecutor());
+        context.getBeanFactory().addBeanPostProcessor(live.recorder());
+        context.getBeanFactory().registerSingleton(LiveProperties.BEAN, live);
+        context.getBeanFactory().registerSingleton(LiveProperties.BEAN + "Advisor", live.advisor());
+        context.addApplicationListener(event -> {
+            if (event instanceof ContextRefreshedEvent refreshed
+                    && refreshed.getApplicationContext().equals(context)) {
+                source.acceptWhile(live::hasAcceptedAll);
+            }
+        });
+        context.addBeanFactoryPostProcessor(beans -> LiveLogLevels.follow(source, context.getEnvironment(), beans));
+    }
+}
