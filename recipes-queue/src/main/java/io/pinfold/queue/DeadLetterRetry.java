@@ -71,31 +71,35 @@ final class DeadLetterRetry {
         List<Item> letters = listDueLetters();
         for (int from = 0; from < letters.size() && !isFull && isAdmitted() && !isPaused(); from += BATCH_SIZE) {
             List<Item> batch = letters.subList(from, Math.min(from + BATCH_SIZE, letters.size()));
-            send(readAll(batch));
-            batch.stream().map(Item::bucket).distinct().forEach(new Buckets(dead)::deleteIfUsedUp);
+            move(batch);
+            if (failure instanceof NoAuthException || failure instanceof QuotaExceededException) {
+                requireClaim(failure);
+                failure = null; // the claim may have waited until the disk had room again
+                move(batch);
+            }
             if (failure != null) {
-                throw toReport(failure);
+                throw failure;
             }
         }
         return moved;
     }
 
+    private void move(List<Item> batch) throws InterruptedException {
+        send(readAll(batch));
+        batch.stream().map(Item::bucket).distinct().forEach(new Buckets(dead)::deleteIfUsedUp);
+    }
+
     /**
-     * {@return the exception for a failed move} For compatibility with 0.8.0, which claimed each letter first, the failure
-     * of a claim takes precedence. A refused put does not show whether a claim would fail, so this method attempts one.
+     * For compatibility with 0.8.0, which claimed each letter first, the failure of a claim takes precedence over that of a
+     * move. A refused put does not show whether a claim would fail, so this method attempts one.
      */
-    private PinfoldException toReport(PinfoldException ofMove) throws InterruptedException {
-        if (ofMove instanceof NoAuthException || ofMove instanceof QuotaExceededException) {
-            try {
-                claimAndRelease();
-            } catch (ConnectionLostException ofClaim) {
-                // A claim waits for disk space until it times out, and only the move names that cause.
-                return new ConnectionLostException(dead.layout().root(), String.valueOf(ofMove.getMessage()));
-            } catch (PinfoldException ofClaim) {
-                return ofClaim;
-            }
+    private void requireClaim(PinfoldException ofMove) throws InterruptedException {
+        try {
+            claimAndRelease();
+        } catch (ConnectionLostException ofClaim) {
+            // A claim waits for disk space until it times out, and only the move names that cause.
+            throw new ConnectionLostException(dead.layout().root(), String.valueOf(ofMove.getMessage()));
         }
-        return ofMove;
     }
 
     /** Waits for the release, because the next call would skip a letter that is still claimed. */
@@ -146,7 +150,7 @@ final class DeadLetterRetry {
             } catch (NoNodeException e) {
                 notMoved(e);
             } catch (NoAuthException e) {
-                // The type is that of a refused claim, see toReport.
+                // The type is that of a refused claim, see requireClaim.
                 String path = dead.layout().item(batch.get(i));
                 notMoved(new TransactionFailedException(0, List.of(e.code()), path, String.valueOf(e.getMessage())));
             }

@@ -171,6 +171,21 @@ class DeadLettersTest {
         assertEquals(items, QueueContract.drain(queue));
     }
 
+    @SimulatedTest(members = 1)
+    void retryContinuesIfTheDiskHasRoomAgainInTime(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = builder(client).build();
+        List<String> items = reject(queue, 3, PutOptions.DEFAULT);
+        ensemble.faults().setDiskFull(1, true);
+        ensemble.advance(Duration.ofSeconds(15));
+        ensemble.start("operator", () -> {
+            ensemble.advance(Duration.ofSeconds(3));
+            ensemble.faults().setDiskFull(1, false);
+        });
+
+        assertEquals(3, queue.retryDeadLetters());
+        assertEquals(items, QueueContract.drain(queue));
+    }
+
     private static List<String> reject(WorkQueue<String> queue, int count, PutOptions options)
             throws InterruptedException {
         List<String> items =
