@@ -1,15 +1,18 @@
 package io.pinfold.groups;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The result of {@link ServicePool#callAsync}. It has the outcome of the request's future, but only after the pool has
- * counted it, so that a retry in a dependent stage avoids an instance that has just been ejected. Cancelling or completing
- * it acts on the request's future. Thread-safe.
+ * counted it, so that a retry in a dependent stage avoids an instance that has just been ejected. Cancelling, completing
+ * or waiting for it acts on the request's future, which may refuse a wait that could never end. Thread-safe.
  */
 final class CountedAnswer<T> extends CompletableFuture<T> {
     /** Records the outcome of a request. */
@@ -50,11 +53,54 @@ final class CountedAnswer<T> extends CompletableFuture<T> {
     }
 
     /** A future must be done when {@code cancel} returns, even if another thread is still running the request's stages. */
-    private boolean caughtUp(boolean result) {
-        if (!isDone()) {
+    private void catchUp() {
+        if (request.isDone() && !isDone()) {
             followRequest();
         }
+    }
+
+    private boolean caughtUp(boolean result) {
+        catchUp();
         return result;
+    }
+
+    @Override
+    public T join() {
+        try {
+            return request.join();
+        } finally {
+            catchUp();
+        }
+    }
+
+    @Override
+    public T get() throws InterruptedException, ExecutionException {
+        try {
+            return request.get();
+        } finally {
+            catchUp();
+        }
+    }
+
+    @Override
+    public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+        try {
+            return request.get(timeout, unit);
+        } finally {
+            catchUp();
+        }
+    }
+
+    @Override
+    public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
+        var unused = request.orTimeout(timeout, unit);
+        return this;
+    }
+
+    @Override
+    public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
+        var unused = request.completeOnTimeout(value, timeout, unit);
+        return this;
     }
 
     @Override

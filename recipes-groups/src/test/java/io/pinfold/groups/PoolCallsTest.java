@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -109,6 +110,39 @@ class PoolCallsTest {
         assertInstanceOf(
                 NoSuchElementException.class,
                 failureOf(ready(poolOf(client)).callAsync(CompletableFuture::completedFuture)));
+    }
+
+    /** The client's futures refuse to block its callback thread, unless they have a timeout. */
+    @SimulatedTest
+    void waitingObeysTheChecksOfTheRequestsFuture(PinfoldClient client) throws Exception {
+        CompletableFuture<String> own = new CompletableFuture<>() {
+            @Override
+            public String join() {
+                throw new IllegalStateException("would wait for itself");
+            }
+
+            @Override
+            public String get() {
+                return join();
+            }
+
+            @Override
+            public String get(long timeout, TimeUnit unit) {
+                return join();
+            }
+
+            @Override
+            public CompletableFuture<String> orTimeout(long timeout, TimeUnit unit) {
+                completeExceptionally(refused);
+                return this;
+            }
+        };
+        CompletableFuture<String> answer = ready(poolOf(client, "a")).callAsync(instance -> own);
+
+        assertThrows(IllegalStateException.class, () -> answer.get(1, TimeUnit.MILLISECONDS));
+        assertThrows(IllegalStateException.class, answer::get);
+        assertThrows(IllegalStateException.class, answer::join);
+        assertSame(refused, failureOf(answer.orTimeout(1, TimeUnit.DAYS)));
     }
 
     @SimulatedTest

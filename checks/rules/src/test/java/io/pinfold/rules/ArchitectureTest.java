@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -179,17 +180,17 @@ class ArchitectureTest {
                 .resideOutsideOfPackages(PROGRAMS)
                 .and()
                 .resideOutsideOfPackages("io.pinfold.testing..")
-                .and()
-                .doNotHaveSimpleName("CallbackFuture") // does what its user asks of the future
-                .and()
-                .doNotHaveSimpleName("SharedFuture") // the same
-                .and()
-                .doNotHaveSimpleName("GrantFuture") // the same
                 .should()
                 .callMethodWhere(DescribedPredicate.describe(
                         "it runs something on the common pool or the timer of the JDK",
-                        call -> usesSharedThreads(call.getTarget())))
+                        call -> usesSharedThreads(call.getTarget()) && !forwardsUsersCall(call)))
                 .check(classes);
+    }
+
+    /** A future may do what its user asks of it. */
+    private static boolean forwardsUsersCall(JavaMethodCall call) {
+        return call.getOriginOwner().isAssignableTo(CompletableFuture.class)
+                && call.getOrigin().getName().equals(call.getName());
     }
 
     private static boolean usesSharedThreads(AccessTarget.MethodCallTarget called) {
