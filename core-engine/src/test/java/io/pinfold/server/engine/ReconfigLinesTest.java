@@ -26,7 +26,7 @@ class ReconfigLinesTest {
             3, new Policy(false, Policy.Login.DEFAULT, false, false, true, false, Policy.DEFAULT.removal()));
 
     @ParameterizedTest
-    @ValueSource(strings = {" ", "\t", ";", "|", "", "\\n", ";2281 ", ",version=1 "})
+    @ValueSource(strings = {" ", "\t", ";", "|", "", "\\n", ";2281 ", ";2281;", ",version=1 "})
     void wrongSeparatorRemovesNoMember(String separator) {
         replaceAll(ErrorCode.BAD_ARGUMENTS, String.join(separator, ONE, TWO, THREE));
         assertEquals(List.of(1, 2, 3), membership().voters());
@@ -56,6 +56,7 @@ class ReconfigLinesTest {
                 "2181;",
                 ";2281",
                 "2181;2281;",
+                "2181;2281;# rack 1",
                 "[::]:2181;[::ffff:10.0.0.1]:2281"
             })
     void validClientAddressesAreStored(String clients) {
@@ -74,6 +75,7 @@ class ReconfigLinesTest {
                 "2181\"",
                 "2181 2281",
                 "2181;tls",
+                "2181;2281;h:1:2",
                 "2181:observer",
                 "[::1:2181",
                 "h:1:2",

@@ -16,6 +16,9 @@ final class MemberFile {
     private static final Pattern PEER_ADDRESS = Pattern.compile(
             "(?i)(.*[=\\h]|[^=:\\h]*\\.\\d+:)?([\\w.-]+|\\[.*]):\\d+:\\d+(:participant|:observer)?([;|].*)?");
 
+    /** Settings whose values can look like addresses, such as {@code group.1=1:2:3}. */
+    private static final Pattern OTHER_SETTING = Pattern.compile("(group\\.|[\\w.]*[Pp]assword\\b).*");
+
     private MemberFile() {}
 
     /**
@@ -38,7 +41,7 @@ final class MemberFile {
     }
 
     private static boolean resemblesMember(String line) {
-        return !line.startsWith("group.") // lists server IDs, as in group.1=1:2:3
+        return !OTHER_SETTING.matcher(line).matches()
                 && (NUMBERED_ADDRESS.matcher(line).matches()
                         || PEER_ADDRESS.matcher(line).matches());
     }

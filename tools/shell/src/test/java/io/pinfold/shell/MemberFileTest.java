@@ -51,6 +51,7 @@ class MemberFileTest {
                 4lw.commands.whitelist=srvr, mntr
                 group.1=1:2:3
                 weight.1=1
+                ssl.keyStore.password=ab:12:34
 
                   server.1=a:1:2;2181 # rack 1, row 2
                 server.2=[::1]:1:2;2181;2281

@@ -3,7 +3,7 @@ package io.pinfold.server.engine.members;
 import io.pinfold.server.consensus.ClusterMember;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
  * Checks the parts of a line that {@link MemberParser} takes as they are. The parser must stay lenient, because earlier releases have
@@ -29,8 +29,15 @@ public final class MemberSyntax {
                 && member.host().matches(HOST)
                 && isBetween(1, member.peerPort(), MAX_PORT)
                 && isBetween(0, member.electionPort(), MAX_PORT)
-                && Stream.of(member.clients().split(";"))
-                        .allMatch(part -> part.isBlank() || isClientAddress(part.trim()));
+                && areClientAddresses(member.clients().split(";", -1));
+    }
+
+    /** ZooKeeper ignores what follows the second address. That is safe unless it could be another member. */
+    private static boolean areClientAddresses(String[] parts) {
+        return IntStream.range(0, parts.length)
+                .allMatch(i -> parts[i].isBlank()
+                        || isClientAddress(parts[i].trim())
+                        || (i >= 2 && !parts[i].matches(".*:\\d.*")));
     }
 
     private static boolean isClientAddress(String text) {
