@@ -177,7 +177,9 @@ final class HandshakeGate extends ChannelInboundHandlerAdapter {
         try {
             threads.execute(() -> {
                 try {
-                    computation.run();
+                    if (ctx.channel().isOpen()) {
+                        computation.run();
+                    }
                 } finally {
                     proceedLater(ctx); // after the TLS handler has resumed, and has submitted its next computation
                 }

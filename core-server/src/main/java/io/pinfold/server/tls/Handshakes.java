@@ -9,7 +9,12 @@ import io.pinfold.tls.netty.ReloadingSslContext;
 
 /** The threads and the queue that the TLS handshakes of one or more ports share. Thread-safe. */
 public final class Handshakes implements AutoCloseable {
-    /** One thread computes while the other handshake waits for its event loop. */
+    /**
+     * A thread computes one handshake while the other waits for its event loop. More permits would delay the handshakes that have begun,
+     * because the threads take their tasks in the order of arrival.
+     */
+    private static final int PERMITS_PER_THREAD = 2;
+
     private static final int MIN_THREADS = 2;
     /** A container without a CPU limit sees all CPUs of its host. */
     private static final int MAX_THREADS = 16;
@@ -33,7 +38,7 @@ public final class Handshakes implements AutoCloseable {
     public Handshakes(Listener listener) {
         int count = threadsFor(NettyRuntime.availableProcessors());
         this.listener = listener;
-        this.queue = new HandshakeQueue(count, System::nanoTime);
+        this.queue = new HandshakeQueue(PERMITS_PER_THREAD * count, System::nanoTime);
         this.threads = new OnDemandPool(count, IDLE_SECONDS, new DefaultThreadFactory("pinfold-tls", true));
     }
 

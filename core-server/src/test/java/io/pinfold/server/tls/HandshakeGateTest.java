@@ -167,6 +167,16 @@ class HandshakeGateTest implements Handshakes.Listener {
     }
 
     @Test
+    void clientThatLeavesWhileItsPermitWaitsForAThreadCostsNothing() {
+        Connection leaving = start(1).get(0);
+        SslHandler tls = leaving.tls();
+        leaving.reset();
+        computeAll();
+
+        assertNull(tls.engine().getHandshakeSession());
+    }
+
+    @Test
     void clientThatLeavesTheQueueCostsNothing() {
         List<Connection> all = start(4);
         assertNull(all.get(1).tls());
