@@ -77,16 +77,23 @@ final class SmallDisk {
         return null;
     }
 
-    /** {@return the results of reading from a snapshot that has so many blocks} */
-    List<DiskResult> readSnapshot(DiskCommand.ReadSnapshot read, int blocks) {
-        int end = Math.min(blocks, read.index() + (read.minBytes() == 0 ? 1 : BLOCKS_PER_READ));
-        byte[] block = snapshotMembership.toPayload();
-        List<DiskResult> results = new ArrayList<>();
-        for (int index = read.index(); index < end; index++) {
-            results.add(new DiskResult.SnapshotRead(
-                    read.peer(), snapshotZxid, snapshotChain, index, block, index == blocks - 1, index < end - 1));
+    /** A snapshot that is open for a peer. As on a real disk, it stays the same when a newer one is written. */
+    record OpenSnapshot(long zxid, long chain, ClusterMembership membership) {
+        /** {@return the results of reading from it, if it has so many blocks} */
+        List<DiskResult> read(DiskCommand.ReadSnapshot read, int blocks) {
+            int end = Math.min(blocks, read.index() + (read.minBytes() == 0 ? 1 : BLOCKS_PER_READ));
+            byte[] block = membership.toPayload();
+            List<DiskResult> results = new ArrayList<>();
+            for (int index = read.index(); index < end; index++) {
+                results.add(new DiskResult.SnapshotRead(
+                        read.peer(), zxid, chain, index, block, index == blocks - 1, index < end - 1));
+            }
+            return results;
         }
-        return results;
+    }
+
+    OpenSnapshot openSnapshot() {
+        return new OpenSnapshot(snapshotZxid, snapshotChain, snapshotMembership);
     }
 
     private @Nullable LogSlice read(long afterZxid) {

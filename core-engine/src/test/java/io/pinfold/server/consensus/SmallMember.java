@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -88,6 +89,9 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     final int id;
     final Setup setup;
     final SmallDisk disk;
+    /** By peer. The fingerprint leaves them out, because the replica's state names the snapshots that it is sending. */
+    private final Map<Integer, SmallDisk.OpenSnapshot> openSnapshots = new TreeMap<>();
+
     final ReplicaApi api;
     final ReplicaApi.Log log;
     /** What the disk was asked for and has not done. */
@@ -367,7 +371,10 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
             rotten = false;
             api.onDisk(new DiskResult.SnapshotGone(read.peer()));
         } else {
-            disk.readSnapshot(read, setup.snapshotBlocks).forEach(api::onDisk);
+            if (read.index() == 0) {
+                openSnapshots.put(read.peer(), disk.openSnapshot());
+            }
+            openSnapshots.get(read.peer()).read(read, setup.snapshotBlocks).forEach(api::onDisk);
         }
     }
 
