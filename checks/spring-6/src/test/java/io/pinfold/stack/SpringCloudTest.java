@@ -21,6 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggerConfiguration;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.bootstrap.config.PropertySourceLocator;
@@ -104,6 +107,25 @@ class SpringCloudTest {
             application.set("shop/limit", "2");
 
             assertThat(application.bean(Settings.class).limit).isEqualTo(2);
+        }
+    }
+
+    static class NamedLikeTheTree {
+        @Bean
+        String pinfoldConfig() {
+            return "as for a configuration class PinfoldConfig";
+        }
+    }
+
+    @Test
+    void logLevelsFollowDespiteABootstrapContextAndABeanWithTheTreesName(PinfoldClient client) {
+        try (var application =
+                new LiveApplication(client, NamedLikeTheTree.class, "spring.cloud.bootstrap.enabled=true")) {
+            application.set("logging/level/bootstrapped", "ERROR");
+
+            assertThat(application.bean(LoggingSystem.class).getLoggerConfiguration("bootstrapped"))
+                    .extracting(LoggerConfiguration::getConfiguredLevel)
+                    .isEqualTo(LogLevel.ERROR);
         }
     }
 

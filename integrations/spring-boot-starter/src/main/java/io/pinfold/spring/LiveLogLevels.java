@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -49,13 +50,17 @@ final class LiveLogLevels {
     /** Has no effect if Spring Boot does not manage the logging. */
     static void follow(
             ConfigProperties source, ConfigurableEnvironment environment, ConfigurableListableBeanFactory beans) {
-        if (beans.getSingleton(LoggingApplicationListener.LOGGING_SYSTEM_BEAN_NAME) instanceof LoggingSystem logging
-                && beans.getSingleton(LoggingApplicationListener.LOGGER_GROUPS_BEAN_NAME)
-                        instanceof LoggerGroups groups) {
+        if (find(beans, LoggingApplicationListener.LOGGING_SYSTEM_BEAN_NAME) instanceof LoggingSystem logging
+                && find(beans, LoggingApplicationListener.LOGGER_GROUPS_BEAN_NAME) instanceof LoggerGroups groups) {
             LiveLogLevels levels = new LiveLogLevels(environment, logging, groups);
             source.onUpdate(levels::updateFor);
             levels.update();
         }
+    }
+
+    /** Spring Boot registers its logging beans only in the first context, which may be a parent. */
+    private static @Nullable Object find(ConfigurableListableBeanFactory beans, String name) {
+        return beans.containsBean(name) ? beans.getBean(name) : null;
     }
 
     private void updateFor(List<String> changed) {

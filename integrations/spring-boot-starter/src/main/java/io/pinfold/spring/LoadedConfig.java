@@ -21,11 +21,13 @@ record LoadedConfig(PinfoldClient client, ConfigProperties source) {
             sources.addLast(source);
         }
         context.getBeanFactory().registerSingleton(ConfigInitializer.BEAN, tree);
-        // Also closed if the application does not start.
-        ((DefaultSingletonBeanRegistry) context.getBeanFactory()).registerDisposableBean(ConfigInitializer.BEAN, () -> {
-            tree.close();
-            client.close();
-        });
+        // Also closed if the application does not start. Under the tree's name, a bean of that name would close it at
+        // once.
+        ((DefaultSingletonBeanRegistry) context.getBeanFactory())
+                .registerDisposableBean(ConfigInitializer.BEAN + "Closer", () -> {
+                    tree.close();
+                    client.close();
+                });
     }
 
     /** Applies changes to the beans and log levels of a context, and saves those that it accepts. */
