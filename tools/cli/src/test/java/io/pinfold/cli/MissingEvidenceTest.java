@@ -314,7 +314,12 @@ class MissingEvidenceTest {
         try (SmallDisk disk = OperatorScene.disk(dir, situation);
                 OperatorScene scene = new OperatorScene(dir, situation, disk)) {
             Map<String, Future<String>> answers = new LinkedHashMap<>();
-            expected(situation).forEach((command, answer) -> {
+            Map<String, Answer> expected = expected(situation);
+            if (situation == Situation.NO_CERTIFICATE) {
+                // It waits only three seconds, so its handshake must not queue behind those of the other commands.
+                surprises.add(surprise(scene, "status", commands.get("status"), expected.remove("status")));
+            }
+            expected.forEach((command, answer) -> {
                 if (!answer.code().equals("-")) {
                     answers.put(command, threads.submit(() -> surprise(scene, command, commands.get(command), answer)));
                 }
