@@ -16,8 +16,12 @@ final class MemberFile {
     private static final Pattern PEER_ADDRESS = Pattern.compile(
             "(?i)(.*[=\\h]|[^=:\\h]*\\.\\d+:)?([\\w.-]+|\\[.*]):\\d+:\\d+(:participant|:observer)?([;|].*)?");
 
-    /** Settings whose values can look like addresses, such as {@code group.1=1:2:3}. */
-    private static final Pattern OTHER_SETTING = Pattern.compile("(group\\.|[\\w.]*[Pp]assword\\b).*");
+    /**
+     * Settings whose values can look like addresses, such as {@code group.1=1:2:3}, unless a missing newline has joined a
+     * member's line to them.
+     */
+    private static final Pattern OTHER_SETTING =
+            Pattern.compile("(?!.*server\\.\\d+\\h*=)(group\\.|[\\w.]*[Pp]assword\\b).*");
 
     private MemberFile() {}
 

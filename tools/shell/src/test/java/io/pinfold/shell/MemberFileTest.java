@@ -24,7 +24,9 @@ class MemberFileTest {
                 "[::1]:2888:3888:observer",
                 "\"server.3=c:2888:3888\"",
                 "\u00A0server.3=c:2888:3888",
-                "tickTime=2000server.3=c:2888:3888"
+                "tickTime=2000server.3=c:2888:3888",
+                "ssl.keyStore.password=secretserver.3=c:2888:3888",
+                "group.1=1:2:3server.3 = c:2888:3888"
             })
     void lineThatResemblesAMemberIsRefused(String line) {
         Exception refusal =
