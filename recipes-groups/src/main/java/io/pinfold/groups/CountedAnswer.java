@@ -119,6 +119,18 @@ final class CountedAnswer<T> extends CompletableFuture<T> {
     }
 
     @Override
+    public void obtrudeValue(T value) {
+        request.obtrudeValue(value);
+        super.obtrudeValue(value);
+    }
+
+    @Override
+    public void obtrudeException(Throwable failure) {
+        request.obtrudeException(failure);
+        super.obtrudeException(failure);
+    }
+
+    @Override
     public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
         var unused = request.completeAsync(supplier, executor);
         return this;

@@ -247,6 +247,20 @@ class PoolCallsTest {
     }
 
     @SimulatedTest(members = 1)
+    void forcedOutcomeIsAlsoThatOfAWait(PinfoldClient client) throws Exception {
+        CompletableFuture<String> answer =
+                ready(poolOf(client, "a")).callAsync(instance -> CompletableFuture.completedFuture("own"));
+
+        answer.obtrudeValue("forced");
+        assertEquals(List.of("forced", "forced"), List.of(answer.getNow(""), answer.join()));
+
+        answer.obtrudeException(refused);
+        assertTrue(answer.isCompletedExceptionally());
+        assertEquals(
+                refused, assertThrows(CompletionException.class, answer::join).getCause());
+    }
+
+    @SimulatedTest(members = 1)
     void answerIsDoneAndCountedOnceAfterACancellationThatCameTooLate(PinfoldClient client) throws Exception {
         ServicePool pool = ready(poolOf(client, "a", "b").ejectAfter(2, Duration.ofMinutes(1)));
         CompletableFuture<String> own = new CompletableFuture<>();
