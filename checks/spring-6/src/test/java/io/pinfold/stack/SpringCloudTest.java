@@ -1,6 +1,7 @@
 package io.pinfold.stack;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
@@ -11,10 +12,12 @@ import io.pinfold.testing.junit.PinfoldTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +27,8 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.bootstrap.config.PropertySourceLocator;
@@ -42,6 +47,11 @@ class SpringCloudTest {
     @ConfigurationProperties("shop")
     static class Settings {
         volatile int limit = 10;
+        volatile String password = "";
+
+        public void setPassword(String password) {
+            this.password = password;
+        }
 
         public void setLimit(int limit) {
             this.limit = limit;
@@ -107,6 +117,64 @@ class SpringCloudTest {
             application.set("shop/limit", "2");
 
             assertThat(application.bean(Settings.class).limit).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void ciphertextWaitsForTheRefreshThatDecryptsIt(PinfoldClient client) {
+        TextEncryptor encryptor = new EncryptorFactory().create("key");
+        try (var application =
+                new LiveApplication(client, Shop.class, "encrypt.key=key", "spring.cloud.bootstrap.enabled=true")) {
+            Settings settings = application.bean(Settings.class);
+            Live<Settings> live = Live.follow(application.context(), Settings.class);
+            application.set("shop/password", "plain");
+
+            application.set("shop/password", "{cipher}" + encryptor.encrypt("secret"));
+            application.set("shop/limit", "{cipher}" + encryptor.encrypt("7"));
+
+            assertThat(List.of(settings, live.get()))
+                    .extracting("password", "limit")
+                    .containsOnly(tuple("plain", 10));
+
+            application.bean(ContextRefresher.class).refresh();
+
+            assertThat(List.of(settings, live.get()))
+                    .extracting("password", "limit")
+                    .containsOnly(tuple("secret", 7));
+        }
+    }
+
+    @Test
+    void ciphertextIsOrdinaryTextWithoutABootstrapContext(PinfoldClient client) {
+        try (var application = new LiveApplication(client, Shop.class)) {
+            application.set("shop/password", "{cipher}00");
+
+            assertThat(application.bean(Settings.class).password).isEqualTo("{cipher}00");
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void refreshReadsAnEditedRootAndFollowsTheOriginalOneAgain(
+            PinfoldClient client, @TempDir Path directory, CapturedOutput log) throws IOException {
+        client.create("/edited/shop/limit", Codec.TEXT.encode("5"), CreateOptions.PERSISTENT.withParents());
+        Path file = Files.writeString(directory.resolve("bootstrap.properties"), "other=1");
+        try (var application = new LiveApplication(
+                client,
+                Shop.class,
+                "spring.cloud.bootstrap.enabled=true",
+                "spring.cloud.bootstrap.location=" + file.toUri())) {
+            Files.writeString(file, "pinfold.config.root=/edited");
+            application.bean(ContextRefresher.class).refresh();
+
+            assertThat(application.bean(Settings.class).limit).isEqualTo(5);
+
+            Files.writeString(file, "other=1");
+            application.bean(ContextRefresher.class).refresh();
+            application.set("shop/limit", "2");
+
+            assertThat(application.bean(Settings.class).limit).isEqualTo(2);
+            assertThat(log.getAll()).containsOnlyOnce("config-frozen root=/edited ");
         }
     }
 

@@ -25,7 +25,7 @@ final class CloudBootstrap implements ApplicationContextInitializer<Configurable
 
     /** A refresh starts a temporary application with its own bootstrap context, and copies that application's sources. */
     static boolean isRefreshContext(ConfigurableApplicationContext context) {
-        return context.getEnvironment().getPropertySources().contains("refreshArgs") && !isBootstrapContext(context);
+        return context.getEnvironment().getPropertySources().contains("refreshArgs");
     }
 
     static void keepForChild(ConfigurableApplicationContext bootstrap, LoadedConfig config) {
@@ -47,6 +47,7 @@ final class CloudBootstrap implements ApplicationContextInitializer<Configurable
         LoadedConfig config = parent.getBean(BEAN, LoadedConfig.class);
         config.addTo(context); // an inherited source has the lowest precedence
         if (!isRefreshContext(context)) {
+            config.source().withhold(value -> value.startsWith("{cipher}")); // only a refresh decrypts it
             config.followIn(context);
         }
     }

@@ -32,11 +32,6 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
         PinfoldProperties properties =
                 Binder.get(environment).bind("pinfold", PinfoldProperties.class).orElse(null);
         MutablePropertySources sources = environment.getPropertySources();
-        if (CloudBootstrap.isRefreshContext(context)) {
-            sources.remove(
-                    ConfigProperties.NAME); // it is about to be closed, and would replace the application's source
-            return;
-        }
         if (properties == null || properties.config().root() == null || sources.contains(ConfigProperties.NAME)) {
             return;
         }
@@ -72,11 +67,14 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
 
     /** Lets a context follow a loaded configuration, and close it with its client. */
     static void install(ConfigurableApplicationContext context, PinfoldClient client, ConfigTree tree, ClientTls tls) {
-        LoadedConfig config = new LoadedConfig(client, new ConfigProperties(tree, tls));
+        ConfigProperties.Origin origin = new ConfigProperties.Origin(
+                context.getEnvironment().getProperty("pinfold.servers", ""),
+                tree.snapshot().root());
+        LoadedConfig config = new LoadedConfig(client, new ConfigProperties(tree, origin, tls));
         config.addTo(context);
         if (CloudBootstrap.isBootstrapContext(context)) {
             CloudBootstrap.keepForChild(context, config);
-        } else {
+        } else if (!CloudBootstrap.isRefreshContext(context)) {
             config.followIn(context);
         }
     }

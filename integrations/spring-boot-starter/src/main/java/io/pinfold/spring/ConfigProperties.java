@@ -6,6 +6,7 @@ import io.pinfold.config.ConfigEntry;
 import io.pinfold.config.ConfigSnapshot;
 import io.pinfold.config.ConfigTree;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,7 +36,11 @@ final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigProperties.class);
     private static final Pattern FILE_NAME = Pattern.compile("(?i)\\.(ya?ml|properties)$");
 
+    /** Where a configuration is stored. */
+    record Origin(String servers, String root) {}
+
     private final List<Consumer<List<String>>> listeners = new CopyOnWriteArrayList<>();
+    private final Origin origin;
     private final ClientTls tls;
     private final Map<String, String> atStart;
     private volatile Map<String, String> properties;
@@ -44,15 +50,21 @@ final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
     private final Set<String> reportedFiles = new HashSet<>();
     private ConfigSnapshot snapshot;
     private BooleanSupplier isAccepted = () -> false;
+    private Predicate<String> isWithheld = value -> false;
 
-    ConfigProperties(ConfigTree tree, ClientTls tls) {
+    ConfigProperties(ConfigTree tree, Origin origin, ClientTls tls) {
         super(NAME, tree);
+        this.origin = origin;
         this.tls = tls;
         this.snapshot = tree.snapshot();
         this.atStart = propertiesOf(snapshot);
         this.properties = atStart;
         snapshot.keys().forEach(this::warnIfFile);
         tree.onChange(this::update);
+    }
+
+    Origin origin() {
+        return origin;
     }
 
     /** {@return the TLS settings of the configuration's own client} */
@@ -66,6 +78,16 @@ final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
             listeners.add(listener);
             listener.accept(differences(atStart, properties));
         });
+    }
+
+    /** Calls the listeners with the names of the properties that have other values in a copy. */
+    void notifyOfDifferencesFrom(ConfigProperties copy) {
+        locked(() -> notifyOf(differences(copy.properties, properties)));
+    }
+
+    /** From now on, a property stays as it was if its new value matches a condition. */
+    void withhold(Predicate<String> condition) {
+        locked(() -> isWithheld = condition);
     }
 
     /** Saves the present and each later configuration as the last good one, if a condition is true after the listeners. */
@@ -117,15 +139,29 @@ final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
         locked(() -> {
             Map<String, String> before = properties;
             snapshot = change.after();
-            properties = propertiesOf(snapshot);
+            properties = exceptWithheld(propertiesOf(snapshot));
             change.keys().forEach(this::warnIfFile);
             List<String> names = change.keys().stream()
                     .map(ConfigProperties::nameOf)
                     .filter(name -> before.containsKey(name) || properties.containsKey(name)) // not a mere parent
                     .toList();
-            listeners.forEach(each -> each.accept(names));
-            saveIfAccepted();
+            notifyOf(names);
         });
+    }
+
+    private Map<String, String> exceptWithheld(Map<String, String> stored) {
+        Map<String, String> visible = new HashMap<>(stored);
+        stored.forEach((name, value) -> {
+            if (isWithheld.test(value)) {
+                visible.compute(name, (same, withheld) -> properties.get(name));
+            }
+        });
+        return visible;
+    }
+
+    private void notifyOf(List<String> names) {
+        listeners.forEach(each -> each.accept(names));
+        saveIfAccepted();
     }
 
     private void warnIfFile(String key) {

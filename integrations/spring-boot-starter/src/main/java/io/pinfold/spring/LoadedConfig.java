@@ -21,8 +21,8 @@ record LoadedConfig(PinfoldClient client, ConfigProperties source) {
             sources.addLast(source);
         }
         context.getBeanFactory().registerSingleton(ConfigInitializer.BEAN, tree);
-        // Also closed if the application does not start. Under the tree's name, a bean of that name would close it at
-        // once.
+        // Both are closed even if the application does not start.
+        // Under the tree's own name, a bean of that name would close them at once.
         ((DefaultSingletonBeanRegistry) context.getBeanFactory())
                 .registerDisposableBean(ConfigInitializer.BEAN + "Closer", () -> {
                     tree.close();
@@ -43,6 +43,7 @@ record LoadedConfig(PinfoldClient client, ConfigProperties source) {
                 source.acceptWhile(live::hasAcceptedAll);
             }
         });
+        context.addApplicationListener(new CloudRefresh(context.getEnvironment().getPropertySources(), source));
         context.addBeanFactoryPostProcessor(beans -> LiveLogLevels.follow(source, context.getEnvironment(), beans));
     }
 }
