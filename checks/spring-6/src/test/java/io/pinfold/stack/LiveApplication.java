@@ -3,12 +3,14 @@ package io.pinfold.stack;
 import static org.awaitility.Awaitility.await;
 
 import io.pinfold.NoNodeException;
+import io.pinfold.Op;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.spring.PinfoldAutoConfiguration;
 import io.pinfold.testing.junit.EnsembleExtension;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
@@ -56,6 +58,14 @@ final class LiveApplication implements AutoCloseable {
 
     void set(String key, String value) {
         write(key, value);
+        awaitProcessed();
+    }
+
+    /** Changes existing keys in one transaction. */
+    void setTogether(Map<String, String> values) {
+        client.multi(values.entrySet().stream()
+                .<Op>map(each -> Op.set(root + "/" + each.getKey(), Codec.TEXT.encode(each.getValue()), -1))
+                .toList());
         awaitProcessed();
     }
 

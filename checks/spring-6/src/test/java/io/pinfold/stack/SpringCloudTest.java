@@ -1,7 +1,9 @@
 package io.pinfold.stack;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
@@ -121,16 +123,17 @@ class SpringCloudTest {
     }
 
     @Test
-    void ciphertextWaitsForTheRefreshThatDecryptsIt(PinfoldClient client) {
+    void changeWithCiphertextWaitsForTheRefreshThatDecryptsIt(PinfoldClient client) {
         TextEncryptor encryptor = new EncryptorFactory().create("key");
         try (var application =
                 new LiveApplication(client, Shop.class, "encrypt.key=key", "spring.cloud.bootstrap.enabled=true")) {
             Settings settings = application.bean(Settings.class);
             Live<Settings> live = Live.follow(application.context(), Settings.class);
             application.set("shop/password", "plain");
+            application.set("shop/limit", "10");
 
-            application.set("shop/password", "{cipher}" + encryptor.encrypt("secret"));
-            application.set("shop/limit", "{cipher}" + encryptor.encrypt("7"));
+            application.setTogether(
+                    Map.of("shop/password", "{cipher}" + encryptor.encrypt("secret"), "shop/limit", "7"));
 
             assertThat(List.of(settings, live.get()))
                     .extracting("password", "limit")
@@ -175,6 +178,31 @@ class SpringCloudTest {
 
             assertThat(application.bean(Settings.class).limit).isEqualTo(2);
             assertThat(log.getAll()).containsOnlyOnce("config-frozen root=/edited ");
+        }
+    }
+
+    @Test
+    void lastGoodFileFollowsARefreshToOtherServers(PinfoldClient client, @TempDir Path directory) throws IOException {
+        client.create(
+                "/other/moved/shop/password",
+                Codec.TEXT.encode("from-other-servers"),
+                CreateOptions.PERSISTENT.withParents());
+        Path file = Files.writeString(directory.resolve("bootstrap.properties"), "other=1");
+        Path lastGood = directory.resolve("last-good");
+        try (var application = new LiveApplication(
+                client,
+                Shop.class,
+                "pinfold.config.root=/moved",
+                "pinfold.config.last-good=" + lastGood,
+                "spring.cloud.bootstrap.enabled=true",
+                "spring.cloud.bootstrap.location=" + file.toUri())) {
+            await().until(() -> Files.exists(lastGood));
+            String servers = application.context().getEnvironment().getProperty("pinfold.servers");
+            Files.writeString(file, "pinfold.servers=" + servers + "/other");
+
+            application.bean(ContextRefresher.class).refresh();
+
+            await().untilAsserted(() -> assertThat(lastGood).content(ISO_8859_1).contains("from-other-servers"));
         }
     }
 

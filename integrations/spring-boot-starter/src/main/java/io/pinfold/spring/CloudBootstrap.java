@@ -47,7 +47,7 @@ final class CloudBootstrap implements ApplicationContextInitializer<Configurable
         LoadedConfig config = parent.getBean(BEAN, LoadedConfig.class);
         config.addTo(context); // an inherited source has the lowest precedence
         if (!isRefreshContext(context)) {
-            config.source().withhold(value -> value.startsWith("{cipher}")); // only a refresh decrypts it
+            config.source().withholdEncryptedChanges();
             config.followIn(context);
         }
     }

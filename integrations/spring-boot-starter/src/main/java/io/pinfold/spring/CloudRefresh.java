@@ -23,6 +23,12 @@ final class CloudRefresh implements ApplicationListener<ApplicationEvent> {
         this.live = live;
     }
 
+    /** {@return whether the application uses a copy from another place, so that its beans no longer judge the live one} */
+    boolean isFrozen() {
+        ConfigProperties copy = lastCopy.get();
+        return copy != null && !copy.origin().equals(live.origin());
+    }
+
     /** Each refresh publishes an event, whose type is not on the starter's class path. */
     @Override
     @SuppressWarnings("ReferenceEquality") // property sources with the same name are equal
@@ -32,10 +38,11 @@ final class CloudRefresh implements ApplicationListener<ApplicationEvent> {
                 || lastCopy.getAndSet(copy) == copy) {
             return;
         }
-        if (copy.origin().equals(live.origin())) {
+        if (!isFrozen()) {
             sources.replace(ConfigProperties.NAME, live);
-            live.notifyOfDifferencesFrom(copy); // a change during the refresh may have been bound from the copy
+            live.resumeAfterRefresh(copy);
         } else {
+            copy.acceptWhile(() -> true); // the next start needs the last-good file of the new place
             LOG.warn(
                     "config-frozen root={} reason=The refresh has changed pinfold.config.root or pinfold.servers."
                             + " Until the application restarts, changed znodes apply only at a refresh",

@@ -6,7 +6,6 @@ import io.pinfold.config.ConfigEntry;
 import io.pinfold.config.ConfigSnapshot;
 import io.pinfold.config.ConfigTree;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +16,6 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -50,7 +48,8 @@ final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
     private final Set<String> reportedFiles = new HashSet<>();
     private ConfigSnapshot snapshot;
     private BooleanSupplier isAccepted = () -> false;
-    private Predicate<String> isWithheld = value -> false;
+    /** Null unless Spring Cloud decrypts the properties. */
+    private @Nullable EncryptedChanges encrypted;
 
     ConfigProperties(ConfigTree tree, Origin origin, ClientTls tls) {
         super(NAME, tree);
@@ -80,14 +79,25 @@ final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
         });
     }
 
-    /** Calls the listeners with the names of the properties that have other values in a copy. */
-    void notifyOfDifferencesFrom(ConfigProperties copy) {
-        locked(() -> notifyOf(differences(copy.properties, properties)));
+    /** From now on, a change with ciphertext waits for {@link #resumeAfterRefresh}. */
+    void withholdEncryptedChanges() {
+        locked(() -> encrypted = new EncryptedChanges(properties));
     }
 
-    /** From now on, a property stays as it was if its new value matches a condition. */
-    void withhold(Predicate<String> condition) {
-        locked(() -> isWithheld = condition);
+    /** Applies the changes that a refresh has decrypted, and those that its copy has hidden from the listeners. */
+    void resumeAfterRefresh(ConfigProperties copy) {
+        locked(() -> {
+            Map<String, String> before = properties;
+            if (encrypted != null) {
+                Map<String, String> stored = propertiesOf(snapshot);
+                encrypted.refreshed(copy.properties, stored);
+                properties = encrypted.visible(stored, before);
+            }
+            notifyOf(Stream.of(before, copy.properties)
+                    .flatMap(seen -> differences(seen, properties).stream())
+                    .distinct()
+                    .toList());
+        });
     }
 
     /** Saves the present and each later configuration as the last good one, if a condition is true after the listeners. */
@@ -139,24 +149,20 @@ final class ConfigProperties extends EnumerablePropertySource<ConfigTree> {
         locked(() -> {
             Map<String, String> before = properties;
             snapshot = change.after();
-            properties = exceptWithheld(propertiesOf(snapshot));
-            change.keys().forEach(this::warnIfFile);
-            List<String> names = change.keys().stream()
-                    .map(ConfigProperties::nameOf)
-                    .filter(name -> before.containsKey(name) || properties.containsKey(name)) // not a mere parent
-                    .toList();
-            notifyOf(names);
-        });
-    }
-
-    private Map<String, String> exceptWithheld(Map<String, String> stored) {
-        Map<String, String> visible = new HashMap<>(stored);
-        stored.forEach((name, value) -> {
-            if (isWithheld.test(value)) {
-                visible.compute(name, (same, withheld) -> properties.get(name));
+            Map<String, String> stored = propertiesOf(snapshot);
+            List<String> written =
+                    change.keys().stream().map(ConfigProperties::nameOf).toList();
+            if (encrypted == null) {
+                properties = stored;
+            } else {
+                encrypted.written(written, stored);
+                properties = encrypted.visible(stored, before);
             }
+            change.keys().forEach(this::warnIfFile);
+            notifyOf(written.stream()
+                    .filter(name -> before.containsKey(name) || properties.containsKey(name)) // not a mere parent
+                    .toList());
         });
-        return visible;
     }
 
     private void notifyOf(List<String> names) {

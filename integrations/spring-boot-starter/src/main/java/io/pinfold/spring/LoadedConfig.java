@@ -37,13 +37,15 @@ record LoadedConfig(PinfoldClient client, ConfigProperties source) {
         context.getBeanFactory().addBeanPostProcessor(live.recorder());
         context.getBeanFactory().registerSingleton(LiveProperties.BEAN, live);
         context.getBeanFactory().registerSingleton(LiveProperties.BEAN + "Advisor", live.advisor());
+        CloudRefresh refresh = new CloudRefresh(context.getEnvironment().getPropertySources(), source);
+        context.addApplicationListener(refresh);
         context.addApplicationListener(event -> {
             if (event instanceof ContextRefreshedEvent refreshed
                     && refreshed.getApplicationContext().equals(context)) {
-                source.acceptWhile(live::hasAcceptedAll);
+                source.acceptWhile(() -> live.hasAcceptedAll() && !refresh.isFrozen());
             }
         });
-        context.addApplicationListener(new CloudRefresh(context.getEnvironment().getPropertySources(), source));
+
         context.addBeanFactoryPostProcessor(beans -> LiveLogLevels.follow(source, context.getEnvironment(), beans));
     }
 }
