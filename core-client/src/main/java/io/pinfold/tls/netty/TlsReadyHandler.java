@@ -92,7 +92,7 @@ public final class TlsReadyHandler extends ChannelInboundHandlerAdapter {
     private void refuse(ChannelHandlerContext context, Throwable cause) {
         if (!refused && !open) {
             refused = true;
-            onRefusal.accept("TLS failed: " + TlsFiles.reason(cause));
+            onRefusal.accept("TLS failed: " + TlsFailures.describe(cause));
         }
         context.close();
     }
