@@ -65,6 +65,8 @@ module io.pinfold.client {
             io.pinfold.groups,
             io.pinfold.locks,
             io.pinfold.queue;
+    exports io.pinfold.internal.text to
+            io.pinfold.server;
     exports io.pinfold.kerberos to
             io.pinfold.migration,
             io.pinfold.server;

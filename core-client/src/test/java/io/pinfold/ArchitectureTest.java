@@ -54,6 +54,7 @@ class ArchitectureTest {
     private static final String RUNNER = "io.pinfold.internal.lease";
     private static final String SHUTDOWN = "io.pinfold.internal.shutdown";
     private static final String JFR = "io.pinfold.internal.jfr";
+    private static final String TEXT = "io.pinfold.internal.text";
     private static final String EVIDENCE = "io.pinfold.evidence";
     private static final String MISTAKES = "io.pinfold.mistakes";
     private static final String ANNOTATIONS = "org.jspecify.annotations";
@@ -176,6 +177,10 @@ class ArchitectureTest {
                 .definedBy(JFR)
                 .whereLayer("jfr")
                 .mayNotAccessAnyLayer()
+                .layer("text")
+                .definedBy(TEXT)
+                .whereLayer("text")
+                .mayNotAccessAnyLayer()
                 .layer("shutdown")
                 .definedBy(SHUTDOWN)
                 .layer("framework")
@@ -282,6 +287,7 @@ class ArchitectureTest {
                         RUNNER,
                         SHUTDOWN,
                         JFR,
+                        TEXT,
                         EVIDENCE,
                         MISTAKES)
                 .because("a new package needs a layer in this test")

@@ -1,6 +1,6 @@
 package io.pinfold.server;
 
-import io.pinfold.server.config.OperatorFile;
+import io.pinfold.internal.text.OperatorFile;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.consensus.ClusterMembership;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-/** Reads the files that operators write, and derives limits from the machine. Knows nothing of the rest of the server. */
+/** Lists ZooKeeper's configuration keys, and derives limits from the machine. Knows nothing of the rest of the server. */
 @NullMarked
 package io.pinfold.server.config;
 

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pinfold.client.ClientBuilder;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.internal.text.OperatorFile;
 import io.pinfold.kerberos.JaasSection;
 import io.pinfold.server.ConfigException;
-import io.pinfold.server.config.OperatorFile;
 import io.pinfold.shell.Arguments;
 import io.pinfold.tls.TlsConfig;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.pinfold.move.observers;
 
-import io.pinfold.server.config.OperatorFile;
+import io.pinfold.internal.text.OperatorFile;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.server.engine.members.MemberParser;
 import io.pinfold.server.learner.OldEnsemble;
