@@ -22,9 +22,10 @@ record AdminRequest(MemberInfo info, EngineView view, long nowNanos, DataDirecto
         this(info, view, nowNanos, info.directory().get());
     }
 
-    /** {@return whether clients are served, if only with reads, and this member is not still catching up} */
+    /** {@return whether clients are served, if only with reads, and this member is neither catching up nor stopping} */
     boolean isServing() {
-        return view.status().inService() || view.readOnly();
+        return (view.status().inService() || view.readOnly())
+                && !view.readiness().isStopping();
     }
 
     /** {@return whether this member leads others} */

@@ -3,10 +3,12 @@ package io.pinfold.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.server.ConfigException;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
 import io.pinfold.server.ports.LoopbackPorts;
@@ -87,6 +89,20 @@ class ServerCommandTest {
         } finally {
             server.destroyForcibly().waitFor();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 0", "0, 0", "120, 120", "' 120 ', 120"})
+    void drainLimitIsANumberOfSeconds(String value, long seconds) {
+        assertEquals(Duration.ofSeconds(seconds), ServerCommand.drainLimit(value));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"120s", "-1", "1.5", "true", "99999999999999999999"})
+    void otherDrainLimitsAreRefused(String value) {
+        ConfigException refusal = assertThrows(ConfigException.class, () -> ServerCommand.drainLimit(value));
+
+        assertTrue(refusal.getMessage().startsWith("PINFOLD_DRAIN_SECONDS=" + value + " is not valid"));
     }
 
     @ParameterizedTest
