@@ -40,7 +40,8 @@ final class MovingSession {
     record Fleet(EventLoop loop, SslContext keys, List<Integer> ports, Product product) {}
 
     final CompletableFuture<Boolean> opened = new CompletableFuture<>();
-    final CompletableFuture<Boolean> disconnected = new CompletableFuture<>();
+    /** Completes with the {@link System#nanoTime} at which the first connection ends. */
+    final CompletableFuture<Long> disconnected = new CompletableFuture<>();
     /** Completes with the {@link System#nanoTime} at which another member continues the session, and is cancelled if it has expired. */
     final CompletableFuture<Long> moved = new CompletableFuture<>();
 
@@ -138,7 +139,7 @@ final class MovingSession {
         @Override
         public void channelUnregistered(ChannelHandlerContext ctx) {
             setTimer(null);
-            disconnected.complete(true);
+            disconnected.complete(System.nanoTime());
             if (sessionId == 0) {
                 opened.completeExceptionally(new IllegalStateException("A member did not open a session"));
             } else if (!moved.isCancelled() && !fleet.loop.isShuttingDown()) {

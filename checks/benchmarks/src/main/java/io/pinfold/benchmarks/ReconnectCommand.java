@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -28,8 +29,8 @@ import picocli.CommandLine.Option;
                 "Stops a follower of three, whose TLS clients move to two members that share one CPU. Needs Linux and two CPUs.",
         mixinStandardHelpOptions = true)
 final class ReconnectCommand implements Callable<Integer> {
-    private static final String COLUMNS = "round,product,clients,sessions_kept,back_within_half_timeout,last_ms,"
-            + "bystanders_disturbed,same_leader,server_cpu_ms,client_cpu_ms";
+    private static final String COLUMNS = "round,product,clients,sessions_kept,back_within_half_timeout,longest_gap_ms,"
+            + "stop_ms,bystanders_disturbed,same_leader,server_cpu_ms,client_cpu_ms";
     private static final int LIMIT_SECONDS = 45;
     private static final int CONCURRENT_OPENS = 4;
 
@@ -59,6 +60,14 @@ final class ReconnectCommand implements Callable<Integer> {
             description = "What to compare; default all: pinfold, pinfold_native, zookeeper.")
     private List<Product> products = List.of();
 
+    @Option(
+            names = "--drain-seconds",
+            split = ",",
+            paramLabel = "N",
+            defaultValue = "0,120",
+            description = "The values of PINFOLD_DRAIN_SECONDS with which pinfold is measured; default 0,120.")
+    private List<Integer> drainLimits = List.of();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         MutualTls tls = MutualTls.create();
@@ -72,7 +81,10 @@ final class ReconnectCommand implements Callable<Integer> {
             for (int round = 1; round <= run.rounds; round++) {
                 for (int count : counts) {
                     for (Product product : products) {
-                        results.add(round, product.title, count, measure(product, count, tls, keys));
+                        for (int drain : product == Product.PINFOLD ? drainLimits : List.of(0)) {
+                            String title = product.title + (drain == 0 ? "" : " with a drain of " + drain + " s");
+                            results.add(round, title, count, measure(product, drain, count, tls, keys));
+                        }
                     }
                 }
             }
@@ -81,11 +93,12 @@ final class ReconnectCommand implements Callable<Integer> {
         return 0;
     }
 
-    private String measure(Product product, int count, MutualTls tls, SslContext keys)
+    private String measure(Product product, int drainSeconds, int count, MutualTls tls, SslContext keys)
             throws IOException, InterruptedException {
         String cpus =
                 Files.readString(Path.of("/proc/self/status")).replaceAll("(?s).*Cpus_allowed_list:\\s*(\\S+).*", "$1");
-        try (Servers servers = Servers.start(product, 3, tls)) {
+        Map<String, String> variables = Map.of("PINFOLD_DRAIN_SECONDS", Integer.toString(drainSeconds));
+        try (Servers servers = Servers.start(product, 3, product.heap, (member, home, ports) -> variables, tls)) {
             EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
             try {
                 int leader = servers.leader();
@@ -103,14 +116,16 @@ final class ReconnectCommand implements Callable<Integer> {
                 Duration clientsBefore = cpuTime(ProcessHandle.current());
                 long start = System.nanoTime();
                 servers.stop(stopped);
-                long[] millis = awaitMoves(movers, start);
-                return "%s,%s,%s,%s,%s,%s,%s"
+                long stopMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+                long[] millis = awaitMoves(movers);
+                return "%s,%s,%s,%s,%s,%s,%s,%s"
                         .formatted(
                                 millis.length,
                                 Arrays.stream(millis)
                                         .filter(back -> back < MovingSession.SESSION_MILLIS / 2)
                                         .count(),
                                 Arrays.stream(millis).max().orElse(0),
+                                stopMillis,
                                 bystanders.stream()
                                         .filter(session -> session.disconnected.isDone())
                                         .count(),
@@ -139,11 +154,11 @@ final class ReconnectCommand implements Callable<Integer> {
         return sessions;
     }
 
-    /** {@return how many milliseconds each session that has survived took to move} */
-    private static long[] awaitMoves(List<MovingSession> sessions, long startNanos) {
+    /** {@return for how many milliseconds each session that has survived had no connection} */
+    private static long[] awaitMoves(List<MovingSession> sessions) {
         List<CompletableFuture<Long>> moves = sessions.stream()
                 .map(session -> session.moved
-                        .thenApply(nanos -> TimeUnit.NANOSECONDS.toMillis(nanos - startNanos))
+                        .thenCombine(session.disconnected, (back, gone) -> TimeUnit.NANOSECONDS.toMillis(back - gone))
                         .orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS)
                         .exceptionally(lost -> -1L))
                 .toList();

@@ -87,8 +87,7 @@ final class Servers implements AutoCloseable {
         return start(product, members, product.heap, (member, home, ports) -> Map.of(), tls);
     }
 
-    private static Servers start(
-            Product product, int members, String heap, Environment environment, @Nullable MutualTls tls)
+    static Servers start(Product product, int members, String heap, Environment environment, @Nullable MutualTls tls)
             throws IOException {
         List<Integer> free = freePorts(4 * members);
         Product.Ports ports = new Product.Ports(

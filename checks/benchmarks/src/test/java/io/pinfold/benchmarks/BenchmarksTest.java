@@ -61,8 +61,8 @@ class BenchmarksTest {
     void sessionsMoveToTheOtherMembersOfEachProduct() throws Exception {
         List<String> rows = run("reconnect", "--clients", "5", "--bystanders", "2");
 
-        assertEquals(4, rows.size(), rows::toString);
-        rows.subList(1, 4).forEach(row -> assertTrue(row.matches("1,[^,]+,5,5,.*"), row));
+        assertEquals(5, rows.size(), rows::toString);
+        rows.subList(1, 5).forEach(row -> assertTrue(row.matches("1,[^,]+,5,5,.*"), row));
     }
 
     @Test
