@@ -7,6 +7,19 @@
 {{ if .Values.tlsSecret }}2281{{ else }}2181{{ end }}
 {{- end }}
 
+{{/* The connect string that names each member, for clients in any namespace. */}}
+{{- define "pinfold.memberAddresses" -}}
+{{- $name := include "pinfold.name" . -}}
+{{- range until (int .Values.members) }}
+  {{- if . }},{{ end }}{{ $name }}-{{ . }}.{{ $name }}-members.{{ $.Release.Namespace }}:{{ include "pinfold.clientPort" $ }}
+{{- end }}
+{{- end }}
+
+{{/* "default" would replace 0 too, and the value is missing after "helm upgrade --reuse-values" of an older chart. */}}
+{{- define "pinfold.drainSeconds" -}}
+{{ if kindIs "invalid" .Values.drainSeconds }}120{{ else }}{{ int .Values.drainSeconds }}{{ end }}
+{{- end }}
+
 {{/* A released chart gives its version to an image that has neither a tag nor a digest. */}}
 {{- define "pinfold.image" -}}
 {{ .Values.image }}{{ if and .Chart.AppVersion (not (contains ":" (base .Values.image))) }}:{{ .Chart.AppVersion }}{{ end }}

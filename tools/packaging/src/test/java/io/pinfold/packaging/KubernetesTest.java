@@ -1,6 +1,7 @@
 package io.pinfold.packaging;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.server.ServerConfig;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** What of the manifest can be checked without a cluster: its configuration, and that its parts fit together. */
@@ -94,6 +97,43 @@ class KubernetesTest {
         for (Map<String, Object> volume : list(pod, "volumes")) {
             assertTrue(volume.containsKey("configMap") || volume.containsKey("secret"), volume::toString);
         }
+    }
+
+    @Test
+    void kubernetesAndSystemdWaitLongerThanTheDrain() throws Exception {
+        load();
+        Map<String, Object> pod = part(part(part(find("StatefulSet"), "spec"), "template"), "spec");
+        List<String> unit = Files.readAllLines(Path.of("src/systemd/pinfold.service"));
+
+        assertTrue(list(list(pod, "containers").get(0), "env")
+                .contains(Map.of("name", "PINFOLD_DRAIN_SECONDS", "value", "120")));
+        assertEquals(135, pod.get("terminationGracePeriodSeconds"));
+        assertTrue(
+                unit.containsAll(List.of("Environment=PINFOLD_DRAIN_SECONDS=120", "TimeoutStopSec=135")),
+                unit::toString);
+    }
+
+    /** By default, systemd gives up after five starts within ten seconds. */
+    @Test
+    void systemdKeepsRestartingAMemberThatFailsAtOnce() throws Exception {
+        assertTrue(Files.readAllLines(Path.of("src/systemd/pinfold.service")).contains("RestartSec=3"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "src/kubernetes/pinfold.yaml",
+                "../../compose.yaml",
+                "src/container/scripts/healthcheck",
+                "src/container/scripts/settings.sh"
+            })
+    void healthChecksUseNoProxy(String file) throws Exception {
+        List<String> checks = Files.readAllLines(Path.of(file)).stream()
+                .filter(line -> line.matches(".*curl.*://.*"))
+                .toList();
+
+        assertFalse(checks.isEmpty());
+        checks.forEach(check -> assertTrue(check.matches(".*--noproxy,? .\\*.*"), check));
     }
 
     private static List<Map<String, Object>> list(Map<String, Object> whole, String name) {

@@ -12,7 +12,16 @@ final class Manual {
 
     /** {@return the first code block that contains a text} */
     static String block(String text) throws IOException {
-        return BLOCK.matcher(page())
+        return block(page(), text);
+    }
+
+    /** {@return the first code block of the page on security that contains a text} */
+    static String securityBlock(String text) throws IOException {
+        return block(Files.readString(Sandbox.PROJECT.resolve("docs/security.md")), text);
+    }
+
+    private static String block(String page, String text) {
+        return BLOCK.matcher(page)
                 .results()
                 .map(block -> block.group(1))
                 .filter(block -> block.contains(text))
@@ -22,15 +31,7 @@ final class Manual {
 
     /** {@return the first command in the prose that begins with a text} */
     static String command(String beginning) throws IOException {
-        return commandIn(page(), beginning);
-    }
-
-    /** {@return the first command in the changelog that begins with a text} */
-    static String upgradeCommand(String beginning) throws IOException {
-        return commandIn(Files.readString(Sandbox.PROJECT.resolve("CHANGELOG.md")), beginning);
-    }
-
-    private static String commandIn(String page, String beginning) {
+        String page = page();
         int start = page.indexOf("`" + beginning) + 1;
         if (start == 0) {
             throw new AssertionError("No command on the page begins with " + beginning);
