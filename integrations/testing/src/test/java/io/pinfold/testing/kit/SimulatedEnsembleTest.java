@@ -38,6 +38,17 @@ class SimulatedEnsembleTest {
         assertTrue(ensemble.read("/b").isEmpty());
     }
 
+    @SimulatedTest(members = 1)
+    void sessionTimeoutsOfUpToAMinuteAreGranted(SimulatedEnsemble ensemble) {
+        for (int seconds : new int[] {30, 60, 90}) {
+            PinfoldClient client = ensemble.client(
+                    "client-" + seconds, settings -> settings.sessionTimeout(Duration.ofSeconds(seconds)));
+            client.awaitConnected(Duration.ofMinutes(1));
+
+            assertEquals(Math.min(seconds, 60), client.session().timeout().toSeconds());
+        }
+    }
+
     @SimulatedTest
     void aclOfTheCreatorIsNoViolation(SimulatedEnsemble ensemble, PinfoldClient client) {
         CreateOptions own = CreateOptions.PERSISTENT.withAcl(Acl.CREATOR_ALL);
