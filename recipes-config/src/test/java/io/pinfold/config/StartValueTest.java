@@ -1,6 +1,7 @@
 package io.pinfold.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -63,6 +64,20 @@ class StartValueTest {
         other.set(0);
         assertEquals(120, counter.raiseTo(120));
         assertEquals(120, other.get());
+    }
+
+    @SimulatedTest(members = 1)
+    void raiseToWritesNothingIfTheNumberIsLargeEnough(SimulatedEnsemble ensemble, PinfoldClient client) {
+        DistributedCounter.at(ensemble.client("other"), "/ids").set(100);
+        CompletableFuture<Void> written = ensemble.faults().onRequest(client, OpType.WRITE, 1);
+        DistributedCounter counter = DistributedCounter.at(client, "/ids");
+
+        assertEquals(100, counter.raiseTo(99));
+        assertEquals(100, counter.raiseTo(100));
+        assertFalse(written.isDone());
+
+        assertEquals(101, counter.raiseTo(101));
+        assertTrue(written.isDone());
     }
 
     @SimulatedTest(members = 1)
