@@ -11,9 +11,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -95,6 +99,36 @@ class NettyEnvironmentTest {
         environment.schedule(0, () -> news.add("ran"));
 
         assertEquals("ran", nextNews());
+    }
+
+    /** The heap may still be full when the first attempts to recover run. */
+    @Test
+    void recoveryIsRepeatedAfterItHasFailedItself() throws InterruptedException {
+        Queue<Runnable> attempts = new ArrayDeque<>(List.of(
+                () -> {
+                    throw new OutOfMemoryError("planted");
+                },
+                () -> {
+                    throw new IllegalStateException("planted");
+                }));
+        CountDownLatch recovered = new CountDownLatch(1);
+        SupervisedLoop loop = new SupervisedLoop(new DaemonThreads("supervised"));
+        loop.add(new ClientEnvironment.Supervised() {
+            @Override
+            public void recover() {
+                Objects.requireNonNullElse(attempts.poll(), recovered::countDown)
+                        .run();
+            }
+
+            @Override
+            public void loopDied(Error cause) {}
+        });
+
+        try {
+            assertTrue(recovered.await(60, TimeUnit.SECONDS), "The client is never recovered after an error");
+        } finally {
+            var unused = loop.shutDown(0);
+        }
     }
 
     @Test
