@@ -1,6 +1,5 @@
 package io.pinfold.framework;
 
-import io.pinfold.ClientClosedException;
 import io.pinfold.ErrorCode;
 import io.pinfold.Op;
 import io.pinfold.OpResult;
@@ -8,6 +7,7 @@ import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.internal.ConditionalWrite;
+import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.SyncedRead;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +90,7 @@ public final class IdempotentWrite {
      * @param last the exception of the last attempt
      */
     public static PinfoldException outcome(@Nullable OutcomeUnknownException earlier, PinfoldException last) {
-        boolean isUnanswered = Failures.mayPass(last) || last instanceof ClientClosedException;
+        boolean isUnanswered = Failures.mayPass(last) || FailureKind.of(last) == FailureKind.FINAL;
         return earlier != null && isUnanswered ? earlier : last;
     }
 }

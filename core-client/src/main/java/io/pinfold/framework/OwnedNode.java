@@ -3,7 +3,6 @@ package io.pinfold.framework;
 import static java.util.Objects.requireNonNull;
 
 import io.pinfold.Acl;
-import io.pinfold.ClientClosedException;
 import io.pinfold.CreateMode;
 import io.pinfold.NodeExistsException;
 import io.pinfold.PinfoldException;
@@ -14,6 +13,7 @@ import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
+import io.pinfold.internal.ClosedClient;
 import io.pinfold.internal.Listeners;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,8 +124,8 @@ public final class OwnedNode implements AutoCloseable {
         CompletableFuture<Void> done = new CompletableFuture<>();
         executor.execute(() -> {
             if (maintainer.isClosed()) {
-                answers.execute(() -> done.completeExceptionally(new ClientClosedException(
-                        path, "Cannot update " + path + ": this OwnedNode or the client is closed")));
+                answers.execute(() -> done.completeExceptionally(ClosedClient.failure(
+                        client.session(), path, "Cannot update " + path + ": this OwnedNode or the client is closed")));
             } else {
                 updates.add(new Update(bytes, done));
                 maintainer.update(bytes);

@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.AuthFailedException;
 import io.pinfold.OperationTimeoutException;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.Stat;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +22,7 @@ class RecursiveDeleteFaultsTest {
 
     private long visible = 5;
     private Runnable afterDeletion = () -> {};
+    private @Nullable AuthFailedException refusal;
 
     private final RecursiveDelete deletion = new RecursiveDelete((AsyncClient) Proxy.newProxyInstance(
             getClass().getClassLoader(),
@@ -27,6 +30,9 @@ class RecursiveDeleteFaultsTest {
             (proxy, method, arguments) -> answer(method.getName())));
 
     private CompletableFuture<?> answer(String call) {
+        if (refusal != null) {
+            return CompletableFuture.failedFuture(refusal);
+        }
         switch (call) {
             case "sync" -> visible = committed;
             case "delete" -> {
@@ -75,6 +81,13 @@ class RecursiveDeleteFaultsTest {
         assertThrows(OutcomeUnknownException.class, () -> deletion.delete("/app"));
 
         assertTrue(Thread.currentThread().isInterrupted(), "the flag is kept");
+    }
+
+    @Test
+    void refusedCredentialsAfterADeletionDoNotClaimThatNothingChanged() {
+        afterDeletion = () -> refusal = new AuthFailedException("/app", "refused");
+
+        assertThrows(OutcomeUnknownException.class, () -> deletion.delete("/app"));
     }
 
     @Test

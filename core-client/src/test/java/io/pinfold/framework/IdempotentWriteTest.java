@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.pinfold.AuthFailedException;
 import io.pinfold.ClientClosedException;
 import io.pinfold.NoNodeException;
 import io.pinfold.OutcomeUnknownException;
@@ -23,7 +24,10 @@ class IdempotentWriteTest {
     private static final OutcomeUnknownException UNKNOWN = new OutcomeUnknownException("/a", "the answer was lost");
 
     static List<PinfoldException> withoutAnswer() {
-        return List.of(new SessionExpiredException("/a", "expired"), new ClientClosedException("/a", "closed"));
+        return List.of(
+                new SessionExpiredException("/a", "expired"),
+                new ClientClosedException("/a", "closed"),
+                new AuthFailedException("/a", "refused"));
     }
 
     @ParameterizedTest

@@ -2,11 +2,14 @@ package io.pinfold.locks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.pinfold.AuthFailedException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.Session;
 import io.pinfold.framework.Lease;
@@ -17,6 +20,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -41,9 +46,13 @@ class LockInOutageTest {
     }
 
     private List<String> losses() {
+        return lines("lease-lost path=/lock");
+    }
+
+    private List<String> lines(String start) {
         return log.list.stream()
                 .map(ILoggingEvent::getFormattedMessage)
-                .filter(line -> line.startsWith("lease-lost path=/lock"))
+                .filter(line -> line.startsWith(start))
                 .toList();
     }
 
@@ -82,6 +91,78 @@ class LockInOutageTest {
         ensemble.advance(SESSION.dividedBy(3));
         assertFalse(ensemble.read(lost.path()).isPresent());
         lost.close();
+    }
+
+    /** After the shorter pause a server reports the expiry, and after the longer one the client gives the session up itself. */
+    @SimulatedTest(members = 1)
+    void pausedHolderLogsItsPause(SimulatedEnsemble ensemble) throws Exception {
+        PinfoldClient holder = client(ensemble, "holder");
+        for (Duration pause : List.of(SESSION.plusSeconds(2), SESSION.multipliedBy(2))) {
+            log.list.clear();
+            try (Lease lease = DistributedLock.at(holder, "/lock").acquire()) {
+                ensemble.faults().pause(holder, pause);
+                ensemble.advance(pause.plusSeconds(5));
+                assertTrue(lease.isOver());
+            }
+
+            assertNamesPause(lines("session-expired"), pause);
+            assertNamesPause(losses(), pause);
+        }
+    }
+
+    @SimulatedTest(members = 1)
+    void pauseThatCostsOnlyTheLeaseIsLogged(SimulatedEnsemble ensemble) throws Exception {
+        PinfoldClient holder = client(ensemble, "holder");
+        Duration pause = SESSION.multipliedBy(2).dividedBy(3);
+        try (Lease lease = DistributedLock.at(holder, "/lock").acquire()) {
+            ensemble.faults().pause(holder, pause);
+            ensemble.advance(pause.plusSeconds(5));
+            assertTrue(lease.isOver());
+        }
+
+        assertNamesPause(losses(), pause);
+        assertEquals(List.of(), lines("session-expired"));
+    }
+
+    /** The client cannot tell how much of the time until its next heartbeat it was already paused. */
+    private static void assertNamesPause(List<String> lines, Duration pause) {
+        assertEquals(1, lines.size(), lines::toString);
+        Matcher named = Pattern.compile("reason=.+; this process.* was paused for at least (\\d+) ms")
+                .matcher(lines.get(0));
+        assertTrue(named.find(), lines::toString);
+        long missing = pause.toMillis() - Long.parseLong(named.group(1));
+        assertTrue(missing >= -10 && missing <= SESSION.dividedBy(6).toMillis(), lines::toString);
+    }
+
+    @SimulatedTest(members = 1)
+    void pausedServerIsNotBlamedOnAnEarlierPauseOfTheHolder(SimulatedEnsemble ensemble) throws Exception {
+        PinfoldClient holder = client(ensemble, "holder");
+        try (Lease lease = DistributedLock.at(holder, "/lock").acquire()) {
+            ensemble.faults().pause(holder, SESSION.dividedBy(2));
+            ensemble.advance(SESSION.dividedBy(2).plusSeconds(1));
+            assertTrue(lease.isHeld());
+
+            ensemble.faults().pause(1);
+            ensemble.advance(SESSION.multipliedBy(2));
+        }
+
+        assertTrue(losses().get(0).endsWith("reason=no server confirmed its session in time"), losses()::toString);
+        String expiry = lines("session-expired").get(0);
+        assertTrue(expiry.endsWith("reason=no server answered for longer than the session timeout"), expiry);
+    }
+
+    @SimulatedTest(members = 1)
+    void clientWarnsOnceOfRefusedCredentials(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        assertThrows(AuthFailedException.class, () -> client.addAuth("unknown", new byte[1]));
+        assertThrows(AuthFailedException.class, DistributedLock.at(client, "/lock")::acquire);
+        client.close();
+
+        List<String> warnings = log.list.stream()
+                .filter(line -> line.getLevel().isGreaterOrEqual(Level.WARN))
+                .map(ILoggingEvent::getFormattedMessage)
+                .toList();
+        assertEquals(1, warnings.size(), warnings::toString);
+        assertTrue(warnings.get(0).matches("session-ended .* refused the credentials"), warnings::toString);
     }
 
     @SimulatedTest(members = 1)

@@ -4,7 +4,7 @@ import io.pinfold.PinfoldException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A session that knows whether an error or a revoked login, rather than the application, has closed its client. */
+/** A session that knows whether an error or refused credentials, rather than the application, have closed its client. */
 public interface StoppedSession {
     /**
      * {@return the exception for a call, which says why the client has stopped; empty if neither has happened}

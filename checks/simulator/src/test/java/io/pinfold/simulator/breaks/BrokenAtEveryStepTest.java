@@ -52,14 +52,17 @@ class BrokenAtEveryStepTest {
         List<String> broken = new ArrayList<>();
         int disturbed = 0;
         for (Disturbance disturbance : Disturbance.values()) {
-            if (SEEDS == 0) {
+            boolean isExhaustive = disturbance == Disturbance.REPLY_LOST
+                    && Trials.ALL.get(recipe).get().resolvesEachLoss();
+            int seeds = isExhaustive ? Math.max(1, SEEDS) : SEEDS;
+            if (seeds == 0) {
                 int request = 1 + Math.floorMod((recipe + disturbance).hashCode(), FIRST_REQUESTS);
                 while (request > 0 && !run(recipe, disturbance, request, 1, broken)) {
                     request /= 2; // the call makes fewer requests
                 }
                 disturbed += request > 0 ? 1 : 0;
             }
-            for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+            for (long seed = FIRST_SEED; seed < FIRST_SEED + seeds; seed++) {
                 for (int request = 1; request <= MOST_REQUESTS && run(recipe, disturbance, request, seed, broken); ) {
                     request++;
                     disturbed++;
@@ -128,11 +131,7 @@ class BrokenAtEveryStepTest {
             ensemble.await(over);
             ensemble.faults().heal();
             Throwable failure = outcome.failure();
-            boolean isExpected = failure == null
-                    || failure instanceof InterruptedException && disturbance == Disturbance.CALLER_INTERRUPTED
-                    || disturbance.endsTheCall() && !(failure instanceof AssertionError)
-                    || trial.mayFailWith(failure);
-            if (!isExpected) {
+            if (failure != null && !disturbance.allows(failure, trial)) {
                 throw new AssertionError("The call failed: " + failure, failure);
             }
             trial.judge(outcome, other);

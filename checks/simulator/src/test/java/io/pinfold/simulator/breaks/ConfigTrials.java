@@ -119,8 +119,7 @@ final class ConfigTrials {
                             }
                         });
                         publish(other, "b");
-                        return Waiting.atMost(changed, LONG)
-                                .orElseThrow(() -> new IllegalStateException("The change was not seen"));
+                        return Waiting.atMost(changed, LONG).orElseThrow(() -> new Trials.NeverTrueException());
                     }
                 }));
         all.put(

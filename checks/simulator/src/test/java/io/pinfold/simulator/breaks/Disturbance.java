@@ -1,6 +1,9 @@
 package io.pinfold.simulator.breaks;
 
+import io.pinfold.AuthFailedException;
+import io.pinfold.LeaseLostException;
 import io.pinfold.NoNodeException;
+import io.pinfold.OutcomeUnknownException;
 import io.pinfold.client.Node;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.OpType;
@@ -22,7 +25,9 @@ enum Disturbance {
     ZNODES_DELETED,
     FUTURE_CANCELLED,
     RECIPE_CLOSED,
-    CLIENT_CLOSED;
+    CLIENT_CLOSED,
+    /** The server refuses credentials of the client, which stops it. */
+    CREDENTIALS_REFUSED;
 
     private static final Duration OUTAGE_LASTS = Duration.ofSeconds(8);
 
@@ -37,9 +42,19 @@ enum Disturbance {
         };
     }
 
-    /** {@return whether the call may fail because it was cancelled} */
-    boolean endsTheCall() {
-        return this == FUTURE_CANCELLED || this == RECIPE_CLOSED || this == CLIENT_CLOSED;
+    /** {@return whether this disturbance allows the call of a trial to fail with an exception} */
+    boolean allows(Throwable failure, Trial trial) {
+        return switch (this) {
+            case REQUEST_LOST, REPLY_LOST -> !trial.resolvesEachLoss() && trial.mayFailWith(failure);
+            case OUTAGE, SESSION_ENDED, ZNODES_DELETED -> trial.mayFailWith(failure);
+            case CALLER_INTERRUPTED -> failure instanceof InterruptedException || trial.mayFailWith(failure);
+            case FUTURE_CANCELLED, RECIPE_CLOSED, CLIENT_CLOSED -> !(failure instanceof AssertionError);
+            case CREDENTIALS_REFUSED ->
+                failure instanceof AuthFailedException
+                        || failure instanceof OutcomeUnknownException
+                        || failure instanceof LeaseLostException
+                        || failure instanceof Trials.NeverTrueException;
+        };
     }
 
     /**
@@ -71,6 +86,8 @@ enum Disturbance {
             case FUTURE_CANCELLED -> call.future().ifPresent(future -> future.cancel(false));
             case RECIPE_CLOSED -> call.trial().close();
             case CLIENT_CLOSED -> client.close();
+            case CREDENTIALS_REFUSED ->
+                ensemble.await(client.async().addAuth("unknown", new byte[1]).exceptionally(refusal -> null));
         }
     }
 

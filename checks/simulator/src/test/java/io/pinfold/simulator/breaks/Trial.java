@@ -43,6 +43,11 @@ interface Trial {
         return false;
     }
 
+    /** {@return whether the call must succeed if one request or reply is lost} Every run then loses each reply in turn. */
+    default boolean resolvesEachLoss() {
+        return false;
+    }
+
     /** Closes the recipe during the call. */
     default void close() throws Exception {}
 

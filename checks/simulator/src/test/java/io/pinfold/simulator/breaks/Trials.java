@@ -30,6 +30,7 @@ final class Trials {
         GroupTrials.addTo(ALL);
         QueueTrials.addTo(ALL);
         QueueTrials.addCancellationsTo(ALL);
+        ReopeningTrials.addTo(ALL);
     }
 
     private Trials() {}
@@ -96,11 +97,20 @@ final class Trials {
         }
     }
 
+    /** A trial has waited in vain for a state, such as a listener's call. */
+    static final class NeverTrueException extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        NeverTrueException() {
+            super("The condition was not true in time");
+        }
+    }
+
     /** Waits until a condition is true. */
     static void until(BooleanSupplier condition) throws InterruptedException {
         for (Duration waited = Duration.ZERO; !condition.getAsBoolean(); waited = waited.plus(LOOK_EVERY)) {
             if (waited.compareTo(LONG) > 0) {
-                throw new IllegalStateException("The condition was not true in time");
+                throw new NeverTrueException();
             }
             Waiting.atMost(new CompletableFuture<>(), LOOK_EVERY);
         }
