@@ -49,6 +49,27 @@ class IgnoredSettingsTest {
                         .doesNotContainKey("root"));
     }
 
+    @Test
+    void leaseMarginShortensTheTimeForWhichLeasesAreHeld() {
+        application
+                .withPropertyValues("pinfold.session-timeout=40s", "pinfold.lease-margin=18s")
+                .run(context -> {
+                    PinfoldClient client = context.getBean(PinfoldClient.class);
+                    client.awaitConnected(Duration.ofMinutes(1));
+
+                    assertThat(client.session().timeout()).hasSeconds(40);
+                    assertThat(client.session().remaining()).isLessThanOrEqualTo(Duration.ofSeconds(22));
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-1s", "long"})
+    void invalidLeaseMarginIsRefusedByItsName(String margin) {
+        application
+                .withPropertyValues("pinfold.lease-margin=" + margin)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("pinfold.lease-margin"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"pinfold.servers", "pinfold.embedded.enabled"})
     void serversThatAheadOfTimeProcessingDidNotSeeAreRefused(String property) {
