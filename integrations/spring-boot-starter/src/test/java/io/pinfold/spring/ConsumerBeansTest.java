@@ -16,10 +16,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 
 @PinfoldTest
 @Timeout(180)
@@ -120,6 +122,32 @@ class ConsumerBeansTest {
 
             await().until(() -> store.events.contains("end a"));
         });
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class OnDemand {
+        @Bean
+        @Lazy
+        Consumption onDemand(WorkQueue<String> mails) {
+            return mails.consume(1, mail -> {});
+        }
+    }
+
+    @Test
+    void lazyInitializationStartsTheConsumersWithoutTheirOwnLazy() {
+        Applications.with(Mail.class, OnDemand.class)
+                .withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .run(context -> {
+                    assertThat(context.getBeanFactory().getSingletonNames())
+                            .contains("senders")
+                            .doesNotContain("onDemand", "pausedDuringTheStart");
+                    Store store = context.getBean(Store.class);
+                    store.proceed.complete(null);
+                    put(context, "a");
+
+                    await().until(() -> store.events.contains("end a"));
+                });
     }
 
     @Test
