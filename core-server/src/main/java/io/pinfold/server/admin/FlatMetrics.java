@@ -37,12 +37,11 @@ final class FlatMetrics extends Metrics {
 
     @Override
     void summary(String name, Histogram times, Histogram recent, boolean withPercentiles) {
-        double mean = times.getMean() / MICROS_PER_MILLI;
-        values.accept("avg_" + name, decimal(mean));
+        values.accept("avg_" + name, decimal(times.getMean() / MICROS_PER_MILLI));
         values.accept("min_" + name, millis(times.getMinValue()));
         values.accept("max_" + name, millis(times.getMaxValue()));
         values.accept("cnt_" + name, times.getTotalCount());
-        values.accept("sum_" + name, Math.round(mean * times.getTotalCount()));
+        values.accept("sum_" + name, millis(times.getSum()));
         if (withPercentiles) {
             values.accept("p50_" + name, millis(recent.getValueAtPercentile(50)));
             values.accept("p95_" + name, millis(recent.getValueAtPercentile(95)));
