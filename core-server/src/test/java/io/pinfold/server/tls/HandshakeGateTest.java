@@ -22,6 +22,7 @@ import io.pinfold.server.ServerWords;
 import io.pinfold.tls.netty.ReloadingSslContext;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.net.SocketException;
 import java.security.AlgorithmConstraints;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -272,6 +273,26 @@ class HandshakeGateTest implements Handshakes.Listener {
 
         early.server.checkException();
         assertEquals(2, refusals.size());
+    }
+
+    @Test
+    void portCheckIsNotARefusedClientUnlessItSendsAByteOrNeverLeaves() {
+        List<Connection> all = prepare(Kind.TLS_1_3, 5);
+        all.get(0).endOutput();
+        all.get(1).reset();
+        all.get(2).server.pipeline().fireExceptionCaught(new SocketException("Connection reset"));
+        exchange();
+
+        all.subList(0, 3).forEach(connection -> assertFalse(connection.server.isOpen()));
+        assertEquals(List.of(), refusals);
+
+        all.get(3).send(new byte[] {22});
+        all.get(3).endOutput();
+        all.get(4).server.advanceTimeBy(10, TimeUnit.SECONDS);
+        exchange();
+
+        assertEquals(List.of(CLOSED, "TLS failed: handshake timed out after 10000ms"), refusals);
+        assertEquals(0, dropped);
     }
 
     @Test
