@@ -116,6 +116,8 @@ public final class FileDownload {
             }
             String name = query.path().substring(PATH.length() + 1);
             return response(HttpResponseStatus.OK, BYTES, files.read(name, Long.parseLong(from), PIECE_BYTES));
+        } catch (IllegalArgumentException e) { // its message quotes the URL
+            return text(HttpResponseStatus.BAD_REQUEST, "the query is malformed");
         } catch (NoSuchFileException e) {
             return text(HttpResponseStatus.NOT_FOUND, "the file does not exist, or has been deleted");
         } catch (IOException e) {

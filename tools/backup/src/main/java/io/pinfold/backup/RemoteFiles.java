@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
+import java.net.ProtocolException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.http.HttpClient;
@@ -92,6 +93,9 @@ final class RemoteFiles {
      */
     void copy(Path directory) throws IOException {
         for (String line : new String(get(""), UTF_8).lines().toList()) {
+            if (!line.matches("\\S+ \\d{1,18}")) {
+                throw malformedAnswer();
+            }
             int space = line.indexOf(' ');
             copy(line.substring(0, space), Long.parseLong(line.substring(space + 1)), directory);
         }
@@ -120,6 +124,10 @@ final class RemoteFiles {
         return known;
     }
 
+    private IOException malformedAnswer() {
+        return new IOException(server + " sent a malformed answer. Is it the admin port of a Pinfold server?");
+    }
+
     private byte[] get(String path) throws IOException {
         HttpResponse<byte[]> answer = send(path);
         while (answer.statusCode() == UNAUTHORIZED && credentials.size() > 1) {
@@ -146,6 +154,8 @@ final class RemoteFiles {
         }
         try {
             return http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+        } catch (ProtocolException e) { // its message quotes the answer
+            throw malformedAnswer();
         } catch (IOException e) {
             throw new IOException(server + " cannot be reached: " + e, e);
         } catch (InterruptedException e) {

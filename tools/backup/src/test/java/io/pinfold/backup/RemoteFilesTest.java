@@ -3,6 +3,7 @@ package io.pinfold.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,10 +12,14 @@ import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
 import io.pinfold.server.ServicePolicy;
 import io.pinfold.tls.TlsConfig;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,11 +28,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that read the files of a server at its port for operators. */
 @DisabledOnOs(OS.WINDOWS) // permissions of files
@@ -113,6 +121,32 @@ class RemoteFilesTest extends BackupScene {
         for (String url : new String[] {"localhost" + port, "127.0.0.1" + port, "localhost", "ftp://localhost", ""}) {
             Run refused = run("history", "/app", "--server", url, "--identity", SUPER);
             assertTrue(refused.err().contains("such as https://one.example:8080, not " + url), refused.err());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"the-input\r\n\r\n", "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\nnot the-input\n"})
+    void answerOfAnotherKindOfServerIsNotQuoted(String answer) throws Exception {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            FutureTask<Boolean> serving = new FutureTask<>(() -> answerOnce(other, answer));
+            new Thread(serving).start();
+            RemoteFiles files = RemoteFiles.of("http://127.0.0.1:" + other.getLocalPort(), new Options());
+
+            IOException failure = assertThrows(IOException.class, () -> files.copy(directory));
+
+            assertTrue(serving.get());
+            assertTrue(failure.getMessage().endsWith("Is it the admin port of a Pinfold server?"), failure::toString);
+            assertFalse(failure.getMessage().contains("the-input"), failure::toString);
+            assertNull(failure.getCause());
+        }
+    }
+
+    private static boolean answerOnce(ServerSocket port, String answer) throws IOException {
+        try (Socket socket = port.accept()) {
+            BufferedReader request = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+            boolean isComplete = request.lines().anyMatch(String::isEmpty);
+            socket.getOutputStream().write(answer.getBytes(UTF_8));
+            return isComplete;
         }
     }
 

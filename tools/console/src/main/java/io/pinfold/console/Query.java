@@ -29,7 +29,15 @@ record Query(String view, Map<String, List<String>> parameters, BooleanSupplier 
     }
 
     private static QueryStringDecoder decode(String text, boolean hasPath) {
-        return new QueryStringDecoder(text, StandardCharsets.UTF_8, hasPath, MOST_PARAMETERS, true);
+        QueryStringDecoder decoder =
+                new QueryStringDecoder(text, StandardCharsets.UTF_8, hasPath, MOST_PARAMETERS, true);
+        try {
+            decoder.path(); // the decoder is lazy
+            decoder.parameters();
+            return decoder;
+        } catch (IllegalArgumentException e) { // its message quotes the whole text, which may contain a password
+            throw new IllegalArgumentException("the request is not correctly URL-encoded");
+        }
     }
 
     String text(String name) {
