@@ -37,12 +37,12 @@ class EventsTest {
         Repository.javaSources().stream()
                 .filter(file -> isLibrary(file) || file.endsWith("NativeCrypto.java"))
                 .forEach(file -> linesOf(Repository.read(file), lines));
-        // This class writes its event directly to an appender, and has no logger.
-        LITERAL.matcher(Repository.read(
-                        ROOT.resolve("tools/cli/src/main/java/io/pinfold/cli/NonBlockingAppender.java")))
-                .results()
+        // These classes make their events themselves, and have no logger.
+        Stream.of("NonBlockingAppender.java", "DatedLayout.java")
+                .map(name -> Repository.read(ROOT.resolve("tools/cli/src/main/java/io/pinfold/cli/" + name)))
+                .flatMap(source -> LITERAL.matcher(source).results())
                 .map(literal -> literal.group(1))
-                .filter(text -> text.contains(" reason="))
+                .filter(text -> text.contains("={}"))
                 .forEach(lines::add);
     }
 

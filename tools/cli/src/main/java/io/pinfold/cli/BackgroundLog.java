@@ -92,7 +92,7 @@ final class BackgroundLog {
     }
 
     private static boolean save(Path into, List<ILoggingEvent> events, String failure) {
-        LogLine layout = new LogLine();
+        DatedLayout layout = new DatedLayout();
         try (Writer out = Files.newBufferedWriter(Files.createTempFile(into, "pinfold-unwritten-", ".txt"))) {
             for (ILoggingEvent event : events) {
                 out.write(layout.doLayout(event));

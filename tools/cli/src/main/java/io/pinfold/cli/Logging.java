@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
  * Confined to the thread that runs the command. */
 final class Logging {
     private static final String BACKGROUND = "pinfold.log.background";
+    private static final String DATED = "pinfold.log.dated";
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
 
     private Logging() {}
@@ -46,6 +47,17 @@ final class Logging {
         System.setProperty("slf4j.provider", LogbackServiceProvider.class.getName()); // a search takes some time
         System.setProperty("slf4j.internal.verbosity", "WARN"); // it would tell that it has a provider
         System.setProperty("pinfold.log", "INFO");
+    }
+
+    /** For {@code pinfold server}, whose log is read days later. */
+    static void forServer() {
+        info();
+        System.setProperty(DATED, "true");
+    }
+
+    /** {@return whether the log states its date; see {@link DatedLayout}} */
+    static boolean isDated() {
+        return Boolean.getBoolean(DATED);
     }
 
     /** For stories in which things break on purpose. */

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.DefaultJoranConfigurator;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.Layout;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.status.NopStatusListener;
 
@@ -25,7 +26,7 @@ public final class LoggingConfigurator extends DefaultJoranConfigurator {
             return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY; // there is a file of the user
         }
         logging.getStatusManager().add(new NopStatusListener());
-        LogLine line = new LogLine();
+        Layout<ILoggingEvent> line = Logging.isDated() ? new DatedLayout() : new LogLine();
         line.setContext(logging);
         line.start();
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();

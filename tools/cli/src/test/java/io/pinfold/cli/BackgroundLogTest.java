@@ -138,9 +138,10 @@ class BackgroundLogTest {
 
         assertEquals(1, files().size());
         assertEquals(
-                List.of("record", "error", "pinfold: it failed"),
+                List.of("log-date", "record", "error", "pinfold: it failed"),
                 Files.readAllLines(files().get(0)).stream()
-                        .map(line -> line.replaceFirst(".* - ", ""))
+                        .map(line -> line.replaceAll(".* - | date=.*", ""))
+                        .distinct() // at midnight, there are two dates
                         .toList());
     }
 

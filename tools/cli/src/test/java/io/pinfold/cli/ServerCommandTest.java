@@ -86,6 +86,7 @@ class ServerCommandTest {
             assertTrue(client.exists("/").isPresent());
             String log = Files.readString(dir.resolve("log"));
             assertTrue(log.contains(event), log);
+            assertTrue(log.contains(" - log-date date=") && log.indexOf("log-date") < log.indexOf(event), log);
         } finally {
             server.destroyForcibly().waitFor();
         }
