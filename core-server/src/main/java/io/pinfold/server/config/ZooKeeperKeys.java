@@ -189,7 +189,7 @@ public final class ZooKeeperKeys {
                 "ssl.quorum.clientHostnameVerification");
         put(
                 all,
-                "the server uses the JDK's TLS; for faster handshakes, set pinfold.nativeCrypto=true",
+                "the server uses the JDK's TLS; pinfold.nativeCrypto=true speeds up handshakes with an RSA key, or with a key exchange other than X25519",
                 "ssl.sslProvider ssl.quorum.sslProvider");
         put(all, "the server uses the JDK's TLS; the configuration page lists its keys", """
             fips-mode ssl.allowReverseDnsLookup ssl.quorum.allowReverseDnsLookup

@@ -150,8 +150,9 @@ final class HandshakeQueue {
             nextLogNanos = now + LOG_INTERVAL_NANOS;
             LOG.warn(
                     "tls-overloaded waiting={} reason=clients connect faster than this server computes TLS handshakes, so some"
-                            + " may time out and lose their sessions. Give it more CPUs, set pinfold.nativeCrypto=true for"
-                            + " pinfold server, or use longer session timeouts",
+                            + " may time out and lose their sessions. Give it more CPUs, or use longer session timeouts. If its key"
+                            + " is an RSA key, or clients choose a key exchange other than X25519, pinfold.nativeCrypto=true"
+                            + " helps pinfold server too",
                     waiting.size());
         }
     }

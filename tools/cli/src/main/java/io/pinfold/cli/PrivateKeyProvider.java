@@ -1,8 +1,15 @@
 package io.pinfold.cli;
 
+import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.Provider;
+import java.security.Signature;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +21,9 @@ final class PrivateKeyProvider extends Provider {
     private static final long serialVersionUID = 1;
 
     private final Provider delegate;
+    /** The delegate would convert a key again for each signature. An entry ends when the JDK's key has been replaced. */
+    private final transient Map<PrivateKey, PrivateKey> convertedKeys =
+            Collections.synchronizedMap(new WeakHashMap<>());
 
     PrivateKeyProvider(Provider delegate) {
         super("PinfoldNativeCrypto", delegate.getVersionStr(), delegate.getInfo());
@@ -32,8 +42,24 @@ final class PrivateKeyProvider extends Provider {
         };
     }
 
+    /** {@return the key in the form of the delegate, or the key itself if the delegate has no other form for it} */
+    private PrivateKey convert(PrivateKey key) {
+        try {
+            PrivateKey converted = convertedKeys.get(key);
+            if (converted == null && "PKCS#8".equals(key.getFormat())) {
+                // A signature destroys the result of translateKey when it gets another key.
+                converted = KeyFactory.getInstance(key.getAlgorithm(), delegate)
+                        .generatePrivate(new PKCS8EncodedKeySpec(key.getEncoded()));
+                convertedKeys.put(key, converted);
+            }
+            return converted == null ? key : converted;
+        } catch (NoSuchAlgorithmException | InvalidKeySpecException e) {
+            return key; // the delegate may refuse it, in which case the JDK signs
+        }
+    }
+
     /** The JDK chooses the provider of a signature when it gets the key, so this service never verifies. */
-    private static final class SigningService extends Service {
+    private final class SigningService extends Service {
         private final Service signature;
 
         SigningService(Service signature) {
@@ -54,7 +80,8 @@ final class PrivateKeyProvider extends Provider {
 
         @Override
         public Object newInstance(@Nullable Object parameter) throws NoSuchAlgorithmException {
-            return signature.newInstance(parameter);
+            return new ConvertingSigner(
+                    Signature.getInstance(getAlgorithm(), delegate), PrivateKeyProvider.this::convert);
         }
     }
 }

@@ -10,17 +10,23 @@ import io.pinfold.server.ServerConfig;
 import io.pinfold.tls.TlsConfig;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.NoSuchAlgorithmException;
+import java.security.PrivateKey;
 import java.security.Provider;
 import java.security.Security;
 import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.security.spec.MGF1ParameterSpec;
+import java.security.spec.PSSParameterSpec;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.crypto.KeyAgreement;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -29,6 +35,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the native provider does, and what stays with the JDK. {@link ServerCommandTest} checks how the command selects it. */
 @Tag("slow")
@@ -66,6 +74,62 @@ class NativeCryptoTest {
         assertEquals(NATIVE, exchange.getProvider().getName());
         assertEquals(NATIVE, signer.getProvider().getName());
         assertEquals("SunEC", verifier.getProvider().getName());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RSA, SHA256withRSA",
+        "RSA, RSASSA-PSS",
+        "EC, SHA384withECDSA",
+        "RSASSA-PSS, RSASSA-PSS",
+        "Ed25519, Ed25519"
+    })
+    void everyKindOfKeySignsAgainAndAgain(String kind, String algorithm) throws Exception {
+        KeyPair keys = generateWithTheJdk(kind);
+        NativeCrypto.install();
+        for (byte message = 0; message < 3; message++) {
+            Signature signer = Signature.getInstance(algorithm);
+            signer.initSign(keys.getPrivate());
+            Signature verifier = Signature.getInstance(algorithm);
+            verifier.initVerify(keys.getPublic());
+            for (Signature each : List.of(signer, verifier)) {
+                if (algorithm.equals("RSASSA-PSS")) {
+                    each.setParameter(new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, 32, 1));
+                }
+                each.update(message);
+            }
+
+            assertTrue(verifier.verify(signer.sign()));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RSA, SHA256withRSA", "EC, SHA256withECDSA"})
+    void keyIsConvertedOnlyOnce(String kind, String algorithm) throws Exception {
+        PrivateKey key = generateWithTheJdk(kind).getPrivate();
+        AtomicInteger reads = new AtomicInteger();
+        PrivateKey counted = (PrivateKey) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {PrivateKey.class}, (proxy, method, arguments) -> {
+                    reads.addAndGet(method.getName().equals("getEncoded") ? 1 : 0);
+                    return method.invoke(key, arguments);
+                });
+        NativeCrypto.install();
+        Signature.getInstance(algorithm).initSign(counted);
+        assertTrue(reads.getAndSet(0) > 0);
+
+        Signature second = Signature.getInstance(algorithm);
+        second.initSign(counted);
+
+        assertEquals(NATIVE, second.getProvider().getName());
+        assertEquals(0, reads.get());
+    }
+
+    private static KeyPair generateWithTheJdk(String kind) throws NoSuchAlgorithmException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(kind);
+        if (kind.startsWith("RSA")) {
+            generator.initialize(1024);
+        }
+        return generator.generateKeyPair();
     }
 
     @Test
