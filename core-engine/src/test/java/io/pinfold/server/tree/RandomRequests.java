@@ -32,11 +32,15 @@ final class RandomRequests {
         "/missing/",
         "/a/\ud83d\ude00"
     };
-    private static final List<List<Acl>> ACLS = List.of(
-            Acl.OPEN,
-            Acl.READ_ONLY,
-            List.of(new Acl(31, "digest", "bob:ikIaKsbtGweaHnb/jKn7OHqbunM=")),
-            List.of(new Acl(1, "world", "anyone"), new Acl(1, "world", "anyone"), new Acl(31, "ip", "10.0.0.0/8")));
+    /** Few entries that differ in one field, so that many lists are equal or differ in one place only. */
+    private static final List<Acl> ACL_ENTRIES = List.of(
+            new Acl(31, "world", "anyone"),
+            new Acl(1, "world", "anyone"),
+            new Acl(31, "digest", "bob:ikIaKsbtGweaHnb/jKn7OHqbunM="),
+            new Acl(31, "digest", "eve:ikIaKsbtGweaHnb/jKn7OHqbunM="),
+            new Acl(31, "ip", "10.0.0.0/8"),
+            new Acl(31, "sasl", "10.0.0.0/8"));
+
     private static final List<List<Acl>> ODD_ACLS =
             List.of(List.of(), Acl.CREATOR_ALL, List.of(new Acl(31, "nonsense", "x")));
 
@@ -93,8 +97,14 @@ final class RandomRequests {
     }
 
     private List<Acl> acl() {
-        List<List<Acl>> choice = random.nextInt(25) == 0 ? ODD_ACLS : ACLS;
-        return choice.get(random.nextInt(3) == 0 ? random.nextInt(choice.size()) : 0);
+        if (random.nextInt(25) == 0) {
+            return ODD_ACLS.get(random.nextInt(ODD_ACLS.size()));
+        }
+        return random.nextBoolean()
+                ? Acl.OPEN
+                : random.ints(1 + random.nextInt(3), 0, ACL_ENTRIES.size())
+                        .mapToObj(ACL_ENTRIES::get)
+                        .toList();
     }
 
     private String path() {

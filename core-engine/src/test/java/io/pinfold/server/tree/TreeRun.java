@@ -1,8 +1,10 @@
 package io.pinfold.server.tree;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.pinfold.ErrorCode;
 import io.pinfold.OpResult;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A random life of a tree beside its naive model. Requests are prepared ahead of being applied, sessions come and go, and
- * now and then the tree is captured while it changes. Whatever differs from the model fails at once.
+ * now and then the tree is captured while it changes, or replaced by a later snapshot. Whatever differs from the model fails at once.
  */
 final class TreeRun {
     private record InFlight(Txn txn, List<OpResult> results) {}
@@ -31,10 +33,7 @@ final class TreeRun {
     /** The state at the beginning of each finished capture, and what the capture makes of it. */
     final List<Map.Entry<String, byte[]>> captures = new ArrayList<>();
 
-    private final TxnPreparer preparer = new TxnPreparer(
-            tree,
-            0,
-            new TxnPreparerOptions(Authorizer.OPEN, true, TxnPreparer.DEFAULT_MAX_TXN_BYTES, true, false, path -> {}));
+    private TxnPreparer preparer = newPreparer();
     private final Random random;
     private final RandomRequests requests;
     private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
@@ -47,6 +46,14 @@ final class TreeRun {
     TreeRun(long seed) {
         random = new Random(seed);
         requests = new RandomRequests(random);
+    }
+
+    private TxnPreparer newPreparer() {
+        return new TxnPreparer(
+                tree,
+                tree.lastZxid(),
+                new TxnPreparerOptions(
+                        Authorizer.OPEN, true, TxnPreparer.DEFAULT_MAX_TXN_BYTES, true, false, path -> {}));
     }
 
     TreeRun steps(int count) {
@@ -70,6 +77,8 @@ final class TreeRun {
             createSession();
         } else if (choice < 75) {
             closeSession();
+        } else if (choice < 76) {
+            installSnapshot();
         } else if (choice < 90) {
             apply(random.nextInt(inFlight.size() + 1));
         } else {
@@ -156,6 +165,24 @@ final class TreeRun {
         }
     }
 
+    /** The transactions in flight arrive as a part of the leader's snapshot, as they do at a follower that is far behind. */
+    private void installSnapshot() {
+        DataTree leader = new DataTree();
+        history.forEach(txn -> leader.apply(txn, TreeListener.NONE));
+        JuteWriter snapshot = new JuteWriter();
+        assertFalse(leader.beginCapture().step(Integer.MAX_VALUE, snapshot));
+        SnapshotRestore restore = new SnapshotRestore();
+        try {
+            restore.add(snapshot.array(), 0, snapshot.size());
+            tree.replaceBy(restore.finish());
+        } catch (MalformedFrameException e) {
+            throw new AssertionError(e);
+        }
+        inFlight.clear();
+        capture = null;
+        preparer = newPreparer();
+    }
+
     private List<String> removableOfModel() {
         return model.nodes.entrySet().stream()
                 .filter(node -> node.getValue().container || node.getValue().ttlMillis > 0)
@@ -166,6 +193,7 @@ final class TreeRun {
     private List<String> removable() {
         List<String> paths = new ArrayList<>();
         for (Znode node = tree.nextRemovable(""); node != null; node = tree.nextRemovable(node.path())) {
+            assertSame(tree.get(node.path()), node, "the znode whose expiry is checked");
             paths.add(node.path());
         }
         return paths;
@@ -175,12 +203,14 @@ final class TreeRun {
         assertEquals(model.zxid, tree.lastZxid());
         assertEquals(model.nodes.size(), tree.nodeCount());
         assertEquals(0, preparer.pendingNodes());
-        assertEquals(removableOfModel(), removable());
+        assertEquals(removableOfModel(), removable(), "the containers and TTL znodes that can expire");
+        assertEquals(
+                model.nodes.values().stream().filter(node -> node.ttlMillis > 0).count(), tree.ttlCount());
         model.nodes.forEach((path, expected) -> {
             Znode node = tree.get(path);
             assertNotNull(node, path);
             assertEquals(model.stat(path), node.stat(), path);
-            assertEquals(expected.acl, node.acl());
+            assertEquals(expected.acl, node.acl(), () -> "the ACL of " + path);
             assertEquals(expected.ttlMillis, node.ttlMillis());
             assertEquals(expected.ttlMillis > 0, node.kind() == NodeKind.TTL);
             assertEquals(expected.container, node.kind() == NodeKind.CONTAINER);
