@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class ThreadLimit extends InheritableThreadLocal<Boolean> implements AutoCloseable {
     private final AtomicInteger refusals = new AtomicInteger();
+    private final AtomicInteger allowed = new AtomicInteger();
     private volatile boolean isReached;
 
     public ThreadLimit() {
@@ -16,6 +17,11 @@ public final class ThreadLimit extends InheritableThreadLocal<Boolean> implement
 
     public void reach() {
         isReached = true;
+    }
+
+    /** Lets this many more threads start while the limit is reached. */
+    public void allow(int threads) {
+        allowed.set(threads);
     }
 
     public void lift() {
@@ -30,7 +36,9 @@ public final class ThreadLimit extends InheritableThreadLocal<Boolean> implement
     protected Boolean childValue(Boolean parent) {
         Thread creator = Thread.currentThread();
         // Only the product's threads are limited, because JUnit's workers descend from each other.
-        if (isReached && creator.getName().startsWith("pinfold-")) {
+        if (isReached
+                && creator.getName().startsWith("pinfold-")
+                && allowed.getAndUpdate(left -> Math.max(0, left - 1)) == 0) {
             refusals.incrementAndGet();
             throw new OutOfMemoryError("unable to create native thread");
         }

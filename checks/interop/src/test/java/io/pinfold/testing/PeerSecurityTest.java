@@ -1,6 +1,8 @@
 package io.pinfold.testing;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,13 +13,17 @@ import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
 import io.pinfold.server.TransportSecurity;
 import io.pinfold.tls.TlsConfig;
+import io.pinfold.tls.netty.ReloadingSslContext;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,30 +91,51 @@ class PeerSecurityTest {
         assertFalse(serveTogether(false, tls("server", false), TransportSecurity.defaults()));
     }
 
+    /** No member restarts, because a new process reads the files anyway, and could make the link with its call alone. */
     @Test
     void changedCertificatesApplyWithoutARestart() throws Exception {
         Path identity = Files.copy(TlsTest.FILES.resolve("server.pem"), directory.resolve("identity.pem"));
         Path trust = Files.copy(TlsTest.FILES.resolve("ca.pem"), directory.resolve("trust.pem"));
-        ServerConfig config = ServerConfig.standalone()
-                .withMembers(List.of(
-                        new MemberAddress(1, "127.0.0.1", FreePort.pick()),
-                        new MemberAddress(2, "127.0.0.1", FreePort.pick())))
-                .withSecurity(TransportSecurity.defaults()
-                        .withSecurePeers(TlsConfig.defaults()
-                                .withIdentity(identity, identity)
-                                .withTrust(trust)
-                                .withHostNamesCompared(false)));
-        ServerConfig second = config.withMemberId(2).withDataDir(directory.resolve("second"));
-        try (PinfoldServer stays =
-                PinfoldServer.start(config.withMemberId(1).withDataDir(directory.resolve("first")))) {
-            try (PinfoldServer leaves = PinfoldServer.start(second)) {
-                assertTrue(stays.awaitServing(PATIENCE) && leaves.awaitServing(PATIENCE));
-            }
+        TlsConfig files = TlsConfig.defaults()
+                .withIdentity(identity, identity)
+                .withTrust(trust)
+                .withHostNamesCompared(false);
+        TransportSecurity security = TransportSecurity.defaults().withSecurePeers(files);
+        try (Ensemble ensemble = Ensemble.builder(2)
+                        .config(config -> config.withSecurity(security))
+                        .start();
+                PinfoldClient client = PinfoldClient.connect(ensemble.connectString())) {
+            List<Integer> ports = peerPorts(client);
+            assertEquals(2, ports.size());
             Files.copy(TlsTest.FILES.resolve("stranger.pem"), identity, StandardCopyOption.REPLACE_EXISTING);
             Files.copy(TlsTest.FILES.resolve("other-ca.pem"), trust, StandardCopyOption.REPLACE_EXISTING);
-            try (PinfoldServer returns = PinfoldServer.start(second)) {
-                assertTrue(returns.awaitServing(PATIENCE), "the running member uses the new certificates");
+            for (int port : ports) {
+                await("the new certificate at port " + port)
+                        .ignoreExceptions()
+                        .untilAsserted(() -> handshake(files, port));
             }
+
+            ensemble.isolate(2);
+            await().until(() -> !ensemble.server(2).isServing());
+            ensemble.heal(2);
+
+            assertTrue(ensemble.server(2).awaitServing(PATIENCE), "the members link again with the new certificates");
+        }
+    }
+
+    private static List<Integer> peerPorts(PinfoldClient client) {
+        return Pattern.compile("server\\.\\d=[^:]+:(\\d+)")
+                .matcher(new String(client.get("/zookeeper/config").data(), StandardCharsets.UTF_8))
+                .results()
+                .map(line -> Integer.valueOf(line.group(1)))
+                .toList();
+    }
+
+    private static void handshake(TlsConfig tls, int port) throws IOException {
+        try (ReloadingSslContext keys = ReloadingSslContext.forClient(tls);
+                SSLSocket socket =
+                        (SSLSocket) keys.javaContext().getSocketFactory().createSocket("127.0.0.1", port)) {
+            socket.startHandshake();
         }
     }
 

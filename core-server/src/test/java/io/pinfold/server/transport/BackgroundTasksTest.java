@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 @Isolated
@@ -37,6 +39,32 @@ class BackgroundTasksTest {
             await().until(() -> lastRuns.get() == 1 && repeatedRuns.get() > 0);
             assertEquals(1, repeatedRuns.get());
             assertEquals(0, loop.submit(() -> loop.getQueue().size()).get());
+        } finally {
+            loop.shutdownNow();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void tasksThatAreLeftWhenOnlySomeGetAThreadAreTriedAgain(int available) throws Exception {
+        ScheduledThreadPoolExecutor loop = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "pinfold-loop"));
+        BackgroundTasks tasks = new BackgroundTasks("background", loop);
+        AtomicInteger runs = new AtomicInteger();
+        try (ThreadLimit limit = new ThreadLimit()) {
+            limit.reach();
+            loop.submit(() -> {
+                        for (int i = 0; i < 3; i++) {
+                            tasks.execute(runs::incrementAndGet);
+                        }
+                        limit.allow(available);
+                    })
+                    .get();
+            await().until(() -> runs.get() == available && limit.refusals() > 3);
+            assertEquals(
+                    1, loop.submit(() -> loop.getQueue().size()).get(), "scheduled retries for the remaining tasks");
+
+            limit.lift();
+            await().until(() -> runs.get() == 3);
         } finally {
             loop.shutdownNow();
         }
