@@ -7,8 +7,13 @@ package io.pinfold.server.engine;
  * @param sessions the sessions of the whole ensemble
  * @param watches the watches as their limit counts them, including the room that is kept for those that have fired
  * @param connections the connections of clients
+ * @param tlsConnections those of them that use TLS
  */
-record MemoryUse(long dataBytes, long sessions, long watches, long connections) {
+record MemoryUse(long dataBytes, long sessions, long watches, long connections, long tlsConnections) {
+    long plainConnections() {
+        return connections - tlsConnections;
+    }
+
     /**
      * {@return the use after this member has taken its share of the clients of a member with the same load} A connection cannot be divided,
      * so the share includes room for a whole one. While the remaining members have that much, one of them can take the next client.
@@ -26,7 +31,8 @@ record MemoryUse(long dataBytes, long sessions, long watches, long connections) 
                 dataBytes,
                 sessions,
                 watches + share(movedWatches, undividedWatches, remaining),
-                connections + share(movedConnections, 1, remaining));
+                connections + share(movedConnections, 1, remaining),
+                tlsConnections + share(Math.min(movedConnections, tlsConnections), 1, remaining));
     }
 
     private static long share(long total, long undivided, int members) {

@@ -12,6 +12,7 @@ package io.pinfold.server.engine;
  * @param baseConnections the connections that always fit
  * @param maxConnections the connections that fit at most
  * @param isConnectionLimitFixed whether an operator has set {@code maxConnections}, so that it applies however little is free
+ * @param usableHeapBytes the heap without what the server needs for itself; see {@link TlsCapacity}
  */
 public record SharedMemory(
         long dataBytes,
@@ -21,8 +22,10 @@ public record SharedMemory(
         int failoverWatches,
         int baseConnections,
         int maxConnections,
-        boolean isConnectionLimitFixed) {
+        boolean isConnectionLimitFixed,
+        long usableHeapBytes) {
     public static final int CONNECTION_BYTES = 3 * 1024;
+    public static final int TLS_CONNECTION_BYTES = 19 * 1024;
     public static final int SESSION_BYTES = 256;
     public static final int WATCH_BYTES = 256;
 
@@ -31,6 +34,6 @@ public record SharedMemory(
 
     /** {@return a budget that lends nothing, and does not limit the connections} */
     static SharedMemory fixed(EngineOptions options) {
-        return new SharedMemory(Limits.UNLIMITED, 0, options.maxSessions(), options.maxWatches(), 0, 0, 0, true);
+        return new SharedMemory(Limits.UNLIMITED, 0, options.maxSessions(), options.maxWatches(), 0, 0, 0, true, 0);
     }
 }

@@ -8,7 +8,8 @@ public enum Limit {
     DISK("Free disk space in the data directory."),
     SESSIONS("Look for clients that do not close their sessions, or give the server a larger heap."),
     WATCHES("Look for clients that set many watches, or give the server a larger heap."),
-    CONNECTIONS("Look for clients that leak connections, or raise maxCnxns, the heap or the limit of open files."),
+    CONNECTIONS(
+            "Look for clients that leak connections, or raise maxCnxns, the heap or the limit of open files; each TLS connection needs 19 KiB of heap."),
     CONNECTIONS_PER_ADDRESS("Look for a host that leaks connections, or raise maxClientCnxns."),
     CONNECTION_MEMORY("Look for clients that do not read their replies, or raise pinfold.connectionMemory."),
     UNREAD_REPLIES("Look for a client that does not read its replies or events."),

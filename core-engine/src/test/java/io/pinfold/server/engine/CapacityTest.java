@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** The properties of the limits, in random histories in which each resource grows as far as its limit allows, or shrinks. */
 class CapacityTest {
     private static final long SEED = Long.getLong("pinfold.seed", 1);
-    private static final SharedMemory BUDGET = new SharedMemory(4 << 20, 1 << 20, 50, 100, 50, 10, 1_000, false);
+    private static final SharedMemory BUDGET = new SharedMemory(4 << 20, 1 << 20, 50, 100, 50, 10, 1_000, false, 0);
     private static final Ensemble ALONE = new Ensemble(false, true, 0);
 
     private record State(SharedMemory budget, Ensemble ensemble, MemoryUse use, Capacity capacity) {
@@ -79,7 +79,7 @@ class CapacityTest {
         forEachStep((before, after) -> {
             long watches = after.budget.baseWatches() * 3L / 4;
             long connections = after.budget.baseConnections() * 2L / 3;
-            MemoryUse row = new MemoryUse(after.use.dataBytes(), after.use.sessions(), watches, connections);
+            MemoryUse row = new MemoryUse(after.use.dataBytes(), after.use.sessions(), watches, connections, 0);
             MemoryUse moved = row.afterFailover(2, watches);
             Capacity capacity = Capacity.of(after.budget, moved, after.ensemble, Capacity.NONE);
             assertTrue(moved.watches() <= capacity.allWatches(), after::toString);
@@ -90,12 +90,12 @@ class CapacityTest {
     @Test
     void restoredWatchesLeaveRoomForTheConnectionsThatBringThem() {
         SharedMemory of128Megabytes =
-                new SharedMemory(64 << 20, 16 << 20, 26_214, 52_428, 26_214, 2_184, 21_845, false);
-        MemoryUse moved = new MemoryUse(0, 6_000, 2_000 * 35, 2_000).afterFailover(2, 35);
+                new SharedMemory(64 << 20, 16 << 20, 26_214, 52_428, 26_214, 2_184, 21_845, false, 0);
+        MemoryUse moved = new MemoryUse(0, 6_000, 2_000 * 35, 2_000, 0).afterFailover(2, 35);
 
         Capacity capacity = Capacity.of(of128Megabytes, moved, new Ensemble(true, true, 0), Capacity.NONE);
 
-        assertEquals(new MemoryUse(0, 6_000, 105_017, 3_000), moved);
+        assertEquals(new MemoryUse(0, 6_000, 105_017, 3_000, 0), moved);
         assertTrue(moved.connections() <= capacity.connections(), capacity::toString);
         assertTrue(moved.watches() <= capacity.allWatches(), capacity::toString);
     }
@@ -109,12 +109,12 @@ class CapacityTest {
     void memberThatMayNotBorrowHasItsBaseLimits() {
         assertEquals(
                 new Capacity(0, 50, 10, 100, 150),
-                Capacity.of(BUDGET, new MemoryUse(0, 0, 0, 0), new Ensemble(true, false, 0), Capacity.NONE));
+                Capacity.of(BUDGET, new MemoryUse(0, 0, 0, 0, 0), new Ensemble(true, false, 0), Capacity.NONE));
     }
 
     @Test
     void watchesThatWereAdmittedStayBelowTheLimitWhenBorrowingEnds() {
-        MemoryUse use = new MemoryUse(0, 0, 1_000, 0);
+        MemoryUse use = new MemoryUse(0, 0, 1_000, 0, 0);
         Capacity before = Capacity.of(BUDGET, use, new Ensemble(true, true, 0), Capacity.NONE);
 
         assertEquals(
@@ -128,15 +128,15 @@ class CapacityTest {
 
         assertEquals(
                 67,
-                Capacity.of(BUDGET, new MemoryUse(0, 60, 0, 0), nearlyFullPeer, Capacity.NONE)
+                Capacity.of(BUDGET, new MemoryUse(0, 60, 0, 0, 0), nearlyFullPeer, Capacity.NONE)
                         .sessions());
     }
 
     @Test
     void explicitConnectionLimitAppliesWhenTheDataIsFullAndDoesNotLowerItsLimit() {
-        SharedMemory fixed = new SharedMemory(4 << 20, 1 << 20, 50, 100, 50, 10, 1_000, true);
+        SharedMemory fixed = new SharedMemory(4 << 20, 1 << 20, 50, 100, 50, 10, 1_000, true, 0);
 
-        Capacity capacity = Capacity.of(fixed, new MemoryUse(4 << 20, 0, 0, 900), ALONE, Capacity.NONE);
+        Capacity capacity = Capacity.of(fixed, new MemoryUse(4 << 20, 0, 0, 900, 0), ALONE, Capacity.NONE);
 
         assertEquals(1_000, capacity.connections());
         assertEquals(0, capacity.lentBytes());
@@ -155,9 +155,10 @@ class CapacityTest {
                     watches / 2,
                     random.nextInt(1, 10_000),
                     random.nextInt(10_000, 100_000),
-                    false);
+                    false,
+                    0);
             Ensemble ensemble = new Ensemble(random.nextBoolean(), random.nextInt(5) > 0, 0);
-            MemoryUse empty = new MemoryUse(0, 0, 0, 0);
+            MemoryUse empty = new MemoryUse(0, 0, 0, 0, 0);
             State state = new State(budget, ensemble, empty, Capacity.NONE).with(empty);
             for (int step = 0; step < 100; step++) {
                 State next = state.with(change(state, random));
@@ -180,7 +181,7 @@ class CapacityTest {
             case 4 -> watches = move(watches, state.capacity.newWatches(), random);
             default -> watches = move(watches, state.capacity.allWatches(), random);
         }
-        return new MemoryUse(data, sessions, watches, connections);
+        return new MemoryUse(data, sessions, watches, connections, 0);
     }
 
     /** {@return any amount that the limit admits, and often the largest one} */

@@ -28,6 +28,7 @@ class EngineClient implements ClientLink {
     int timeoutMillis;
     String closedBecause = "";
     boolean reading = true;
+    boolean usesTls;
     /** How many bytes it takes before it has to read. */
     long room = Long.MAX_VALUE;
     /** What the engine says that it keeps for this client. */
@@ -47,6 +48,11 @@ class EngineClient implements ClientLink {
 
     EngineClient(Engine engine) {
         this.engine = engine;
+    }
+
+    @Override
+    public boolean isSecure() {
+        return usesTls;
     }
 
     void greet(long lastZxidSeen, long session, byte[] secret, int timeout) {

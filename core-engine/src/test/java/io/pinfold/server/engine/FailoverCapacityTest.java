@@ -1,5 +1,6 @@
 package io.pinfold.server.engine;
 
+import static io.pinfold.server.engine.SharedMemory.TLS_CONNECTION_BYTES;
 import static io.pinfold.server.engine.SharedMemory.WATCH_BYTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -42,6 +43,7 @@ class FailoverCapacityTest {
         private final SplittableRandom random;
         private final EngineTeam team;
         private final SharedMemory budget;
+        private final boolean usesTls;
         private final List<Watcher> watchers = new ArrayList<>();
 
         History(long seed) {
@@ -57,7 +59,9 @@ class FailoverCapacityTest {
                     watches / 2,
                     random.nextInt(4, 30),
                     random.nextInt(30, 120),
-                    isFixed);
+                    isFixed,
+                    random.nextLong(40 * TLS_CONNECTION_BYTES));
+            usesTls = random.nextInt(3) == 0;
             for (Mate member : team.members()) {
                 member.engine.limits().setDataLimit(member.id, DATA_LIMIT);
                 member.engine.share(budget);
@@ -94,8 +98,7 @@ class FailoverCapacityTest {
             if (!acceptsConnection(member)) {
                 return false;
             }
-            EngineClient client = member.connect();
-            team.settle();
+            EngineClient client = connect(member, 0, new byte[16]);
             if (!client.closedBecause.isEmpty()) {
                 return false;
             }
@@ -134,12 +137,7 @@ class FailoverCapacityTest {
             if (!acceptsConnection(member)) {
                 return false;
             }
-            EngineClient client = new EngineClient(member.engine);
-            member.turn(() -> {
-                client.connection = member.engine.onConnected(client, "127.0.0.1");
-                client.greet(0, watcher.client.sessionId, watcher.client.password, watcher.client.timeoutMillis);
-            });
-            team.settle();
+            EngineClient client = connect(member, watcher.client.sessionId, watcher.client.password);
             assertEquals(watcher.client.sessionId, client.welcome().sessionId());
             member.turn(() -> client.send(-8, new Request.SetWatches(0, List.of(), watcher.paths, List.of())));
             boolean isRestored = client.received().equals(List.of("-8 0"));
@@ -149,15 +147,28 @@ class FailoverCapacityTest {
             return isRestored;
         }
 
+        private EngineClient connect(Mate member, long sessionId, byte[] password) {
+            EngineClient client = new EngineClient(member.engine);
+            client.usesTls = usesTls;
+            member.turn(() -> {
+                client.connection = member.engine.onConnected(client, "127.0.0.1");
+                client.greet(0, sessionId, password, 20_000);
+            });
+            team.settle();
+            return client;
+        }
+
         boolean isBorrowing() {
             return team.members().stream()
                     .anyMatch(member -> member.engine.inspect().loanOf(member.id) > 0);
         }
 
         /** The transport makes this decision. */
-        private static boolean acceptsConnection(Mate member) {
-            return member.engine.inspect().connections().size()
-                    < member.engine.limits().maxConnections();
+        private boolean acceptsConnection(Mate member) {
+            int connections = member.engine.inspect().connections().size();
+            Limits limits = member.engine.limits();
+            return connections < limits.maxConnections()
+                    && (!usesTls || connections < limits.tlsCapacity().limitBeside(0));
         }
 
         private static boolean survivesFailover(Mate member) {

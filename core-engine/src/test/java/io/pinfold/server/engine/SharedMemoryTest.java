@@ -33,7 +33,7 @@ class SharedMemoryTest {
     @BeforeEach
     void share() {
         harness.engine.limits().setDataLimit(1, DATA_LIMIT);
-        harness.engine.share(new SharedMemory(DATA_LIMIT, LENDABLE, 300, 100, 600, BASE_CONNECTIONS, 300, false));
+        harness.engine.share(new SharedMemory(DATA_LIMIT, LENDABLE, 300, 100, 600, BASE_CONNECTIONS, 300, false, 0));
     }
 
     @Test
@@ -322,7 +322,7 @@ class SharedMemoryTest {
         EngineTeam.Mate member = new EngineTeam(3).member(2);
         EngineClient client = member.session();
         long dataLimit = member.engine.inspect().dataSize() + freeBytes;
-        member.engine.share(new SharedMemory(dataLimit, LENDABLE, 300, 100, 600, BASE_CONNECTIONS, 300, false));
+        member.engine.share(new SharedMemory(dataLimit, LENDABLE, 300, 100, 600, BASE_CONNECTIONS, 300, false, 0));
 
         member.turn(() -> client.send(-8, restoring(0, watches)));
 

@@ -130,7 +130,7 @@ class WatchChargesTest {
     }
 
     private void limitTo(int watches) {
-        harness.engine.share(new SharedMemory(Limits.UNLIMITED, 0, 300, watches, 0, 300, 300, false));
+        harness.engine.share(new SharedMemory(Limits.UNLIMITED, 0, 300, watches, 0, 300, 300, false, 0));
     }
 
     private long used() {

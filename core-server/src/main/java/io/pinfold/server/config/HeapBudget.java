@@ -18,6 +18,7 @@ import static io.pinfold.server.engine.SharedMemory.WATCH_BYTES;
  * @param watches watches of all connections that always fit
  * @param sessions sessions of the whole cluster that always fit
  * @param recentBytes committed transactions kept in memory for peers that are behind; others are read from the disk
+ * @param usableBytes the heap without what the server needs for itself, which limits TLS connections beyond the base limit
  */
 public record HeapBudget(
         long dataBytes,
@@ -28,12 +29,15 @@ public record HeapBudget(
         int maxConnections,
         int watches,
         int sessions,
-        long recentBytes) {
+        long recentBytes,
+        long usableBytes) {
     private static final long MIB = 1 << 20;
     private static final long MAX_OUTSTANDING_BYTES = 64 * MIB;
     private static final long MAX_RECENT_BYTES = 32 * MIB;
     /** What the data leaves free even in a small heap. */
     private static final long WORKING_BYTES = 64 * MIB;
+    /** The least that the server's own objects, its recent transactions and the garbage collector need. */
+    private static final long MIN_OWN_BYTES = 20 * MIB;
 
     /**
      * {@return the shares of a heap} The other arguments override a share unless they are 0. What a lower data limit leaves free goes to
@@ -53,7 +57,8 @@ public record HeapBudget(
                 count(heapBytes / 2, CONNECTION_BYTES),
                 count(clientBytes / 2, WATCH_BYTES),
                 count(clientBytes / 4, SESSION_BYTES),
-                logMemory > 0 ? logMemory : Math.max(MIB, Math.min(MAX_RECENT_BYTES, heapBytes / 16)));
+                logMemory > 0 ? logMemory : Math.max(MIB, Math.min(MAX_RECENT_BYTES, heapBytes / 16)),
+                heapBytes - Math.max(MIN_OWN_BYTES, heapBytes / 6));
     }
 
     /** {@return the smallest heap whose default data limit has this size} */

@@ -3,6 +3,7 @@ package io.pinfold.server.transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import java.util.function.BooleanSupplier;
 
 /**
  * Waits for the first byte of a connection, which tells whether it speaks TLS, and makes way for what follows from that. Those
@@ -16,15 +17,22 @@ final class OptionalTlsHandler extends HandshakeStep {
     private static final int FIRST_BYTE_SECONDS = 10;
 
     private final ChannelHandler tls;
+    private final BooleanSupplier admitsTls;
 
-    OptionalTlsHandler(ChannelHandler tls) {
+    /** @param admitsTls says whether there is room for another TLS connection, and reports a refusal itself */
+    OptionalTlsHandler(ChannelHandler tls, BooleanSupplier admitsTls) {
         super("TLS", FIRST_BYTE_SECONDS, reason -> {}); // a silent connection is not worth a log line
         this.tls = tls;
+        this.admitsTls = admitsTls;
     }
 
     @Override
     void receive(ChannelHandlerContext context, ByteBuf in) {
         if (in.getByte(in.readerIndex()) == TLS_HANDSHAKE) {
+            if (!admitsTls.getAsBoolean()) {
+                refuse(context, "there are too many TLS connections");
+                return;
+            }
             context.pipeline().addAfter(context.name(), "tls", tls);
         }
         succeed(context);

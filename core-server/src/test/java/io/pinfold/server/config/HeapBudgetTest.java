@@ -3,6 +3,7 @@ package io.pinfold.server.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.server.engine.TlsCapacity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +46,9 @@ class HeapBudgetTest {
             long loanAfterFailover = (2 * cells[5] - budget.watches()) * 384;
             assertTrue(cells[2] * znodeBytes + loanAfterFailover < budget.dataBytes(), row);
             assertTrue(cells[6] * 120 <= cells[5], row); // a fired watch counts for up to two minutes
+            long inUse = cells[2] * znodeBytes + (cells[3] + cells[5]) * 256;
+            long withTls = new TlsCapacity(budget.connections(), budget.usableBytes() - inUse).limitBeside(0);
+            assertTrue(withTls >= 2 * cells[4] && withTls < 2.25 * cells[4], withTls + " in " + row);
         }
     }
 

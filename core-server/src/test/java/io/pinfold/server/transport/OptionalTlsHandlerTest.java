@@ -24,16 +24,19 @@ import org.junit.jupiter.api.Test;
 /** One byte tells whom a port speaks with, and whoever says nothing is not waited for. */
 class OptionalTlsHandlerTest {
     private final List<String> heard = new ArrayList<>();
+    private boolean hasRoomForTls = true;
     private final EmbeddedChannel channel = new EmbeddedChannel(
-            new OptionalTlsHandler(new ChannelInitializer<>() {
-                @Override
-                protected void initChannel(Channel encrypted) {
-                    encrypted
-                            .pipeline()
-                            .addAfter("tls", null, new TlsReadyHandler(heard::add))
-                            .addAfter("tls", null, tls());
-                }
-            }),
+            new OptionalTlsHandler(
+                    new ChannelInitializer<>() {
+                        @Override
+                        protected void initChannel(Channel encrypted) {
+                            encrypted
+                                    .pipeline()
+                                    .addAfter("tls", null, new TlsReadyHandler(heard::add))
+                                    .addAfter("tls", null, tls());
+                        }
+                    },
+                    () -> this.hasRoomForTls),
             new ChannelInboundHandlerAdapter() {
                 @Override
                 public void channelActive(ChannelHandlerContext context) {
@@ -78,6 +81,15 @@ class OptionalTlsHandlerTest {
         channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {22}));
 
         assertTrue(channel.pipeline().get(SslHandler.class) != null);
+        assertEquals(List.of(), heard);
+    }
+
+    @Test
+    void nobodyHearsOfATlsConnectionThatDoesNotFit() {
+        hasRoomForTls = false;
+        channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {22, 3, 1}));
+
+        assertFalse(channel.isOpen());
         assertEquals(List.of(), heard);
     }
 

@@ -18,7 +18,7 @@ import java.util.Set;
 record MemoryConsumers(
         long dataBytes,
         long watches,
-        long connections,
+        long connectionBytes,
         long sessions,
         long largestWatcher,
         int borrower,
@@ -35,7 +35,7 @@ record MemoryConsumers(
         return new MemoryConsumers(
                 view.dataSize(),
                 watches.used(),
-                view.connections().size(),
+                view.connectionBytes(),
                 view.sessions().size(),
                 watches.used() >= watches.maximum() / 2 ? view.largestWatcher() : 0,
                 borrower,
@@ -47,7 +47,7 @@ record MemoryConsumers(
         return "; member " + self + " uses " + megabytes(dataBytes) + " for data, "
                 + megabytes(watches * SharedMemory.WATCH_BYTES) + " for watches"
                 + (largestWatcher == 0 ? "" : " (session 0x" + Long.toHexString(largestWatcher) + " has the most)")
-                + ", " + megabytes(connections * SharedMemory.CONNECTION_BYTES) + " for connections and "
+                + ", " + megabytes(connectionBytes) + " for connections and "
                 + megabytes(sessions * SharedMemory.SESSION_BYTES) + " for sessions"
                 + (loanBytes == 0
                         ? ""
