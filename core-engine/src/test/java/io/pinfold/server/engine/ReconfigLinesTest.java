@@ -92,6 +92,19 @@ class ReconfigLinesTest {
         add(ErrorCode.BAD_ARGUMENTS, "server.4=" + address + ":observer");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {TWO, "server.2=m3:2881:3888:participant;2181", "server.01=m3:2881:3888:participant;2181"})
+    void repeatedIdRemovesNoMember(String third) {
+        replaceAll(ErrorCode.BAD_ARGUMENTS, String.join(",", ONE, TWO, third));
+        assertEquals(List.of(1, 2, 3), membership().voters());
+    }
+
+    @Test
+    void lastLineOfARepeatedIdCountsIfNoMemberIsOmitted() {
+        replaceAll(ErrorCode.OK, String.join(",", ONE, TWO, THREE, THREE.replace(";2181", ";2182")));
+        assertEquals("2182", requireNonNull(membership().find(3)).clients());
+    }
+
     @Test
     void storedMalformedLineLoadsAndBlocksNoOtherChange() throws IOException {
         String malformed = ONE + " " + TWO;
