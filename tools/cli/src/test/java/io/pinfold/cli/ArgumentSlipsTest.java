@@ -20,6 +20,11 @@ class ArgumentSlipsTest extends CommandScene {
             strings = {
                 "status OWN -h db",
                 "status OWN -hdb",
+                "-h db status OWN",
+                "-hdb status OWN",
+                "-h db -p 2181 ls OWN /",
+                "-h db queue list OWN /a",
+                "-h db lock OWN /a -- df --help",
                 "status -h db -p 2181 OWN",
                 "backup OWN -h db FILE",
                 "set OWN /a -hello",
@@ -43,7 +48,10 @@ class ArgumentSlipsTest extends CommandScene {
                 "status OWN -h",
                 "set OWN /a -h",
                 "status --help OWN",
+                "-h",
                 "-h status OWN",
+                "-h queue list",
+                "--help db status OWN",
                 "config check -h",
                 "restore OWN --dry-run= --help",
                 "status -V OWN"
