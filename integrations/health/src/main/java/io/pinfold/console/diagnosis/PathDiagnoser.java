@@ -92,7 +92,9 @@ public final class PathDiagnoser {
         if (isQueue || isSemaphore) {
             return isQueue ? queue() : semaphore();
         }
-        return kinds.isEmpty() ? others(names) : places(kinds, names);
+        return kinds.isEmpty()
+                ? new JobDiagnoser(client, path).examine(children).orElseGet(() -> others(names))
+                : places(kinds, names);
     }
 
     /** A lock, a read-write lock, an election, or several of them by mistake. */
