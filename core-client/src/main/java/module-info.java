@@ -66,6 +66,7 @@ module io.pinfold.client {
             io.pinfold.locks,
             io.pinfold.queue;
     exports io.pinfold.internal.text to
+            io.pinfold.console,
             io.pinfold.server;
     exports io.pinfold.kerberos to
             io.pinfold.migration,

@@ -1,4 +1,4 @@
-/** Decodes the text files that operators write, for the server and the tools. This package depends only on the JDK. */
+/** The files that operators write and the messages that they read, for the server and the tools. Depends only on the JDK. */
 @NullMarked
 package io.pinfold.internal.text;
 

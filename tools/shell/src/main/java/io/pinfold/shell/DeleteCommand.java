@@ -1,5 +1,6 @@
 package io.pinfold.shell;
 
+import io.pinfold.NotEmptyException;
 import io.pinfold.client.PinfoldClient;
 import java.io.IOException;
 import java.util.function.Supplier;
@@ -44,7 +45,12 @@ final class DeleteCommand extends ZnodeCommand {
         if (old != null && version.get() != -1 && !old.equals(version.get())) {
             throw wrong("the expected version is given twice, as " + version.get() + " and as " + old);
         }
-        client.delete(path.get(), old == null ? version.get() : old);
+        try {
+            client.delete(path.get(), old == null ? version.get() : old);
+        } catch (NotEmptyException e) {
+            throw new NotEmptyException(
+                    path.get(), "The znode " + path.get() + " has children. Delete them first, or use --recursive");
+        }
         return 0;
     }
 }

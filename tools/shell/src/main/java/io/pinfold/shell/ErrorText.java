@@ -1,6 +1,7 @@
 package io.pinfold.shell;
 
 import io.pinfold.PinfoldException;
+import io.pinfold.internal.text.JavaAdvice;
 import java.util.Objects;
 
 /** What ZooKeeper's shell says when a server refuses something, because scripts look for it. Stateless. */
@@ -24,7 +25,7 @@ final class ErrorText {
                 "No quorum of new config is connected and up-to-date with the leader of last committed config - try"
                         + " invoking reconfiguration after new servers are connected and synced";
             case QUOTA_EXCEEDED -> "Quota has exceeded : " + path;
-            default -> Objects.requireNonNullElse(e.getMessage(), e.toString());
+            default -> JavaAdvice.removeFrom(Objects.requireNonNullElse(e.getMessage(), e.toString()));
         };
     }
 }
