@@ -53,7 +53,9 @@ record JobDiagnoser(PinfoldClient client, String path) {
         List<String> lockNodes = new ClientTree(client).someChildren(lockPath());
         return lockNodes != null
                 && lockNodes.stream().allMatch(name -> Marker.of(name) == Marker.LOCK)
-                && client.exists(lockPath()).filter(stat -> stat.cversion() != 0).isPresent();
+                && client.exists(lockPath())
+                        .filter(stat -> stat.cversion() != 0)
+                        .isPresent();
     }
 
     private static @Nullable JobRecord recordIn(Node node) {
