@@ -43,6 +43,7 @@ class MissingEvidenceTest {
             status HOST:PORT       | {admin}
             why                    | --connect {servers} /locks/held
             queue list             | --connect {servers} /queue
+            publish --dry-run      | --connect {servers} /app key=value
             ls                     | --connect {servers} /app
             get                    | --connect {servers} /app
             stat                   | --connect {servers} /app
@@ -81,6 +82,7 @@ class MissingEvidenceTest {
             0    | ready                              | status HOST:PORT
             0    | nothing is wrong                   | why
             0    | 1 item (0 held                     | queue list
+            0    | would create key                   | publish --dry-run
             0    | child                              | ls, tree, find
             0    | data of the application            | get
             0    | version                            | stat
@@ -106,7 +108,7 @@ class MissingEvidenceTest {
             NO_QUORUM
             1    | no quorum: member 1                | status
             1    | the members [2, 3] are missing     | status HOST:PORT
-            69   | could not connect                  | why, queue list, get, watch, restore --dry-run, undo, bench, lock, elect, move check
+            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect, move check
             1    | may lack the latest changes        | backup, export
             503  | the members [2, 3] are missing     | GET /readyz
             200  |                                    | GET /startz, GET /livez, GET /commands/ruok
@@ -119,7 +121,7 @@ class MissingEvidenceTest {
             READ_ONLY
             1    | no quorum: member 1                | status
             1    | the members [2, 3] are missing     | status HOST:PORT
-            69   | could not connect                  | why, queue list, get, watch, restore --dry-run, undo, bench, lock, elect
+            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect
             1    | may lack the latest changes        | backup
             503  | the members [2, 3] are missing     | GET /readyz
             200  |                                    | GET /startz, GET /livez, GET /commands/ruok
@@ -135,7 +137,7 @@ class MissingEvidenceTest {
             0    | last change:                       | backup
             1    | may lack the latest changes        | export
             200  | ok                                 | GET /readyz
-            -    | a majority serves                  | why, queue list, ls, get, stat, tree, find, watch, restore --dry-run, undo, bench, lock, elect, watchdog, GET /startz, GET /livez, GET /commands/ruok
+            -    | a majority serves                  | why, queue list, publish --dry-run, ls, get, stat, tree, find, watch, restore --dry-run, undo, bench, lock, elect, watchdog, GET /startz, GET /livez, GET /commands/ruok
             -    | asks no server                     | backup --verify, history, import, config check, move verify
             -    | follows no ensemble                | move status, move check
             -    | see PagesBrowserTest               | GET /console/api/ensemble
@@ -145,14 +147,14 @@ class MissingEvidenceTest {
             0    | cannot be reached                  | status HOST:PORT
             1    | lack the latest changes            | backup, undo
             200  | ok                                 | GET /readyz
-            -    | a majority serves                  | why, queue list, ls, get, stat, tree, find, watch, restore --dry-run, bench, lock, elect, watchdog, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
+            -    | a majority serves                  | why, queue list, publish --dry-run, ls, get, stat, tree, find, watch, restore --dry-run, bench, lock, elect, watchdog, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
             -    | asks no server                     | backup --verify, history, export, import, config check, move verify
             -    | follows no ensemble                | move status, move check
 
             LAGGING_MEMBER
             1    | changes behind                     | status
             1    | has stored nothing for             | status HOST:PORT
-            69   | could not connect                  | why, queue list, get, watch, restore --dry-run, undo, bench, lock, elect
+            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect
             1    | may lack the latest changes        | backup
             503  | has stored nothing for             | GET /readyz, GET /startz
             200  |                                    | GET /livez, GET /commands/ruok
@@ -168,7 +170,7 @@ class MissingEvidenceTest {
             0    | last change:                       | backup
             1    | its disk is full                   | restore --dry-run, undo, bench, lock, elect
             200  |                                    | GET /readyz, GET /startz, GET /livez, GET /commands/ruok
-            -    | reads go on                        | why, queue list, ls, stat, tree, find, watch, watchdog
+            -    | reads go on                        | why, queue list, publish --dry-run, ls, stat, tree, find, watch, watchdog
             -    | asks no server                     | backup --verify, history, export, import, config check, move verify
             -    | follows no ensemble                | move status, move check
             200  | "space":"has only 0 MB of free     | GET /console/api/ensemble
@@ -176,7 +178,7 @@ class MissingEvidenceTest {
             PAUSED_SERVER
             1    | down: no server answers            | status
             1    | no admin server answers            | status HOST:PORT
-            69   | could not connect                  | why, queue list, get, watch, restore --dry-run, undo, bench, lock, elect, move check
+            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect, move check
             1    | does not answer                    | move status
             -    | like get                           | ls, stat, tree, find
             -    | has no other member                | backup
@@ -188,7 +190,7 @@ class MissingEvidenceTest {
             STOPPED_SERVERS
             1    | down: no server answers            | status
             1    | no admin server answers            | status HOST:PORT
-            69   | Connection refused                 | why, queue list, get, watch, restore --dry-run, undo, bench, lock, elect, move check
+            69   | Connection refused                 | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect, move check
             1    | does not answer                    | move status
             1    | may lack the latest changes        | backup, export
             -    | like get                           | ls, stat, tree, find
@@ -202,11 +204,11 @@ class MissingEvidenceTest {
             1    | is not a Pinfold backup            | backup --verify, restore --dry-run
             1    | neither a snapshot nor a log       | import
             1    | has not taken over from ZooKeeper  | move verify
-            -    | reads no directory                 | status, status HOST:PORT, why, queue list, ls, get, stat, tree, find, watch, bench, lock, elect, move status, move check, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
+            -    | reads no directory                 | status, status HOST:PORT, why, queue list, publish --dry-run, ls, get, stat, tree, find, watch, bench, lock, elect, move status, move check, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
             -    | may begin with an empty one        | config check, watchdog
 
             NO_PERMISSION
-            77   | /app                               | ls, get, stat, tree, find, watch, restore --dry-run
+            77   | /app                               | ls, get, stat, tree, find, watch, restore --dry-run, publish --dry-run
             77   | /queue                             | queue list
             77   | /locks/held                        | why
             -    | reads no znode                     | status, status HOST:PORT, bench, lock, elect, config check, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok
@@ -216,7 +218,7 @@ class MissingEvidenceTest {
 
             NO_CERTIFICATE
             1    | unknown:                           | status
-            69   | could not connect                  | why, queue list, get, watch, restore --dry-run, undo, bench, lock, elect, move check
+            69   | could not connect                  | why, queue list, publish --dry-run, get, watch, restore --dry-run, undo, bench, lock, elect, move check
             1    |                                    | move status
             -    | like get                           | ls, stat, tree, find
             -    | asks no server                     | backup, backup --verify, history, export, import, config check, move verify
@@ -228,7 +230,7 @@ class MissingEvidenceTest {
             1    |                                    | move status
             0    | ready                              | status HOST:PORT
             1    | larger than the old ones is unknown | restore --dry-run
-            -    | uses no such word                  | why, queue list, ls, get, stat, tree, find, watch, backup, backup --verify, history, undo, export, import, move check, move verify, bench, lock, elect, config check, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok
+            -    | uses no such word                  | why, queue list, publish --dry-run, ls, get, stat, tree, find, watch, backup, backup --verify, history, undo, export, import, move check, move verify, bench, lock, elect, config check, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok
             -    | see PagesBrowserTest               | GET /console/api/ensemble
 
             ANOTHER_ENSEMBLE
@@ -236,6 +238,7 @@ class MissingEvidenceTest {
             1    | lack the latest changes            | undo
             1    | /app                               | ls, get, stat, tree, find
             1    | the path does not exist            | why, queue list
+            1    | /app does not exist                | publish --dry-run
             0    | 4 znodes to create                 | restore --dry-run
             -    | serves without peers               | backup
             -    | cannot know                        | status HOST:PORT, watch, bench, lock, elect, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
@@ -252,7 +255,7 @@ class MissingEvidenceTest {
             0    | /app                               | history
             0    |                                    | lock, elect
             ...  | changed   /app                     | watch
-            -    | judges no time                     | status HOST:PORT, ls, get, stat, tree, find, bench, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
+            -    | judges no time                     | status HOST:PORT, publish --dry-run, ls, get, stat, tree, find, bench, watchdog, GET /readyz, GET /startz, GET /livez, GET /commands/ruok, GET /console/api/ensemble
             -    | asks no server                     | backup --verify, export, import, config check, move verify
             -    | follows no ensemble                | move status, move check
             """;

@@ -1,0 +1,22 @@
+package io.pinfold.cli;
+
+import io.pinfold.Acl;
+import io.pinfold.NoAuthException;
+import java.util.List;
+
+/** Checks an ACL that a command has read and will give to a new znode. Stateless. */
+final class CopiedAcl {
+    private CopiedAcl() {}
+
+    /** Servers show an x for each digest to a client without the ADMIN permission. A copy would lock those users out. */
+    static List<Acl> requireCopyable(List<Acl> acl, String path) {
+        if (acl.stream()
+                .anyMatch(entry -> entry.scheme().equals("digest") && entry.id().endsWith(":x"))) {
+            throw new NoAuthException(
+                    path,
+                    "nothing was changed, because the ACL in " + path
+                            + " cannot be copied: the server shows its digests only to a user with the ADMIN permission");
+        }
+        return acl;
+    }
+}
