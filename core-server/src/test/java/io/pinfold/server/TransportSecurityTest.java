@@ -29,6 +29,7 @@ import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TransportSecurityTest {
@@ -212,6 +213,40 @@ class TransportSecurityTest {
                 ConfigException.class, () -> TransportSecurity.defaults().withPeerSecretFile(file));
 
         assertEquals(file + " contains a secret of 5 bytes; the minimum is 16", refusal.getMessage());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            '#the secret that has leaked/the secret that replaces it' | of which one begins with #
+            'the secret that replaces it/  # the secret that has leaked' | of which one begins with #
+            '\uFEFF#the secret that has leaked/the secret that replaces it' | of which one begins with #
+            the secret that has leaked/the secret that has leaked | the same secret on both lines
+            the secret that has leaked/short | a secret of 5 bytes
+            the secret that has leaked/the secret that replaces it/yet another long secret | has 3 lines
+            / | has 0 lines
+            """)
+    void slipsInAFileWithTwoSecretsAreRefusedWithoutQuotingThem(String lines, String message) {
+        String refusal = assertThrows(ConfigException.class, () -> peerSecrets(lines.replace('/', '\n')))
+                .getMessage();
+
+        assertTrue(refusal.contains(message), refusal);
+        assertFalse(refusal.contains("leaked") || refusal.contains("replaces"), refusal);
+    }
+
+    @Test
+    void eachLineIsASecretAsItIsWritten() throws IOException {
+        assertEquals(List.of("#a single line is no comment "), peerSecrets("#a single line is no comment \n\n"));
+        assertEquals(
+                List.of("\uFEFFthe secret that has leaked ", "the secret that replaces it"),
+                peerSecrets("\uFEFFthe secret that has leaked \r\n\r\nthe secret that replaces it"));
+    }
+
+    private List<String> peerSecrets(String text) throws IOException {
+        Path file = Files.writeString(directory.resolve("secret"), text);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        return TransportSecurity.defaults().withPeerSecretFile(file).peerSecrets().stream()
+                .map(secret -> new String(secret, StandardCharsets.UTF_8))
+                .toList();
     }
 
     @Test

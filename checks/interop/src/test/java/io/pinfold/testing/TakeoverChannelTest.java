@@ -71,11 +71,7 @@ class TakeoverChannelTest {
         return new TakeoverChannel(
                 node,
                 new PeerSecurity(
-                        ReloadingSslContext.forServer(tls),
-                        ReloadingSslContext.forClient(tls),
-                        false,
-                        new byte[0],
-                        null),
+                        ReloadingSslContext.forServer(tls), ReloadingSslContext.forClient(tls), false, List.of(), null),
                 List.of("127.0.0.1"));
     }
 

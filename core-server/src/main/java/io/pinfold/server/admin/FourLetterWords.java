@@ -118,6 +118,7 @@ public record FourLetterWords(MemberInfo info, AdminHttpServer.Member member) {
                 + "\nQuotas enforced: " + request.view().enforcesQuotas()
                 + "\nRequest limit: " + request.info().maxRequestBytes()
                 + "\nRelease: " + request.info().release()
+                + (request.info().hasTwoPeerSecrets() ? "\nPeer secrets: 2" : "")
                 + "\nSessions: " + request.view().sessions().size()
                 + (follows
                         ? "\nFollows: ZooKeeper"

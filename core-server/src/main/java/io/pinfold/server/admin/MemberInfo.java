@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxClientCnxns connections of one address
  * @param maxRequestBytes the length of the longest request of a client
  * @param ensemble whether there are, or may be, other members
+ * @param hasTwoPeerSecrets whether it accepts both the old and the new secret of the members
  * @param startNanos when it started, on the engine's clock
  * @param words the four-letter words that are answered
  * @param configuration the configuration file as it was read, without secrets; empty without one
@@ -45,6 +46,7 @@ public record MemberInfo(
         int maxClientCnxns,
         int maxRequestBytes,
         boolean ensemble,
+        boolean hasTwoPeerSecrets,
         long startNanos,
         Set<String> words,
         String configuration,

@@ -111,6 +111,7 @@ class LongAnswersTest {
                 0,
                 0,
                 false,
+                false,
                 0,
                 WORDS,
                 "",

@@ -68,7 +68,7 @@ class AgreedPortsTest {
                             agreed,
                             List.of(),
                             anyPort,
-                            new PeerSecurity(null, null, false, new byte[0], null),
+                            new PeerSecurity(null, null, false, List.of(), null),
                             ClientAddresses.UNKNOWN)) {
                 AgreedPorts ports =
                         new AgreedPorts(node, 1, new ListenAddress(anyPort, null, true), clients, peers, anyPort);

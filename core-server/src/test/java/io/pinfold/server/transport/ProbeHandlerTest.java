@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.pinfold.server.consensus.ClusterMember;
 import io.pinfold.wire.JuteWriter;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,7 @@ class ProbeHandlerTest {
 
     private void connect(long linkedProcess) {
         ClusterMember third = new ClusterMember(3, 0, false, "three", 2888, 3888, "");
-        PeerSecurity none = new PeerSecurity(null, null, false, new byte[0], null);
+        PeerSecurity none = new PeerSecurity(null, null, false, List.of(), null);
         channel.freezeTime();
         channel.pipeline()
                 .addLast(new ProbeHandler(third, linkedProcess, none, error))

@@ -289,7 +289,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         /**
          * Names a secret that the members must know. Needed on several machines without TLS.
          *
-         * @param file its one line is the secret, at least 16 characters. Only its owner and group may be able to read it
+         * @param file its one line is the secret, at least 16 characters; while the secret is being changed, it has two.
+         *     Only its owner and group may be able to read it
          * @return this
          */
         public Builder peerSecretFile(Path file) {

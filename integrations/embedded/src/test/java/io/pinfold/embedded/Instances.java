@@ -18,7 +18,14 @@ final class Instances implements AutoCloseable {
     private final List<String> addresses;
     private final List<EmbeddedEnsemble> running = new ArrayList<>();
 
+    private final UnaryOperator<EmbeddedEnsemble.Builder> commonOptions;
+
     Instances(Path directory, int count) {
+        this(directory, count, builder -> builder);
+    }
+
+    Instances(Path directory, int count, UnaryOperator<EmbeddedEnsemble.Builder> commonOptions) {
+        this.commonOptions = commonOptions;
         this.directory = directory;
         this.addresses = IntStream.rangeClosed(1, count)
                 .mapToObj(number -> "127.0.0.1:" + ServerProcess.freePort() + ":" + ServerProcess.freePort())
@@ -27,11 +34,11 @@ final class Instances implements AutoCloseable {
     }
 
     EmbeddedEnsemble.Builder builder(int number) {
-        return EmbeddedEnsemble.builder()
+        return commonOptions.apply(EmbeddedEnsemble.builder()
                 .instances(addresses.toArray(String[]::new))
                 .self(addresses.get(number - 1))
                 .dataDir(dataDir(number))
-                .client(builder -> builder.sessionTimeout(Duration.ofSeconds(20)));
+                .client(builder -> builder.sessionTimeout(Duration.ofSeconds(20))));
     }
 
     Path dataDir(int number) {

@@ -56,6 +56,7 @@ class MemberMonitorTest {
                 1,
                 1,
                 false,
+                false,
                 0,
                 Set.of(),
                 "",
