@@ -63,8 +63,8 @@ final class DigestMd5Client implements SaslExchange, CallbackHandler {
             if (supplierFailure != null) {
                 throw new Refused("the password supplier failed: " + supplierFailure, supplierFailure);
             }
-            throw new Refused(
-                    "the server does not know the password, or sent a malformed challenge: " + e.getMessage(), e);
+            // The JDK's message quotes the part of the challenge that it could not parse.
+            throw new Refused("the server does not know the password, or sent a malformed challenge", null);
         }
     }
 
