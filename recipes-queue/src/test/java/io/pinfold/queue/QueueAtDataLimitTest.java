@@ -1,0 +1,67 @@
+package io.pinfold.queue;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.pinfold.ErrorCode;
+import io.pinfold.PinfoldException;
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.Codec;
+import io.pinfold.server.PinfoldServer;
+import io.pinfold.server.ServerConfig;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What consumers write about failed items must not use up the server's reserve for claims. */
+@Tag("slow")
+class QueueAtDataLimitTest {
+    private static final Duration SOON = Duration.ofMinutes(1);
+
+    private PinfoldServer server;
+    private PinfoldClient client;
+    private WorkQueue<String> queue;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = PinfoldServer.start(ServerConfig.standalone().withClientPort(0).withDataLimit(1 << 20));
+        client = PinfoldClient.connect(server.connectString());
+        queue = WorkQueue.at(client, "/queue", Codec.TEXT);
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        server.close();
+    }
+
+    @Test
+    void longDelayWaitsInTheClient() throws Exception {
+        queue.putAll(List.of("first", "second", "third"));
+        fill();
+
+        queue.take(SOON).orElseThrow().nack(Duration.ofHours(1));
+        queue.take(SOON).orElseThrow().ack(); // its round trips follow those of the nack
+        queue.take(SOON).orElseThrow().ack();
+
+        QueueView view = queue.inspect();
+        assertEquals(List.of(0, 1), List.of(view.delayed(), view.claims().size()));
+    }
+
+    /** Leaves no room for another persistent znode. */
+    private void fill() {
+        client.create("/data", null);
+        for (int bytes : new int[] {100_000, 3_000, 0}) {
+            PinfoldException refusal = assertThrows(PinfoldException.class, () -> {
+                for (int i = 0; i < 1_000; i++) {
+                    client.create("/data/" + bytes + "-" + i, new byte[bytes]);
+                }
+            });
+            assertEquals(ErrorCode.NO_ROOM, refusal.code());
+        }
+    }
+}

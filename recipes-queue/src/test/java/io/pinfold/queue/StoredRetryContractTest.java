@@ -1,0 +1,75 @@
+package io.pinfold.queue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pinfold.Acl;
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.testing.scene.OnServers;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Stored retry delays on both servers. See also {@code StoredRetryTest}. */
+@OnServers
+class StoredRetryContractTest extends QueueContract {
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final PutOptions KEY = PutOptions.DEFAULT.withKey("doc");
+    private static final byte[] ADA = "ada:secret".getBytes(UTF_8);
+
+    @Test
+    void itemWaitsWithoutAClaimAndHoldsUpItsKey() throws Exception {
+        queue.replace("first", KEY);
+        queue.put("second", KEY);
+
+        store(next(queue));
+
+        assertEquals(List.of(), drain(theirs));
+        assertEquals(1, theirs.inspect().delayed());
+        assertEquals(CancelResult.CANCELLED, theirs.cancelWaiting("doc"));
+        assertEquals("second", next(theirs).item());
+    }
+
+    @Test
+    void protectedItemStaysProtected() throws Exception {
+        queue.put("its put creates the directories, which stay open");
+        next(queue).ack();
+        client.addAuth("digest", ADA);
+        on(client, builder -> builder.acl(Acl.CREATOR_ALL)).put("item");
+        List<Acl> before = client.getAcl(itemPath());
+
+        store(next(queue));
+
+        assertEquals(1, queue.inspect().delayed());
+        assertEquals(before, client.getAcl(itemPath()));
+    }
+
+    @Test
+    void openItemDoesNotGetTheAclOfItsConsumer() throws Exception {
+        queue.put("item");
+        PinfoldClient consumer = open(PinfoldClient.builder("127.0.0.1:" + port)
+                .acl(znode -> Acl.CREATOR_ALL)
+                .build());
+        consumer.addAuth("digest", ADA);
+
+        store(next(on(consumer, builder -> builder)));
+
+        assertEquals(1, queue.inspect().delayed());
+        assertEquals(Acl.OPEN, client.getAcl(itemPath()));
+    }
+
+    /** The claim ends when the transaction has taken effect, or else after the delay. */
+    private static void store(Delivery<String> item) throws Exception {
+        item.nack(HOUR);
+        get(item.closeAsync());
+    }
+
+    private String itemPath() {
+        String bucket = path + "/items/0000000000";
+        client.sync(bucket);
+        List<String> names = client.children(bucket);
+        assertTrue(names.size() == 1, names::toString);
+        return bucket + "/" + names.get(0);
+    }
+}
