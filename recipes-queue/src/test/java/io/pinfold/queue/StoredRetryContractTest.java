@@ -2,13 +2,16 @@ package io.pinfold.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
+import io.pinfold.NoAuthException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.scene.OnServers;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Stored retry delays on both servers. See also {@code StoredRetryTest}. */
@@ -32,6 +35,37 @@ class StoredRetryContractTest extends QueueContract {
     }
 
     @Test
+    void retryNowEndsOnlyRetryDelays() throws Exception {
+        assertEquals(0, theirs.retryNow());
+        assertTrue(other.exists(path + "/items").isEmpty());
+        queue.put("reminder", PutOptions.DEFAULT.withDelay(HOUR));
+        queue.replace("first", KEY);
+        queue.put("second", KEY.withPriority(0));
+        Delivery<String> failed = next(queue);
+        store(failed);
+        CompletableFuture<Delivery<String>> waiting = queue.takeAsync();
+
+        assertEquals(1, theirs.retryNow());
+
+        Delivery<String> again = get(waiting);
+        assertEquals(List.of(failed.id(), 2, failed.putAt()), List.of(again.id(), again.count(), again.putAt()));
+        assertEquals(0, theirs.retryNow());
+        again.ack();
+        assertEquals(List.of("second"), drain(queue));
+    }
+
+    @Test
+    void retryNowSplitsLargeItemsIntoSeveralTransactions() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            queue.put("x".repeat(500_000));
+            store(next(queue));
+        }
+
+        assertEquals(3, queue.retryNow());
+        assertEquals(3, drain(queue).size());
+    }
+
+    @Test
     void protectedItemStaysProtected() throws Exception {
         queue.put("its put creates the directories, which stay open");
         next(queue).ack();
@@ -42,6 +76,9 @@ class StoredRetryContractTest extends QueueContract {
         store(next(queue));
 
         assertEquals(1, queue.inspect().delayed());
+        assertEquals(before, client.getAcl(itemPath()));
+        assertThrows(NoAuthException.class, theirs::retryNow);
+        assertEquals(1, queue.retryNow());
         assertEquals(before, client.getAcl(itemPath()));
     }
 
@@ -69,7 +106,7 @@ class StoredRetryContractTest extends QueueContract {
         String bucket = path + "/items/0000000000";
         client.sync(bucket);
         List<String> names = client.children(bucket);
-        assertTrue(names.size() == 1, names::toString);
+        assertEquals(1, names.size(), names::toString);
         return bucket + "/" + names.get(0);
     }
 }

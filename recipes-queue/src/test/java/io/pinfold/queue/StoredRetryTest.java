@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -191,6 +192,26 @@ class StoredRetryTest {
                 assertEquals(List.of(1, 1, List.of()), List.of(view.size(), view.delayed(), view.claims()));
             }
         }
+    }
+
+    @SimulatedTest(members = 1)
+    void retryNowCountsEachItemOnceDespiteARivalAndALostReply(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> queue = open(client);
+        queue.putAll(Collections.nCopies(70, "item"));
+        queue.take(70, SECOND).forEach(item -> item.nack(DELAY));
+        ensemble.advance(SECOND);
+        WorkQueue<String> rival = open(ensemble.client("rival"));
+        CompletableFuture<Integer> ofRival = new CompletableFuture<>();
+        CompletableFuture<Void> dropped =
+                ensemble.faults().dropReplyOf(client, OpType.MULTI).once();
+
+        ensemble.start("rival", () -> ofRival.complete(rival.retryNow()));
+        int own = queue.retryNow();
+
+        assertTrue(dropped.isDone());
+        assertEquals(70, own + ensemble.await(ofRival));
+        assertEquals(70, QueueContract.drain(queue).size());
     }
 
     @SimulatedTest(members = 1)

@@ -25,8 +25,15 @@ public interface SourceEnvironment {
     /** {@return the names of a znode's children; none if the znode is missing} */
     CompletableFuture<List<String>> children(String path);
 
-    /** {@return how often a child of a znode was created or deleted; 0 if the znode is missing} */
-    CompletableFuture<Integer> childVersion(String path);
+    /**
+     * The versions of a znode, which are 0 if it is missing.
+     *
+     * @param data how often its data was written
+     * @param children how often a child was created or deleted
+     */
+    record Versions(int data, int children) {}
+
+    CompletableFuture<Versions> versions(String path);
 
     /** {@return a persistent watch on a znode and all its descendants} */
     CompletableFuture<Subscription> watch(String path, Watcher watcher);
