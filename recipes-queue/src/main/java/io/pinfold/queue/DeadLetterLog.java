@@ -15,11 +15,13 @@ final class DeadLetterLog {
     private final ClientRuntime runtime;
     private final String queue;
     private final LogThrottle throttle;
+    private final LogThrottle droppedReasons;
 
     DeadLetterLog(ClientRuntime runtime, String queue) {
         this.runtime = runtime;
         this.queue = queue;
         this.throttle = new LogThrottle(runtime::nanoTime);
+        this.droppedReasons = new LogThrottle(runtime::nanoTime);
     }
 
     void report(String item, String reason) {
@@ -31,5 +33,14 @@ final class DeadLetterLog {
                 reason.replaceAll("\\s*\\R\\s*", " "),
                 isLast ? " (further dead letters are not logged for up to a minute)" : ""));
         runtime.observer().deadLettered(queue, item);
+    }
+
+    void reasonDropped(String item) {
+        droppedReasons.log((suppressed, isLast) -> LOG.warn(
+                "queue-reason-not-stored path={} item={} suppressed={} reason=the server is at its data limit, so the"
+                        + " item becomes a dead letter without its reason",
+                queue,
+                item,
+                suppressed));
     }
 }

@@ -11,7 +11,11 @@ import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +54,43 @@ class QueueAtDataLimitTest {
 
         QueueView view = queue.inspect();
         assertEquals(List.of(0, 1), List.of(view.delayed(), view.claims().size()));
+    }
+
+    /** The reserve has room for about 120 of these reasons. */
+    @Test
+    void deadLettersLoseTheirReasonsBeforeClaimsLackRoom() throws Exception {
+        String reason = "x".repeat(500);
+        queue.putAll(Collections.nCopies(200, "item"));
+        queue.take(SOON).orElseThrow().reject("the first dead letter creates their directories");
+        fill();
+
+        for (int left = 199; left > 0; left--) {
+            queue.take(SOON).orElseThrow().reject(reason);
+        }
+
+        List<String> reasons = new ArrayList<>();
+        for (int left = 200; left > 0; left--) {
+            Delivery<String> letter = queue.deadLetters().take(SOON).orElseThrow();
+            reasons.add(letter.reason().orElseThrow());
+            letter.ack();
+        }
+        assertEquals(List.of(reason, ""), List.of(reasons.get(1), reasons.get(199)));
+    }
+
+    /** The reserve has room for about 100 claims. */
+    @Test
+    void itemsWhoseFirstDeadLetterDoesNotFitKeepNoClaims() throws Exception {
+        queue.putAll(Collections.nCopies(150, "not a number"));
+        queue.put("42");
+        fill();
+
+        WorkQueue<Integer> numbers = WorkQueue.builder(client, "/queue", Codec.INT_TEXT)
+                .redeliveryPause(Duration.ofMinutes(1))
+                .build();
+        CompletableFuture<Integer> handled = new CompletableFuture<>();
+        try (Consumption unused = numbers.consume(1, item -> handled.complete(item.item()))) {
+            assertEquals(42, handled.get(1, TimeUnit.MINUTES));
+        }
     }
 
     /** Leaves no room for another persistent znode. */
