@@ -1,0 +1,37 @@
+package io.pinfold.queue;
+
+import io.pinfold.ClientClosedException;
+import io.pinfold.PinfoldException;
+import io.pinfold.internal.LogThrottle;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns of asynchronous puts that closing has dropped, because a program that is ending rarely reads their futures. Thread-safe. */
+final class DroppedPutLog {
+    private static final Logger LOG = LoggerFactory.getLogger(DroppedPutLog.class);
+
+    private final String queue;
+    /** A program that continues to put after closing causes a failure for each item. */
+    private final LogThrottle throttle;
+
+    DroppedPutLog(QueueContext context) {
+        this.queue = context.layout().root();
+        this.throttle = new LogThrottle(context::now);
+    }
+
+    /** These puts are about to fail together. */
+    void report(List<PendingPut> puts, PinfoldException cause) {
+        int items = puts.stream()
+                .filter(put -> put.isAsync)
+                .mapToInt(PendingPut::size)
+                .sum();
+        if (items > 0 && cause instanceof ClientClosedException) {
+            throttle.log((suppressed, isLast) -> LOG.warn(
+                    "queue-puts-dropped path={} items={} reason=the queue or its client was closed before they were"
+                            + " sent; wait for the futures of putAsync and putAllAsync before you close them",
+                    queue,
+                    items));
+        }
+    }
+}
