@@ -56,6 +56,8 @@ public enum Mistake {
     MOVED_IN_TWO_STEPS(RecipeFamily.QUEUE),
     /** An item counts as cancelled although a consumer holds it. */
     CANCEL_BELIEVED(RecipeFamily.QUEUE),
+    /** Stored retry delays are ended although no operator has asked for that. */
+    DELAY_CUT_SHORT(RecipeFamily.QUEUE),
     /** The locks for items differ from those of programs with Curator. */
     LOCKED_ELSEWHERE(RecipeFamily.QUEUE),
     /** An item is cancelled and put again, instead of being replaced. */

@@ -67,6 +67,10 @@ final class QueueConsumer implements Program.Script {
         }
         checker.delivered(delivery.item(), run.holder(), delivery.isHeld() ? delivery.count() : 0);
         sharedQueue.gained(run, delivery, false);
+        StoredDelays delays = sharedQueue.delays();
+        if (delays != null) {
+            delays.delivered(delivery);
+        }
         if (sharedQueue.isStrict() || RandomCrash.survived(run)) {
             run.within("rest", 20, () -> finishDelivery(run, queue, delivery));
         }
@@ -74,6 +78,13 @@ final class QueueConsumer implements Program.Script {
 
     private void finishDelivery(ProgramRun run, WorkQueue<String> queue, Delivery<String> delivery) {
         context.holders().poll();
+        StoredDelays delays = sharedQueue.delays();
+        if (delays != null && !run.isCalm() && run.oneIn("stores", 4)) {
+            delays.nack(run, delivery);
+            run.within("rest", 20, () -> consume(run, queue));
+            RandomCrash.survived(run);
+            return;
+        }
         switch (run.below("end", run.isCalm() ? 12 : 13)) {
             case 0 -> next(run, queue, delivery);
             case 1 -> {

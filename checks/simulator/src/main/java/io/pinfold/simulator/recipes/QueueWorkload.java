@@ -25,6 +25,10 @@ final class QueueWorkload implements RecipeWorkload {
             programs.add(new Program(context, "consumer" + i, consumer));
         }
         programs.add(new Program(context, "undertaker", new DeadLetterProgram(sharedQueue)));
+        StoredDelays delays = sharedQueue.delays();
+        if (delays != null) {
+            programs.add(new Program(context, "operator", run -> delays.operate(run, sharedQueue.queue(run))));
+        }
         CuratorQueueKind kind = sharedQueue.curatorKind();
         if (kind != null && !strict) {
             CuratorQueueProgram items = new CuratorQueueProgram(sharedQueue, kind);
@@ -46,6 +50,15 @@ final class QueueWorkload implements RecipeWorkload {
     @Override
     public void requireDone() {
         sharedQueue.checker().end(new Postponed(context, SharedQueue.PATH)::contains);
+    }
+
+    @Override
+    public void end() {
+        programs.end();
+        StoredDelays delays = sharedQueue.delays();
+        if (delays != null) {
+            delays.end();
+        }
     }
 
     @Override

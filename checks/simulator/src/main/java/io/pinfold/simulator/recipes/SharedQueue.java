@@ -34,6 +34,7 @@ final class SharedQueue {
     private final int maxDeliveries;
     private final QueueChecker checker;
     private final Set<Delivery<String>> settling = new HashSet<>();
+    private final @Nullable StoredDelays delays;
     private int made;
 
     SharedQueue(WorkloadContext context) {
@@ -46,6 +47,8 @@ final class SharedQueue {
         this.maxDeliveries = maxDeliveries();
         this.checker =
                 new QueueChecker(simContext::violated, strict, maxDeliveries, this::isQueued, this::isDeadLetter);
+        boolean hasOtherMistake = context.mistake() != null && !context.has(Mistake.DELAY_CUT_SHORT);
+        this.delays = strict || kind != null || hasOtherMistake ? null : new StoredDelays(context);
     }
 
     private @Nullable CuratorQueueKind kind(SimContext simContext) {
@@ -69,6 +72,12 @@ final class SharedQueue {
 
     QueueChecker checker() {
         return checker;
+    }
+
+    /** {@return the stored retry delays; null if the consumers use none, because of the format or the strict order} */
+    @Nullable
+    StoredDelays delays() {
+        return delays;
     }
 
     /** {@return whether one consumer takes one item at a time, so that the order can be checked} */

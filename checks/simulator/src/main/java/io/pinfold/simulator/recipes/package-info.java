@@ -30,7 +30,7 @@
  *   <li>{@code jobs}: one run at a time; no period is completed twice.
  *   <li>{@code election}: one leader; observers see the terms in order.
  *   <li>{@code queue}: each item is handled by one consumer at a time, and acknowledged once; order per key;
- *       deduplication; dead letters only after a rejection or too many deliveries.
+ *       deduplication; dead letters only after a rejection or too many deliveries; no stored retry delay ends early.
  *   <li>{@code replace}: a key is delivered again after each successful call; the last replacement wins; a key has at
  *       most one item that was never claimed.
  *   <li>{@code counter}: each change happens exactly once, or once or never if its outcome is unknown; no id twice.

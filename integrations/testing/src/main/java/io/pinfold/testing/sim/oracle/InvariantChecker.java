@@ -17,6 +17,8 @@ public final class InvariantChecker {
     private long lastStamp;
     /** The smallest difference between a leader's time stamp and simulated time. */
     private long slowestOffset = Long.MAX_VALUE / 2;
+
+    private long fastestOffset = Long.MIN_VALUE;
     /** The first violation; the code that caught it may have ignored it. */
     private @Nullable Violation first;
 
@@ -133,11 +135,17 @@ public final class InvariantChecker {
         return slowestOffset + atNanos / NANOS_PER_MILLI;
     }
 
+    /** {@return by how much the clocks of the leaders so far have differed, including their jumps} */
+    public long clockSpreadMillis() {
+        return lastStamp == 0 ? 0 : fastestOffset - slowestOffset;
+    }
+
     private void readClock(long atNanos) {
         long stamp = history.model().last().timeMillis;
         if (stamp != 0 && stamp != lastStamp) { // some entries contain no transaction
             lastStamp = stamp;
             slowestOffset = Math.min(slowestOffset, stamp - atNanos / NANOS_PER_MILLI);
+            fastestOffset = Math.max(fastestOffset, stamp - atNanos / NANOS_PER_MILLI);
         }
     }
 
