@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.framework.Codec;
 import io.pinfold.queue.CancelResult;
+import io.pinfold.queue.Delivery;
 import io.pinfold.queue.PutOptions;
 import io.pinfold.queue.Receipt;
 import io.pinfold.queue.WorkQueue;
@@ -13,6 +14,7 @@ import io.pinfold.server.storage.FileNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -84,6 +86,34 @@ class RestoredQueueTest extends BackupScene {
 
             assertEquals(BUCKET_SIZE + 1, queue.size());
             assertEquals("new", queue.take().item());
+        }
+    }
+
+    @Test
+    void storedRetryKeepsItsDelayItsCountAndItsPosition() throws Exception {
+        PutOptions key = PutOptions.DEFAULT.withKey("doc");
+        Delivery<String> failed;
+        try (WorkQueue<String> queue = open()) {
+            queue.replace("first", key);
+            queue.put("second", key);
+            failed = queue.take();
+            failed.nack(Duration.ofHours(1));
+            failed.closeAsync().join();
+        }
+        assertEquals(0, backup().exitCode());
+        client.deleteRecursively("/queue");
+        Run restore = run("restore", file().toString(), "--path", "/queue");
+        assertEquals(0, restore.exitCode(), restore::err);
+
+        try (WorkQueue<String> queue = open()) {
+            queue.put("third", key);
+            assertTrue(queue.tryTake().isEmpty());
+            assertEquals(1, queue.retryNow());
+
+            Delivery<String> again = queue.take();
+            assertEquals(List.of(failed.id(), 2, failed.putAt()), List.of(again.id(), again.count(), again.putAt()));
+            again.ack();
+            assertEquals("second", queue.take().item());
         }
     }
 
