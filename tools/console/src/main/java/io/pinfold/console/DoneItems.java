@@ -14,6 +14,12 @@ final class DoneItems {
         counts[(int) (lastSecond % SECONDS)]++;
     }
 
+    /** Takes back the last event. */
+    void undo() {
+        int second = (int) (lastSecond % SECONDS);
+        counts[second] = Math.max(0, counts[second] - 1);
+    }
+
     int perMinute(long nowNanos) {
         advance(nowNanos);
         int sum = 0;

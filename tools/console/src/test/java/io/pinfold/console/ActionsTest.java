@@ -214,6 +214,28 @@ class ActionsTest {
     }
 
     @Test
+    void storedRetryIsNeitherAnAcknowledgementNorAPut() throws Exception {
+        try (WorkQueue<String> queue = WorkQueue.builder(client, "/hooks", Codec.TEXT)
+                .consumer("sender")
+                .build()) {
+            queue.put("a");
+            var item = queue.take();
+            item.nack(Duration.ofHours(1));
+            item.closeAsync().join();
+            awaitSentences(
+                    "/hooks",
+                    ".* put 1 item into /hooks",
+                    "sender received 1 item from /hooks",
+                    "sender stored the retry delay of 1 item in /hooks");
+
+            queue.retryNow();
+        }
+
+        LoginTest.eventually(() ->
+                sentences("/hooks").stream().anyMatch(line -> line.endsWith("ended the retry delay of 1 item in /hooks")));
+    }
+
+    @Test
     void replacementIsShownAsARemovalAndAPut() throws Exception {
         try (WorkQueue<String> queue = WorkQueue.at(client, "/reminders", Codec.TEXT)) {
             queue.replace("a", PutOptions.DEFAULT.withKey("order"));

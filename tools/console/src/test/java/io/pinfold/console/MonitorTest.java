@@ -254,6 +254,38 @@ class MonitorTest {
     }
 
     @Test
+    void itemsThatWaitForARetryOrBehindOneAreNoBacklog() throws Exception {
+        start("pinfold.console=read\n");
+        try (WorkQueue<String> queue = WorkQueue.builder(client, "/hooks", Codec.TEXT)
+                .redeliveryPause(Duration.ofHours(1))
+                .build()) {
+            queue.putAll(List.of("failing", "behind"), PutOptions.DEFAULT.withKey("shop"));
+            try (var unused = queue.consume(1, hook -> {
+                throw new IllegalStateException("a secret");
+            })) {
+                awaitAnswer("/metrics", "delayed_items{path=\"/hooks\"} 1\n", "oldest_item_seconds{path=\"/hooks\"} 0\n");
+            }
+            String items = awaitAnswer("/console/api/items?path=/hooks", "\"deliveries\":1", "\"due\":");
+            assertFalse(items.contains("a secret"), items);
+
+            queue.put("unattended", PutOptions.DEFAULT.withKey("other"));
+
+            awaitAnswer("/alarms", "1 item is waiting", "Start the consumers");
+        }
+    }
+
+    @Test
+    void alarmsOfAQueueNameTheirCommands() throws Exception {
+        start("");
+        try (WorkQueue<byte[]> queue = deadLetter("/mail")) {
+            queue.pause();
+            queue.put(new byte[1]);
+
+            awaitAnswer("/alarms", "pinfold queue list PATH --dead", "pinfold queue retry PATH", "pinfold queue resume PATH");
+        }
+    }
+
+    @Test
     void backlogCountsFromTheItemThatWasDueFirst() throws Exception {
         start("pinfold.console=read\n");
         try (WorkQueue<byte[]> queue = WorkQueue.at(client, "/mail", Codec.BYTES)) {

@@ -37,7 +37,7 @@ record QueueDiagnoser(
         if (view.isPaused()) {
             faults.add("the queue is paused: consumers receive no items until it is resumed");
         } else if (view.size() > view.delayed() && view.claims().isEmpty()) {
-            faults.add("items are due but none is claimed: no consumer is running, or none has claimed one yet");
+            examineDueItems(view);
         }
         if (view.deadLetters() > 0) {
             faults.add(PathDiagnoser.counted(view.deadLetters(), "item is", "items are") + " in the dead-letter queue");
@@ -51,5 +51,15 @@ record QueueDiagnoser(
                 seats,
                 faults,
                 List.of());
+    }
+
+    private void examineDueItems(QueueView view) {
+        int behindRetry = view.delayed() == 0 ? 0 : new RetryBacklog(client, path).count(System.currentTimeMillis());
+        if (behindRetry > 0) {
+            facts.put("behind a retry", String.valueOf(behindRetry));
+        }
+        if (view.size() > view.delayed() + behindRetry) {
+            faults.add("items are due but none is claimed: no consumer is running, or none has claimed one yet");
+        }
     }
 }

@@ -1,45 +1,46 @@
 package io.pinfold.console.monitor;
 
-import io.pinfold.console.diagnosis.RecipeLayout;
-import io.pinfold.server.tree.Znode;
-
 /**
  * How full a work queue is. Immutable.
  *
  * @param items how many items there are, those that are worked on among them
  * @param claimed how many of them somebody works on
  * @param delayed how many of them are not due yet
+ * @param behindRetry how many of them are due, but wait for an item of their key that has had a stored retry delay
  * @param dead how many were given up
  * @param oldestMillis when the oldest item was put, by the clock of the leader; 0 without items
- * @param dueSinceMillis the earliest time at which an unclaimed item became due; 0 if none is
+ * @param dueSinceMillis the earliest time at which an unclaimed item became due, unless it is behind a retry; 0 if none is
  * @param isPaused whether consumers take no items
  */
 public record QueueCounts(
-        int items, int claimed, int delayed, int dead, long oldestMillis, long dueSinceMillis, boolean isPaused) {
+        int items, int claimed, int delayed, int behindRetry, int dead, long oldestMillis, long dueSinceMillis, boolean isPaused) {
+    enum State {
+        CLAIMED,
+        DELAYED,
+        BEHIND_RETRY,
+        DUE
+    }
+
+    static QueueCounts empty(boolean isPaused) {
+        return new QueueCounts(0, 0, 0, 0, 0, 0, 0, isPaused);
+    }
+
     /** {@return how many items are due and not claimed} */
     public int waiting() {
         return items - claimed - delayed;
     }
 
-    /** {@return a copy that also counts a child of a bucket, if that is an item} */
-    QueueCounts withItem(Znode node, long nowMillis) {
-        RecipeLayout.Item item = RecipeLayout.Item.parse(TreeCursor.nameOf(node));
-        if (item == null) {
-            return this;
-        }
-        long putMillis = node.stat().ctime();
-        boolean isClaimed = node.childCount() > 0;
-        boolean isDelayed = !isClaimed && item.dueMillis() > nowMillis;
+    /** {@return a copy that counts one more item} */
+    QueueCounts withItem(State state, long putMillis, long dueMillis) {
         return new QueueCounts(
                 items + 1,
-                claimed + (isClaimed ? 1 : 0),
-                delayed + (isDelayed ? 1 : 0),
+                claimed + (state == State.CLAIMED ? 1 : 0),
+                delayed + (state == State.DELAYED ? 1 : 0),
+                behindRetry + (state == State.BEHIND_RETRY ? 1 : 0),
                 dead,
                 earlier(oldestMillis, putMillis),
                 // A delayed item may become due after the items behind it.
-                isClaimed || isDelayed
-                        ? dueSinceMillis
-                        : earlier(dueSinceMillis, Math.max(item.dueMillis(), putMillis)),
+                state == State.DUE ? earlier(dueSinceMillis, dueMillis) : dueSinceMillis,
                 isPaused);
     }
 
@@ -48,6 +49,6 @@ public record QueueCounts(
     }
 
     QueueCounts withDead(int more) {
-        return new QueueCounts(items, claimed, delayed, dead + more, oldestMillis, dueSinceMillis, isPaused);
+        return new QueueCounts(items, claimed, delayed, behindRetry, dead + more, oldestMillis, dueSinceMillis, isPaused);
     }
 }

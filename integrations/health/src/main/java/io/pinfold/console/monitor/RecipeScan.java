@@ -13,11 +13,10 @@ import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one {@link Recipe}, a znode per step. Its memory does not depend on the number of waiters or items. */
+/** Reads one {@link Recipe}, a znode per step. Its memory is limited, whatever the number of waiters or items. */
 public final class RecipeScan implements Scan {
     /** The holders and waiters of one recipe, added in the order of their creation. */
     private static final class Contenders {
@@ -70,7 +69,8 @@ public final class RecipeScan implements Scan {
     private final long nowMillis;
     private final Deque<Directory> directories = new ArrayDeque<>();
     private final Map<RecipeKind, Contenders> byKind = new EnumMap<>(RecipeKind.class);
-    private @Nullable QueueCounts queue;
+    private @Nullable QueueTally queue;
+    private boolean isRecounting;
     private int size = 1;
     private String persistentPlace = "";
     private @Nullable Znode top;
@@ -114,22 +114,19 @@ public final class RecipeScan implements Scan {
         size = 0;
         Contenders consumers = contenders(RecipeKind.QUEUE);
         boolean isPaused = view.znode(ZnodePath.child(path, RecipeLayout.CLAIMS + "/" + RecipeLayout.PAUSED)) != null;
-        queue = new QueueCounts(0, 0, 0, 0, 0, 0, isPaused);
+        QueueTally tally = new QueueTally(isPaused, nowMillis);
+        queue = tally;
         plan(view, RecipeLayout.CLAIMS, false, claim -> {
             if (claim.ephemeralOwner() != 0) {
                 consumers.addHolder(claim);
             }
         });
-        plan(
-                view,
-                RecipeLayout.ITEMS,
-                true,
-                item -> queue = Objects.requireNonNull(queue).withItem(item, nowMillis));
+        plan(view, RecipeLayout.ITEMS, true, tally::addItem);
         plan(
                 view,
                 RecipeLayout.DEAD + "/" + RecipeLayout.ITEMS,
                 false,
-                bucket -> queue = Objects.requireNonNull(queue).withDead(bucket.childCount()));
+                tally::addDeadLetters);
     }
 
     private void plan(EngineView view, String child, boolean hasBuckets, Consumer<Znode> reader) {
@@ -167,6 +164,11 @@ public final class RecipeScan implements Scan {
     @Override
     public boolean step(EngineView view) {
         Directory directory = directories.peek();
+        if (directory == null && queue != null && !isRecounting && queue.beginRecount()) {
+            isRecounting = true;
+            plan(view, RecipeLayout.ITEMS, true, queue::addItem);
+            return true;
+        }
         if (directory == null) {
             result = top == null ? null : finish(top);
             return false;
@@ -206,7 +208,7 @@ public final class RecipeScan implements Scan {
                 all.waiterToken,
                 kind.isBlocking() ? all.waitingHolder : null,
                 persistentPlace,
-                queue);
+                queue == null ? null : queue.counts());
     }
 
     /** {@return the recipe, after the last step; null if there is none at the path} */

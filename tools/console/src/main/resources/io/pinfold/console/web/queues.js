@@ -1,5 +1,5 @@
 import { amend, link, panel, post, session as me } from './page.js';
-import { arrows, badges, count, el, label, since, table } from './dom.js';
+import { arrows, badges, count, el, label, since, table, when } from './dom.js';
 
 const name = 'queues';
 let chosen = {};
@@ -59,6 +59,13 @@ export default {
   }
 };
 
+function state(item) {
+  if (item.consumer) return el('span', { class: 'accent' }, label(item.consumer));
+  if (item.deliveries === undefined) return item.isDelayed ? 'delayed' : 'waiting';
+  const retry = (item.isDelayed ? 'retry at ' + when(item.due) : 'retry is due') + ', after ' + count(item.deliveries, 'delivery', 'deliveries');
+  return el('p', {}, retry + (item.lastError ? ': ' + item.lastError : ''));
+}
+
 function detail(path) {
   const note = el('p');
   const columns = [
@@ -66,7 +73,7 @@ function detail(path) {
     { title: 'Priority', cell: item => item.priority, class: 'num' },
     { title: 'Age', cell: item => since(item.since), class: 'num' }
   ];
-  const items = table([...columns, { title: 'State', cell: item => item.consumer ? el('span', { class: 'accent' }, label(item.consumer)) : item.isDelayed ? 'delayed' : 'waiting' }], item => item.id);
+  const items = table([...columns, { title: 'State', cell: state }], item => item.id);
   const dead = table([columns[0], columns[2], { title: 'Reason', cell: item => el('p', {}, item.reason ?? ''), still: true }], item => item.id);
   const problems = el('div');
   const consumers = table([
