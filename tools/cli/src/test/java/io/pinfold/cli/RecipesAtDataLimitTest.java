@@ -116,6 +116,27 @@ class RecipesAtDataLimitTest {
     }
 
     @Test
+    void aRefusedPauseAdvisesAPurgeThatMakesRoomForIt() throws InterruptedException {
+        try (WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT)) {
+            queue.putAll(Collections.nCopies(100, "x".repeat(1_000)));
+            fill();
+
+            Invocation refused = queueCommand("pause /app/queue");
+
+            assertTrue(refused.err().contains("'pinfold queue purge /app/queue --yes'"), refused::toString);
+            for (String command : List.of("purge /app/queue --yes", "pause /app/queue")) {
+                Invocation advised = queueCommand(command);
+                assertEquals(0, advised.exitCode(), advised::toString);
+            }
+            assertTrue(queue.inspect().isPaused());
+        }
+    }
+
+    private Invocation queueCommand(String arguments) {
+        return Invocation.of("queue " + arguments + " --connect " + server.connectString());
+    }
+
+    @Test
     void aFirstDeadLetterThatDoesNotFitDoesNotBlockTheOtherItems() throws InterruptedException {
         try (WorkQueue<String> queue = WorkQueue.builder(client, "/app/queue", Codec.TEXT)
                 .maxDeliveries(1)
