@@ -23,6 +23,7 @@ import com.example.OwnShardsAsync;
 import com.example.PackManyOrders;
 import com.example.PackOrders;
 import com.example.PackOrdersAsync;
+import com.example.QueueWebhooks;
 import com.example.PostPayment;
 import com.example.PrintReports;
 import com.example.PrintReportsAsync;
@@ -245,6 +246,8 @@ class DocumentedCodeTest {
         expect("Packing 43");
         run(PackOrdersAsync::main);
         expect("Packed order 44");
+        run(QueueWebhooks::main);
+        expect("Queued 3 webhooks");
     }
 
     @Test
