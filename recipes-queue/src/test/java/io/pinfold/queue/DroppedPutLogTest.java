@@ -60,7 +60,9 @@ class DroppedPutLogTest {
 
     private void assertWarnedOnce(int items) {
         assertEquals(1, log.all().size(), log.all()::toString);
-        assertTrue(log.all().get(0).startsWith("queue-puts-dropped path=/queue items=" + items + " "), log.all()::toString);
+        assertTrue(
+                log.all().get(0).startsWith("queue-puts-dropped path=/queue items=" + items + " "),
+                log.all()::toString);
     }
 
     private static CompletableFuture<Void> putMany(WorkQueue<String> queue) {

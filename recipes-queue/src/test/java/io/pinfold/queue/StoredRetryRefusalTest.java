@@ -23,8 +23,7 @@ class StoredRetryRefusalTest {
     final LogLines log = new LogLines(StoredRetry.class);
 
     @SimulatedTest(members = 1)
-    void refusedItemsWaitInTheClientAndTenAreLogged(SimulatedEnsemble ensemble, PinfoldClient client)
-            throws Exception {
+    void refusedItemsWaitInTheClientAndTenAreLogged(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         WorkQueue<String> queue = WorkQueue.at(client, "/queue", Codec.TEXT);
         queue.putAll(Collections.nCopies(12, "item"));
         client.delete("/queue/clock");
@@ -38,9 +37,10 @@ class StoredRetryRefusalTest {
 
         assertEquals(12, queue.inspect().claims().size());
         assertEquals(10, log.all().size());
-        assertTrue(log.all().get(0).matches("queue-delay-not-stored path=/queue .*/queue/clock.*"), log.all()::toString);
+        assertTrue(
+                log.all().get(0).matches("queue-delay-not-stored path=/queue .*/queue/clock.*"), log.all()::toString);
         assertEquals(2, queue.take().count());
-        assertEquals(70, ensemble.elapsed().minus(start).toSeconds(), 1);
+        assertEquals(70, ensemble.elapsed().minus(start).toMillis() / 1000.0, 1);
     }
 
     @SimulatedTest(members = 1)

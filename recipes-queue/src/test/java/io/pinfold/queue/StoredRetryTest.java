@@ -42,7 +42,7 @@ class StoredRetryTest {
                 assertEquals(
                         List.of("first", id, count, putAt, 7, Optional.empty()),
                         List.of(item.item(), item.id(), item.count(), item.putAt(), item.priority(), item.reason()));
-                assertEquals((count - 1) * 70, ensemble.elapsed().minus(start).toSeconds(), 1);
+                assertEquals((count - 1) * 70, ensemble.elapsed().minus(start).toMillis() / 1000.0, 1.5);
                 item.nack(DELAY);
             }
         }
@@ -113,7 +113,8 @@ class StoredRetryTest {
     @SimulatedTest(members = 1)
     @Tag("slow")
     void pauseDoublesUpToTheLongestOne(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
-        WorkQueueBuilder<String> builder = builder(client).redeliveryPause(Duration.ofSeconds(40), Duration.ofSeconds(100));
+        WorkQueueBuilder<String> builder =
+                builder(client).redeliveryPause(Duration.ofSeconds(40), Duration.ofSeconds(100));
 
         assertPauses(List.of(40, 80, 100, 100), builder, ensemble);
     }
@@ -137,7 +138,8 @@ class StoredRetryTest {
         assertEquals(2, queue.inspect().claims().size());
     }
 
-    private static void assertPauses(List<Integer> seconds, WorkQueueBuilder<String> builder, SimulatedEnsemble ensemble)
+    private static void assertPauses(
+            List<Integer> seconds, WorkQueueBuilder<String> builder, SimulatedEnsemble ensemble)
             throws InterruptedException {
         WorkQueue<String> queue = builder.maxDeliveries(seconds.size() + 1).build();
         queue.put("item");

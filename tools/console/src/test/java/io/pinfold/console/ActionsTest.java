@@ -231,8 +231,8 @@ class ActionsTest {
             queue.retryNow();
         }
 
-        LoginTest.eventually(() ->
-                sentences("/hooks").stream().anyMatch(line -> line.endsWith("ended the retry delay of 1 item in /hooks")));
+        LoginTest.eventually(() -> sentences("/hooks").stream()
+                .anyMatch(line -> line.endsWith("ended the retry delay of 1 item in /hooks")));
     }
 
     @Test

@@ -263,7 +263,8 @@ class MonitorTest {
             try (var unused = queue.consume(1, hook -> {
                 throw new IllegalStateException("a secret");
             })) {
-                awaitAnswer("/metrics", "delayed_items{path=\"/hooks\"} 1\n", "oldest_item_seconds{path=\"/hooks\"} 0\n");
+                awaitAnswer(
+                        "/metrics", "delayed_items{path=\"/hooks\"} 1\n", "oldest_item_seconds{path=\"/hooks\"} 0\n");
             }
             String items = awaitAnswer("/console/api/items?path=/hooks", "\"deliveries\":1", "\"due\":");
             assertFalse(items.contains("a secret"), items);
@@ -281,7 +282,11 @@ class MonitorTest {
             queue.pause();
             queue.put(new byte[1]);
 
-            awaitAnswer("/alarms", "pinfold queue list PATH --dead", "pinfold queue retry PATH", "pinfold queue resume PATH");
+            awaitAnswer(
+                    "/alarms",
+                    "pinfold queue list PATH --dead",
+                    "pinfold queue retry PATH",
+                    "pinfold queue resume PATH");
         }
     }
 

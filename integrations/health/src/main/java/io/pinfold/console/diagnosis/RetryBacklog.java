@@ -62,7 +62,8 @@ final class RetryBacklog {
     private Map<String, Key> listKeys(long nowMillis) {
         Map<String, Key> keys = new LinkedHashMap<>();
         String items = ZnodePath.child(queue, RecipeLayout.ITEMS);
-        for (String bucket : children(items).stream().filter(RecipeLayout::isBucket).sorted().toList()) {
+        for (String bucket :
+                children(items).stream().filter(RecipeLayout::isBucket).sorted().toList()) {
             String directory = ZnodePath.child(items, bucket);
             List<String> names = new ArrayList<>(children(directory));
             names.sort(Comparator.comparing(name -> name.substring(name.lastIndexOf('.') + 1)));

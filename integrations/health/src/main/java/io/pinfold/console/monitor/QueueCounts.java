@@ -13,7 +13,14 @@ package io.pinfold.console.monitor;
  * @param isPaused whether consumers take no items
  */
 public record QueueCounts(
-        int items, int claimed, int delayed, int behindRetry, int dead, long oldestMillis, long dueSinceMillis, boolean isPaused) {
+        int items,
+        int claimed,
+        int delayed,
+        int behindRetry,
+        int dead,
+        long oldestMillis,
+        long dueSinceMillis,
+        boolean isPaused) {
     enum State {
         CLAIMED,
         DELAYED,
@@ -49,6 +56,7 @@ public record QueueCounts(
     }
 
     QueueCounts withDead(int more) {
-        return new QueueCounts(items, claimed, delayed, behindRetry, dead + more, oldestMillis, dueSinceMillis, isPaused);
+        return new QueueCounts(
+                items, claimed, delayed, behindRetry, dead + more, oldestMillis, dueSinceMillis, isPaused);
     }
 }

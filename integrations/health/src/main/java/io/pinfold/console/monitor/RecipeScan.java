@@ -122,11 +122,7 @@ public final class RecipeScan implements Scan {
             }
         });
         plan(view, RecipeLayout.ITEMS, true, tally::addItem);
-        plan(
-                view,
-                RecipeLayout.DEAD + "/" + RecipeLayout.ITEMS,
-                false,
-                tally::addDeadLetters);
+        plan(view, RecipeLayout.DEAD + "/" + RecipeLayout.ITEMS, false, tally::addDeadLetters);
     }
 
     private void plan(EngineView view, String child, boolean hasBuckets, Consumer<Znode> reader) {
