@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
 import io.pinfold.NoAuthException;
+import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.scene.OnServers;
 import java.time.Duration;
@@ -80,6 +81,20 @@ class StoredRetryContractTest extends QueueContract {
         assertThrows(NoAuthException.class, theirs::retryNow);
         assertEquals(1, queue.retryNow());
         assertEquals(before, client.getAcl(itemPath()));
+    }
+
+    /** A copy of the hidden digest would lock everybody out. */
+    @Test
+    void itemWhoseAclIsHiddenWaitsInTheClient() throws Exception {
+        queue.putAll(List.of("protected", "a", "b"));
+        Delivery<String> item = next(queue);
+        client.addAuth("digest", ADA);
+        client.setAcl(ZnodePath.parent(item.path()), List.of(new Acl(Acl.ALL & ~Acl.ADMIN, "auth", "")));
+
+        item.nack(HOUR);
+        assertEquals(List.of("a", "b"), drain(queue)); // these round trips follow those of the nack
+
+        assertEquals(CancelResult.HELD, queue.cancel(item.id()));
     }
 
     @Test
