@@ -14,4 +14,9 @@ class ProtectionAutoConfiguration {
             ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment) {
         return new ProtectionCheck(beans, environment, AotDetector.useGeneratedArtifacts());
     }
+
+    @Bean
+    RelatedContextsCheck pinfoldRelatedContextsCheck() {
+        return new RelatedContextsCheck();
+    }
 }
