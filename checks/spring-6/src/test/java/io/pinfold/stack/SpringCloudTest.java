@@ -148,6 +148,36 @@ class SpringCloudTest {
     }
 
     @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void withheldChangeIsLoggedAndStaysOutOfTheLastGoodFile(
+            PinfoldClient client, @TempDir Path directory, CapturedOutput log) throws IOException {
+        String ciphertext = new EncryptorFactory().create("key").encrypt("secret");
+        Path lastGood = directory.resolve("last-good");
+        try (var application = new LiveApplication(
+                client,
+                Shop.class,
+                "encrypt.key=key",
+                "spring.cloud.bootstrap.enabled=true",
+                "pinfold.config.last-good=" + lastGood)) {
+            application.set("shop/password", "plain");
+            await().untilAsserted(() -> assertThat(lastGood).content(ISO_8859_1).contains("plain"));
+
+            application.set("shop/password", "{cipher}" + ciphertext);
+            application.set("shop/limit", "3");
+
+            assertThat(application.bean(Settings.class).limit).isEqualTo(3);
+            assertThat(log.getAll())
+                    .containsOnlyOnce("config-withheld properties=shop.password ")
+                    .doesNotContain(ciphertext);
+            assertThat(lastGood).content(ISO_8859_1).doesNotContain(ciphertext);
+
+            application.bean(ContextRefresher.class).refresh();
+
+            await().untilAsserted(() -> assertThat(lastGood).content(ISO_8859_1).contains(ciphertext));
+        }
+    }
+
+    @Test
     void ciphertextIsOrdinaryTextWithoutABootstrapContext(PinfoldClient client) {
         try (var application = new LiveApplication(client, Shop.class)) {
             application.set("shop/password", "{cipher}00");
