@@ -88,17 +88,21 @@ final class AlertRules {
                         series -> !series.name.startsWith("pinfold_"),
                         Set.of(),
                         Set.of("PinfoldNotMonitored")));
-        Path file = scratch.resolve("rules-test.yaml");
-        Files.writeString(
-                file,
-                new Yaml()
-                        .dump(Map.of(
-                                "rule_files",
-                                List.of(FILE.toString()),
-                                "evaluation_interval",
-                                STEP_SECONDS + "s",
-                                "tests",
-                                tests)));
+        assertPromtoolPasses(
+                Map.of(
+                        "rule_files",
+                        List.of(FILE.toString()),
+                        "evaluation_interval",
+                        STEP_SECONDS + "s",
+                        "tests",
+                        tests),
+                scratch);
+    }
+
+    /** Runs {@code promtool test rules} on a test file with this content. */
+    static void assertPromtoolPasses(Map<String, Object> content, Path scratch)
+            throws IOException, InterruptedException {
+        Path file = Files.writeString(scratch.resolve("rules-test.yaml"), new Yaml().dump(content));
         Process promtool;
         try {
             promtool = new ProcessBuilder("promtool", "test", "rules", file.toString())
