@@ -33,7 +33,7 @@ class LengthTest {
 
     /** What is older than the limits. An entry may not grow, and it has to go once it is within its limit. */
     private static final Set<String> EXCEPTIONS = Set.of(
-            "addTo in ConfigTrials.java has 160 lines",
+            "addTo in ConfigTrials.java has 159 lines",
             "addTo in LockTrials.java has 86 lines",
             "addTo in QueueTrials.java has 148 lines",
             "ConsoleTest.java has 541 lines");
