@@ -76,7 +76,13 @@ final class Page {
 
     /** Checks that the remaining blocks are in the files of a sample, whose own tests run them. */
     void assertRestQuotesASample() throws IOException {
-        while (!unread.isEmpty()) {
+        assertQuotesASampleUntilCommands();
+        assertAllWasRead();
+    }
+
+    /** Checks the same for the blocks before the next commands. */
+    void assertQuotesASampleUntilCommands() throws IOException {
+        while (!unread.isEmpty() && !unread.element().language().equals("sh")) {
             Block block = unread.remove();
             Matcher link = SAMPLE_FILE.matcher(block.sentence());
             assertTrue(link.find(), "The page does not say where this comes from:\n" + block.text());

@@ -127,8 +127,9 @@ class TutorialTest {
         }
 
         assertTrue(workstation.run(sources, "./pinfold ls /").contains("shop"));
+        page.assertQuotesASampleUntilCommands();
+        assertTrue(workstation.run(sources, page.commands()).contains("created orders/max-units"));
         page.assertRestQuotesASample();
-        page.assertAllWasRead();
         new Page("docs/spring-boot-reference.md").assertRestQuotesASample();
     }
 
