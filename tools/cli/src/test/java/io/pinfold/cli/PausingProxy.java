@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs an action after a client has sent its nth transaction, and before the server receives it. Thread-safe. */
 final class PausingProxy implements AutoCloseable {
-    private final InetAddress loopback = InetAddress.getByName("127.0.0.1");
+    private final InetAddress loopback = InetAddress.getLoopbackAddress();
     private final ServerSocket listener = new ServerSocket(0, 0, loopback);
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger remaining;
