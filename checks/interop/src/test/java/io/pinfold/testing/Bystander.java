@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ final class Bystander implements AutoCloseable {
 
     private final RawSession session;
     private final String path;
+    private final LongSupplier clock;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Thread thread = new Thread(this::live, "bystander");
     private volatile long slowestNanos;
@@ -28,7 +30,13 @@ final class Bystander implements AutoCloseable {
 
     /** Connects; the parent must exist and allow every client to create children. */
     Bystander(int port, String parent) throws IOException {
-        session = RawSession.open(port, TIMEOUT);
+        this(port, parent, TIMEOUT, System::nanoTime);
+    }
+
+    /** Measures its waits with another clock, which counts nanoseconds. */
+    Bystander(int port, String parent, Duration sessionTimeout, LongSupplier clock) throws IOException {
+        this.clock = clock;
+        session = RawSession.open(port, sessionTimeout);
         path = parent + "/" + Long.toHexString(session.id());
         assertEquals(0, session.errorOf(Call.create(path, 1)));
         thread.setDaemon(true);
@@ -41,7 +49,7 @@ final class Bystander implements AutoCloseable {
      */
     void assertUndisturbed(Supplier<String> serverSaid) throws InterruptedException {
         stopped.countDown();
-        thread.join(60_000);
+        thread.join(Math.max(60_000, session.timeoutMillis()));
         assertNull(failure, () -> "a well-behaved client failed: " + failure + "\n" + serverSaid.get());
         assertTrue(!thread.isAlive(), "a well-behaved client is still waiting for an answer");
         assertTrue(slowestNanos < TIMEOUT.toNanos(), () -> "slowest answer: " + slowestMillis() + " ms");
@@ -70,8 +78,8 @@ final class Bystander implements AutoCloseable {
     }
 
     private void answered(Call call) throws IOException {
-        long start = System.nanoTime();
+        long start = clock.getAsLong();
         assertEquals(0, session.errorOf(call), call.text());
-        slowestNanos = Math.max(slowestNanos, System.nanoTime() - start);
+        slowestNanos = Math.max(slowestNanos, clock.getAsLong() - start);
     }
 }

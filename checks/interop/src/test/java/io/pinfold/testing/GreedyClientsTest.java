@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.Request;
 import io.pinfold.wire.RequestCodec;
-import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,17 +23,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that make a server with a heap of 64 MiB store or build as much as possible, with valid requests only. */
+/**
+ * Clients that make a server with a heap of 64 MiB store or build as much as possible, with valid requests only. A well-behaved client must
+ * get each answer within ten seconds of the {@link ServerClock}. The timeouts in real time only end a test that hangs.
+ */
 @Tag("long")
-@Timeout(300)
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
 class GreedyClientsTest {
-    private static final Duration SESSION = Duration.ofSeconds(60);
+    private static final Duration SESSION = Duration.ofMinutes(10);
 
     @TempDir
     private static Path dir;
 
     private static ServerProcess server;
-    private final List<Closeable> clients = new ArrayList<>();
+    private static ServerClock clock;
+    private final List<RawConnection> clients = new ArrayList<>();
     private Bystander bystander;
 
     @BeforeAll
@@ -42,22 +46,25 @@ class GreedyClientsTest {
                 List.of("-Xmx64m", "-XX:+ExitOnOutOfMemoryError"),
                 SmallServerMain.class.getName(),
                 dir.toString(),
-                Integer.toString(FreePort.pick()));
+                Integer.toString(FreePort.pick()),
+                SESSION.toString());
+        clock = new ServerClock(server, SESSION);
     }
 
     @AfterAll
     static void stop() {
+        clock.close();
         server.close();
     }
 
     @BeforeEach
     void begin() throws IOException {
-        bystander = new Bystander(server.port(), "");
+        bystander = new Bystander(server.port(), "", SESSION, clock::nowNanos);
     }
 
     @AfterEach
     void nobodyWasHurt() throws Exception {
-        for (Closeable client : clients) {
+        for (RawConnection client : clients) {
             client.close();
         }
         bystander.assertUndisturbed(server::output);
@@ -93,6 +100,13 @@ class GreedyClientsTest {
         }
     }
 
+    /** Otherwise, a slow server would see the clients leave before it has taken their requests. */
+    private void readRepliesOfAll(int count) throws IOException {
+        for (RawConnection connection : clients) {
+            readReplies(connection, count);
+        }
+    }
+
     @Test
     void serverSurvivesWatchesOnVeryLongPaths() throws IOException {
         for (int client = 0; client < 4; client++) {
@@ -116,15 +130,15 @@ class GreedyClientsTest {
                     new Request.MultiRead(Collections.nCopies(20_000, new Request.GetChildren("/long", false))),
                     3);
         }
+        readRepliesOfAll(3);
     }
 
     @Test
     void serverSurvivesTransactionsWithVeryManyOperations() throws IOException {
-        List<RawConnection> connections = new ArrayList<>();
         for (int client = 0; client < 30; client++) {
-            connections.add(connect());
+            connect();
         }
-        for (RawConnection connection : connections) {
+        for (RawConnection connection : clients) {
             Thread thread = new Thread(() -> {
                 try {
                     ask(connection, new Request.Multi(Collections.nCopies(55_000, new Request.Check("/", -1))), 3);
@@ -135,9 +149,7 @@ class GreedyClientsTest {
             thread.setDaemon(true);
             thread.start();
         }
-        for (RawConnection connection : connections) {
-            readReplies(connection, 3);
-        }
+        readRepliesOfAll(3);
     }
 
     @Test
@@ -149,5 +161,6 @@ class GreedyClientsTest {
                 ask(connection, new Request.Auth(0, "digest", credentials), 1);
             }
         }
+        readRepliesOfAll(62);
     }
 }

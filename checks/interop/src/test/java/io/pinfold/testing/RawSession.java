@@ -27,7 +27,12 @@ final class RawSession implements Closeable {
     static RawSession open(int port, Duration timeout, byte[] credential) throws IOException {
         RawConnection connection = RawConnection.open(port);
         connection.sendFrame(connectRequest(timeout, credential));
-        return new RawSession(connection, connection.receive());
+        return new RawSession(connection, connection.receive(replyTimeout(timeout.toMillis())));
+    }
+
+    /** A client with a long session waits as long as that lasts. */
+    private static Duration replyTimeout(long sessionMillis) {
+        return Duration.ofMillis(Math.max(sessionMillis, RawConnection.PATIENCE.toMillis()));
     }
 
     static byte[] connectRequest(Duration timeout, byte[] credential) {
@@ -77,7 +82,7 @@ final class RawSession implements Closeable {
         send(call);
         ByteBuffer reply;
         do {
-            reply = ByteBuffer.wrap(connection.receive());
+            reply = ByteBuffer.wrap(connection.receive(replyTimeout(timeoutMillis)));
         } while (reply.getInt(0) == -1);
         return reply;
     }

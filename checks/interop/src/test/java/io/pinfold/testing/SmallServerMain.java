@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * The main class of our server in its own process with little memory and full access for every client:
- * {@code SmallServerMain DATA_DIR PORT}.
+ * {@code SmallServerMain DATA_DIR PORT [MAX_SESSION_TIMEOUT]}.
  */
 final class SmallServerMain {
     private SmallServerMain() {}
@@ -21,7 +21,7 @@ final class SmallServerMain {
                 .withClientPort(Integer.parseInt(arguments[1]))
                 .withTickTime(Duration.ofMillis(500))
                 .withMinSessionTimeout(Duration.ofSeconds(1))
-                .withMaxSessionTimeout(Duration.ofSeconds(60))
+                .withMaxSessionTimeout(arguments.length > 2 ? Duration.parse(arguments[2]) : Duration.ofSeconds(60))
                 .withFourLetterWords(Set.of("mntr"))
                 .withForceSync(false)
                 .withMaxClientCnxns(0)
