@@ -37,6 +37,8 @@ final class StoredDelays {
     private final SimCluster cluster;
     private final Programs threads;
     private final Map<String, Nack> nacks = new HashMap<>();
+    /** The fencing token of each item's latest delivery. A paused consumer can report an earlier one after it. */
+    private final Map<String, Long> tokens = new HashMap<>();
     /** The latest time at which a call of {@code retryNow} may have been under way. */
     private long retriedUntilNanos = -1;
 
@@ -48,7 +50,9 @@ final class StoredDelays {
 
     /** Returns an item with a long delay. If the consumer still has the claim a little later, it is deployed again. */
     void nack(ProgramRun run, Delivery<String> delivery) {
-        nacks.put(delivery.item(), new Nack(nameOf(delivery), cluster.nowNanos()));
+        if (isLatest(delivery)) {
+            nacks.put(delivery.item(), new Nack(nameOf(delivery), cluster.nowNanos()));
+        }
         delivery.nack(DELAY);
         CompletableFuture<Void> ended = delivery.closeAsync();
         run.after(DEPLOYMENT_MILLIS, () -> {
@@ -60,7 +64,7 @@ final class StoredDelays {
 
     /** An item with its old name had no stored delay, so its delay has ended with the consumer's session. */
     void delivered(Delivery<String> delivery) {
-        Nack nack = nacks.remove(delivery.item());
+        Nack nack = isLatest(delivery) ? nacks.remove(delivery.item()) : null;
         String name = nameOf(delivery);
         if (nack == null || name.equals(nack.name()) || name.matches(NO_DUE_TIME)) {
             return;
@@ -71,6 +75,10 @@ final class StoredDelays {
         if (!wasRetried && waited.plus(excused).compareTo(DELAY) < 0) {
             cluster.violated(NOT_EARLY, delivery.item() + " was delivered as " + name + " after only " + waited);
         }
+    }
+
+    private boolean isLatest(Delivery<String> delivery) {
+        return tokens.merge(delivery.item(), delivery.fencingToken(), Math::max) == delivery.fencingToken();
     }
 
     private static String nameOf(Delivery<String> delivery) {
