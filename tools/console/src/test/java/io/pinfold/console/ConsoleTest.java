@@ -399,24 +399,6 @@ class ConsoleTest {
     }
 
     @Test
-    void itemWithANewDueTimeIsNotCountedAsRemoved() throws Exception {
-        try (WorkQueue<String> queue = WorkQueue.at(client, "/queues/retried", Codec.TEXT)) {
-            queue.putAll(List.of("done", "failed"));
-            eventually(() -> json("queues?filter=retried").contains("\"total\":1"));
-            queue.take().ack();
-            var failed = queue.take();
-            failed.nack(Duration.ofHours(1));
-            failed.closeAsync().join();
-            queue.retryNow();
-
-            queue.putAll(List.of("seen after", "all of the above"));
-            eventually(() -> json("queues?filter=retried").contains("\"waiting\":3"));
-            String row = json("queues?filter=retried");
-            assertTrue(row.contains("\"perMinute\":1}"), row);
-        }
-    }
-
-    @Test
     void deadLetterThatIsDoneIsNoItemOfItsQueue() throws Exception {
         try (WorkQueue<String> queue = WorkQueue.at(client, "/queues/counted", Codec.TEXT);
                 WorkQueue<String> dead = queue.deadLetters()) {

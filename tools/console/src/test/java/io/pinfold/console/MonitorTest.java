@@ -276,6 +276,25 @@ class MonitorTest {
     }
 
     @Test
+    void itemWithANewDueTimeIsNotCountedAsRemoved() throws Exception {
+        start("pinfold.console=read\n");
+        try (WorkQueue<String> queue = WorkQueue.at(client, "/hooks", Codec.TEXT)) {
+            queue.putAll(List.of("done", "failed"));
+            awaitAnswer("/console/api/queues", "\"waiting\":2");
+            queue.take().ack();
+            var failed = queue.take();
+            failed.nack(Duration.ofHours(1));
+            failed.closeAsync().join();
+            queue.retryNow();
+            queue.putAll(List.of("seen after", "all of the above"));
+
+            String row = awaitAnswer("/console/api/queues", "\"waiting\":3");
+
+            assertTrue(row.contains("\"perMinute\":1}"), row);
+        }
+    }
+
+    @Test
     void alarmsOfAQueueNameTheirCommands() throws Exception {
         start("");
         try (WorkQueue<byte[]> queue = deadLetter("/mail")) {
