@@ -220,6 +220,7 @@ class TransportSecurityTest {
             '#the secret that has leaked/the secret that replaces it' | of which one begins with #
             'the secret that replaces it/  # the secret that has leaked' | of which one begins with #
             '\uFEFF#the secret that has leaked/the secret that replaces it' | of which one begins with #
+            'the secret that replaces it/\uFEFF#the secret that has leaked' | of which one begins with #
             the secret that has leaked/the secret that has leaked | the same secret on both lines
             the secret that has leaked/short | a secret of 5 bytes
             the secret that has leaked/the secret that replaces it/yet another long secret | has 3 lines

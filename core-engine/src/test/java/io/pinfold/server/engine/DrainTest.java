@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.server.engine.Fleet.Client;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +29,8 @@ class DrainTest {
 
     private final EngineTeam team = new EngineTeam(3);
     private final Fleet fleet = new Fleet(team);
-    private final Set<Integer> ended = new HashSet<>();
+    private final Map<Integer, String> reasons = new HashMap<>();
+    private final Set<Integer> ended = reasons.keySet();
 
     /** At once, the last of these clients would wait for 15 s, and lose its lease. */
     @Test
@@ -176,6 +178,19 @@ class DrainTest {
 
         assertEquals(REFUSAL_MILLIS, fleet.runUntil(() -> ended.contains(3)));
         assertEquals(200 - WINDOW, fleet.connectedTo(3));
+        assertEquals("none of the clients that were sent away has reached another member in time", reasons.get(3));
+    }
+
+    /** Behind one address, ZooKeeper's client sleeps for one to two seconds. */
+    @Test
+    void shortSessionsMaySleepForLongerThanTheyAreRefused() {
+        fleet.sessionMillis = 6_000;
+        fleet.add(100, true, 3, 1).forEach(client -> client.sleepMillis = 1_500);
+
+        drain(3);
+        fleet.runUntil(() -> ended.contains(3));
+
+        assertEquals("", reasons.get(3));
     }
 
     /** The members accept each other's sessions after their refusal, which must not look like progress. */
@@ -184,7 +199,7 @@ class DrainTest {
         fleet.add(200, true, 1, 2, 3);
         fleet.add(200, true, 2, 3, 1);
         fleet.add(200, true, 3, 1, 2);
-        fleet.sessionMillis = Fleet.SESSION_MILLIS / 3;
+        fleet.sessionMillis = Fleet.SESSION_MILLIS * 2 / 3;
         fleet.add(WINDOW / 2, true, 3, 1, 1, 1); // These move while the rest of their window is still refused.
 
         List.of(1, 2, 3).forEach(this::drain);
@@ -205,7 +220,7 @@ class DrainTest {
 
         team.kill(2);
 
-        assertEquals(Set.of(3), ended);
+        assertEquals(Map.of(3, "the other voters are not a majority"), reasons);
     }
 
     private void beginLongDrain() {
@@ -221,7 +236,7 @@ class DrainTest {
 
     private void drain(int member, int limitSeconds) {
         Engine engine = team.member(member).engine;
-        team.member(member).turn(() -> engine.drain(TimeUnit.SECONDS.toNanos(limitSeconds), () -> ended.add(member)));
+        team.member(member).turn(() -> engine.drain(TimeUnit.SECONDS.toNanos(limitSeconds), reason -> reasons.putIfAbsent(member, reason)));
     }
 
     private static void assertBetween(long millis, long min, long max) {
