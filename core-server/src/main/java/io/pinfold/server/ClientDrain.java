@@ -4,8 +4,8 @@ import io.pinfold.server.transport.NodeLoop;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,10 +29,15 @@ final class ClientDrain {
         try {
             String obstacle = end.get(limitNanos, TimeUnit.NANOSECONDS);
             if (!obstacle.isEmpty()) {
-                warn(memberId, obstacle, "Unless you are stopping all members, check that the others serve, and that the clients can reach them");
+                warn(
+                        memberId,
+                        obstacle,
+                        "Unless you are stopping all members, check that the others serve, and that the clients can reach them");
             }
         } catch (TimeoutException | ExecutionException e) {
-            warn(memberId, "the limit of " + limit.toSeconds() + " s has passed",
+            warn(
+                    memberId,
+                    "the limit of " + limit.toSeconds() + " s has passed",
                     "Raise PINFOLD_DRAIN_SECONDS, and with it the time that systemd or Kubernetes waits for the process");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -40,6 +45,10 @@ final class ClientDrain {
     }
 
     private static void warn(int memberId, String cause, String advice) {
-        LOG.warn("drain-incomplete member={} reason={}, so the remaining TLS clients reconnect at once and may lose their leases. {}", memberId, cause, advice);
+        LOG.warn(
+                "drain-incomplete member={} reason={}, so the remaining TLS clients reconnect at once and may lose their leases. {}",
+                memberId,
+                cause,
+                advice);
     }
 }

@@ -70,7 +70,13 @@ class DocsTest {
             "kubectl scale statefulset pinfold",
             "tar xzf pinfold-",
             "touch /var/lib/pinfold/accept-loss-from-",
-            "kill -TERM");
+            "kill -TERM",
+            // SecretChangeTest and ChartTest run these.
+            "(umask 077; openssl rand -hex 32",
+            "(echo; cat new-secret) >> peer-secret",
+            "cat new-secret",
+            "(umask 077; kubectl get secret pinfold-members",
+            "kubectl create secret generic pinfold-members");
 
     /** {@code TutorialTest} carries out the code of these pages. */
     private static final Set<String> TUTORIAL = Set.of("getting-started.md", "testing.md", "spring-boot.md");

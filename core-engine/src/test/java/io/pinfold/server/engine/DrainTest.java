@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.server.engine.Fleet.Client;
 import java.util.HashMap;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -236,7 +236,9 @@ class DrainTest {
 
     private void drain(int member, int limitSeconds) {
         Engine engine = team.member(member).engine;
-        team.member(member).turn(() -> engine.drain(TimeUnit.SECONDS.toNanos(limitSeconds), reason -> reasons.putIfAbsent(member, reason)));
+        team.member(member)
+                .turn(() -> engine.drain(
+                        TimeUnit.SECONDS.toNanos(limitSeconds), reason -> reasons.putIfAbsent(member, reason)));
     }
 
     private static void assertBetween(long millis, long min, long max) {
