@@ -66,7 +66,8 @@ record Envelope(
                 throw new IllegalArgumentException(
                         "The data is not a work queue item: it begins with byte " + format + ", not " + FORMAT);
             }
-            return new Envelope(readText(in), readText(in), in.readInt(), readText(in), in.readAllBytes());
+            // readAllBytes would allocate a buffer of 8 KiB for each item.
+            return new Envelope(readText(in), readText(in), in.readInt(), readText(in), in.readNBytes(in.available()));
         } catch (IOException e) {
             throw new IllegalArgumentException("The item's data is truncated", e);
         }
