@@ -217,6 +217,24 @@ class StoredRetryTest {
     }
 
     @SimulatedTest(members = 1)
+    void closingWaitsForTheRepetitionOfALostRequest(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = open(client);
+        for (int nth = 1; nth <= 2; nth++) {
+            queue.replace("item", KEY);
+            PinfoldClient consumer = ensemble.client("consumer-" + nth);
+            Delivery<String> item = open(consumer).take();
+            CompletableFuture<Void> dropped =
+                    ensemble.faults().dropRequestOf(consumer, OpType.MULTI).nth(nth);
+
+            item.nack(DELAY);
+            consumer.close();
+
+            assertTrue(dropped.isDone());
+            assertEquals(1, queue.inspect().delayed(), "lost request " + nth);
+        }
+    }
+
+    @SimulatedTest(members = 1)
     void closingDoesNotWaitForTheEndOfAnOutage(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         open(client).put("item");
         PinfoldClient consumer = ensemble.client("consumer");
