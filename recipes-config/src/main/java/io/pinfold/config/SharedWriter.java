@@ -68,6 +68,10 @@ final class SharedWriter {
         writer.requireOutsideFunction();
     }
 
+    boolean hasPendingChanges() {
+        return writer.hasPendingChanges();
+    }
+
     /** Accepts no more changes. Without other users, the writer deletes its marker after the changes under way. */
     void close() {
         lifetime.close(() -> {

@@ -81,6 +81,18 @@ class StartValueTest {
     }
 
     @SimulatedTest(members = 1)
+    void raiseToFollowsThePendingChangesOfItsClient(SimulatedEnsemble ensemble, PinfoldClient client) {
+        DistributedCounter counter = DistributedCounter.at(client, "/ids");
+        DistributedCounter.at(ensemble.client("other"), "/ids").set(100);
+
+        CompletableFuture<?> lowered = counter.addAsync(-10);
+        counter.raiseTo(100);
+
+        ensemble.await(lowered);
+        assertEquals(100, counter.get());
+    }
+
+    @SimulatedTest(members = 1)
     void everyInstanceOfADeploymentMayRaiseTheCounter(SimulatedEnsemble ensemble) {
         Deque<IdGenerator> running = new ArrayDeque<>();
         TreeSet<Long> issued = new TreeSet<>();
