@@ -81,7 +81,8 @@ class StartValueTest {
     }
 
     @SimulatedTest(members = 1)
-    void raiseToFollowsThePendingChangesOfItsClient(SimulatedEnsemble ensemble, PinfoldClient client) {
+    void raiseToFollowsThePendingChangesOfItsClient(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws InterruptedException {
         DistributedCounter counter = DistributedCounter.at(client, "/ids");
         DistributedCounter.at(ensemble.client("other"), "/ids").set(100);
 
