@@ -9,6 +9,8 @@ import io.pinfold.spring.WithLock;
 import io.pinfold.testing.junit.PinfoldTest;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,6 +27,7 @@ import org.springframework.aop.framework.autoproxy.BeanNameAutoProxyCreator;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
@@ -291,6 +294,86 @@ class CyclesTest {
             creator.setOrder(0);
             return creator;
         }
+    }
+
+    /** Never wraps a finished bean whose early reference it has wrapped, like the proxy creators of Spring 4. */
+    static class RememberingProcessor extends WrappingProcessor implements SmartInstantiationAwareBeanPostProcessor {
+        private final Set<String> wrappedEarly = ConcurrentHashMap.newKeySet();
+
+        @Override
+        public Object getEarlyBeanReference(Object bean, String beanName) {
+            wrappedEarly.add(beanName);
+            return super.postProcessAfterInitialization(bean, beanName);
+        }
+
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String beanName) {
+            return wrappedEarly.contains(beanName) ? bean : super.postProcessAfterInitialization(bean, beanName);
+        }
+    }
+
+    @Test
+    void processorThatWrapsOnlyTheEarlyReferenceKeepsItsAdvice() {
+        with(RememberingProcessor.class, Opening.class).run(context -> {
+            Opening accounts = context.getBean(Opening.class);
+
+            assertThat(List.of(accounts.adviceDuringInit(), accounts.injected().deposit()))
+                    .containsOnly(List.of("Audit", "WithLockMethods", "TransactionInterceptor"));
+        });
+    }
+
+    /** Makes interface-based proxies, whatever the bean's definition asks for. */
+    static class InterfaceProcessor implements SmartInstantiationAwareBeanPostProcessor, Ordered {
+        private final Set<String> wrappedEarly = ConcurrentHashMap.newKeySet();
+
+        @Override
+        public int getOrder() {
+            return 0;
+        }
+
+        @Override
+        public Object getEarlyBeanReference(Object bean, String beanName) {
+            wrappedEarly.add(beanName);
+            return wrap(bean);
+        }
+
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String beanName) {
+            return wrappedEarly.remove(beanName) ? bean : wrap(bean);
+        }
+
+        private static Object wrap(Object bean) {
+            if (!(bean instanceof Ledger)) {
+                return bean;
+            }
+            ProxyFactory factory = new ProxyFactory(Ledger.class, new Audit());
+            factory.setTarget(bean);
+            return factory.getProxy();
+        }
+    }
+
+    static class PlainLedger implements Ledger {
+        @Autowired
+        Ledger self;
+
+        @Override
+        @WithLock("ledger")
+        public List<String> book() {
+            return Stack.callers(List.of("Audit", "WithLockMethods"));
+        }
+
+        @Override
+        public Ledger injected() {
+            return self;
+        }
+    }
+
+    @Test
+    void processorThatInsistsOnInterfacesKeepsItsAdvice() {
+        with(InterfaceProcessor.class, PlainLedger.class)
+                .run(context -> assertThat(
+                                context.getBean(Ledger.class).injected().book())
+                        .containsExactly("WithLockMethods", "Audit"));
     }
 
     @ParameterizedTest
