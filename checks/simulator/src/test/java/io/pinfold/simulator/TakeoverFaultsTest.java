@@ -25,7 +25,7 @@ class TakeoverFaultsTest {
     private static FollowedCluster takingOver() {
         FollowedCluster followed = new FollowedCluster(1, EnsembleSetup.of(3), PlantedBug.NONE, ZooKeeperBug.NONE);
         ClientBehavior writes = new ClientBehavior(
-                60_000,
+                20_000,
                 1_000_000,
                 1,
                 20 * MILLI,

@@ -55,7 +55,8 @@ class ServerCommandTest {
         assertTrue(first.waitFor(2, TimeUnit.MINUTES));
         assertEquals(143, first.exitValue());
         List<String> log = Files.readAllLines(dir.resolve("log"));
-        assertTrue(log.get(0).contains("initLimit has no effect"), log.toString());
+        assertTrue(log.get(0).contains("log-date date="), log.toString());
+        assertTrue(log.get(1).contains("initLimit has no effect"), log.toString());
         assertTrue(
                 log.stream().anyMatch(line -> line.matches(".*listening .* release=\\d+\\.\\d+\\.\\S+")),
                 log.toString());
