@@ -42,6 +42,23 @@ public record Item(int bucket, int priority, long due, String keyToken, String i
         return request(priority, due, keyToken, id) + padded(sequence, 10);
     }
 
+    /** The generated method uses method handles, which are slow until the JIT compiler has optimized their caller. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Item item
+                && sequence == item.sequence
+                && bucket == item.bucket
+                && priority == item.priority
+                && due == item.due
+                && id.equals(item.id)
+                && keyToken.equals(item.keyToken);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * id.hashCode() + sequence;
+    }
+
     private int compareArrival(Item other) {
         if (bucket != other.bucket) {
             return Integer.compare(bucket, other.bucket);
