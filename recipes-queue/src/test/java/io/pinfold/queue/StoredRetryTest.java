@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.WatchEvent;
+import io.pinfold.WatchMode;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.testing.OpType;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 class StoredRetryTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration DELAY = Duration.ofSeconds(70);
+    private static final String LARGE = "x".repeat(200_000);
     private static final PutOptions KEY = PutOptions.DEFAULT.withKey("doc");
 
     @SimulatedTest(members = 1)
@@ -214,6 +217,60 @@ class StoredRetryTest {
         assertTrue(dropped.isDone());
         assertEquals(70, own + ensemble.await(ofRival));
         assertEquals(70, QueueContract.drain(queue).size());
+    }
+
+    /** A copy's check for room writes the znode of its claim, so the events show how many copies are in flight. */
+    @SimulatedTest(members = 1)
+    void largeItemsAreCopiedInTurnAndSmallOnesTogether(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> queue = open(client);
+        List<String> steps = new ArrayList<>();
+        client.watch("/queue/items", WatchMode.PERSISTENT_RECURSIVE, event -> {
+            switch (event.type()) {
+                case NODE_DATA_CHANGED -> steps.add("check");
+                case NODE_CREATED -> steps.add("copy");
+                default -> {}
+            }
+        });
+        List<String> orders = new ArrayList<>();
+
+        for (String payload : List.of(LARGE, "small")) {
+            for (int i = 0; i < 3; i++) {
+                queue.put(payload);
+            }
+            List<Delivery<String>> items = queue.take(3, SECOND);
+            ensemble.advance(SECOND);
+            steps.clear();
+            items.forEach(item -> item.nack(DELAY));
+            ensemble.advance(SECOND.multipliedBy(5));
+            orders.add(String.join(" ", steps));
+        }
+
+        assertEquals(List.of("check copy check copy check copy", "check check check copy copy copy"), orders);
+    }
+
+    @SimulatedTest(members = 1)
+    void retryNowReadsALargeItemOnlyAfterItHasWrittenThePreviousOne(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> queue = open(client);
+        for (int i = 0; i < 3; i++) {
+            queue.put(LARGE);
+            queue.take().nack(DELAY);
+        }
+        ensemble.advance(SECOND.multipliedBy(5));
+        PinfoldClient operator = ensemble.client("operator");
+        List<String> copies = new ArrayList<>();
+        operator.watch("/queue/items", WatchMode.PERSISTENT_RECURSIVE, event -> {
+            if (event.type() == WatchEvent.Type.NODE_CREATED) {
+                copies.add(event.path());
+            }
+        });
+        CompletableFuture<Integer> copiesAtLastRead =
+                ensemble.faults().dropRequestOf(operator, OpType.GET).nth(3).thenApply(dropped -> copies.size());
+
+        assertEquals(3, open(operator).retryNow());
+
+        assertEquals(2, ensemble.await(copiesAtLastRead));
     }
 
     @SimulatedTest(members = 1)
