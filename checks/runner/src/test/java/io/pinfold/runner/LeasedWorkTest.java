@@ -128,6 +128,20 @@ class LeasedWorkTest {
     }
 
     @SimulatedTest
+    void requestsAreAwaitedOnlyUntilTheSessionMayHaveExpired(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        client.create("/connected", new byte[0]);
+        LeaseRunner.activeWork(client.runtime()).addRequests("/queue");
+        ensemble.faults().isolate(client);
+        Duration sessionLeft = client.session().remaining();
+        Duration start = ensemble.elapsed();
+
+        new LeaseRunner(client.runtime()).awaitFinishingWork(sessionLeft.multipliedBy(3));
+
+        assertThat(ensemble.elapsed().minus(start)).isBetween(sessionLeft.dividedBy(2), sessionLeft.plus(SECOND));
+    }
+
+    @SimulatedTest
     void workIsToldOfTheLossOfASuccessor(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         Lease successor = lease(client, "/successor");
         try (LeasedWork work =

@@ -210,16 +210,25 @@ public final class LeaseRunner {
     public void awaitFinishingWork(Duration timeout) {
         Predicate<ActiveWork.Work> awaited =
                 active.ofCallingThread().or(active.givenUp()).negate().and(ActiveWork.Work::isFinishing);
-        await(active.ended(awaited), timeout, awaited);
+        if (!shutdown.awaitWork(clock(), Blocking::get, active.ended(awaited), Blocking.toNanos(timeout))) {
+            giveUp(awaited);
+        }
     }
 
     private boolean await(CompletableFuture<?> event, Duration timeout, Predicate<ActiveWork.Work> awaited) {
-        LongSupplier clock = runtime == null ? System::nanoTime : runtime::nanoTime;
-        boolean inTime = BoundedWait.until(clock, Blocking::get, event, Blocking.toNanos(timeout));
+        boolean inTime = BoundedWait.until(clock(), Blocking::get, event, Blocking.toNanos(timeout));
         if (!inTime) {
-            active.giveUp(awaited, "it keeps its lease until it returns or the session ends");
+            giveUp(awaited);
         }
         return inTime;
+    }
+
+    private LongSupplier clock() {
+        return runtime == null ? System::nanoTime : runtime::nanoTime;
+    }
+
+    private void giveUp(Predicate<ActiveWork.Work> awaited) {
+        active.giveUp(awaited, "it keeps its lease until it returns or the session ends");
     }
 
     @Nullable

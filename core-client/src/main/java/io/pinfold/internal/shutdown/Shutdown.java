@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -215,6 +216,27 @@ public final class Shutdown {
     }
 
     /**
+     * {@return whether work has ended in time} This is for an owner that waits before it closes the client. Like closing, it gives
+     * up the {@linkplain ActiveWork#addRequests requests} of recipes once the servers may have expired the session.
+     *
+     * @param clock a monotonic clock in nanoseconds
+     * @param blocker blocks by that clock
+     * @param ended completes when the work has ended
+     * @param nanos the timeout
+     */
+    public boolean awaitWork(LongSupplier clock, BoundedWait.Blocker blocker, CompletableFuture<?> ended, long nanos) {
+        long start = clock.getAsLong();
+        while (true) {
+            giveUpRequestsIfCutOff();
+            long left = nanos - (clock.getAsLong() - start);
+            if (ended.isDone() || left <= 0) {
+                return ended.isDone();
+            }
+            BoundedWait.until(clock, blocker, ended, Math.min(left, POLL_NANOS));
+        }
+    }
+
+    /**
      * Closes the client. An interrupt does not shorten the waits. If the JVM is shutting down, running work keeps its grace
      * period, but the leases that the application has acquired itself are not awaited.
      */
@@ -285,13 +307,18 @@ public final class Shutdown {
         advanceTo(Phase.CLOSED);
     }
 
+    /** Closing does not wait for the end of a long outage. */
+    private void giveUpRequestsIfCutOff() {
+        if (client != null && client.isCutOff()) {
+            active.removeRequests();
+        }
+    }
+
     /** {@return whether the event has happened before the deadline, and before another thread has closed the client} */
     private boolean await(Client closing, CompletableFuture<?> event, long deadline) {
         while (true) {
             active.remove(active.ofCallingThread());
-            if (closing.isCutOff()) {
-                active.removeRequests(); // closing does not wait for the end of a long outage
-            }
+            giveUpRequestsIfCutOff();
             long left = deadline - closing.nanoTime();
             if (event.isDone() || left <= 0 || phase() == Phase.CLOSED) {
                 return event.isDone();
