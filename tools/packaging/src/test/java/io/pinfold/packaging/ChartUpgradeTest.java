@@ -141,14 +141,18 @@ class ChartUpgradeTest {
         completeRollingUpdate();
     }
 
+    /** The pods of that chart have other probes and no drain, so the upgrade restarts them. */
     @Test
-    void releasedChartIsUpgradedWhileAPodIsDown() throws Exception {
+    void releasedChartIsUpgradedOnceAllPodsAreReady() throws Exception {
         sandbox.run("helm install pinfold " + ApiServer.releasedChart(sandbox));
         setReady("12", true);
+        assertContains(REFUSED, sandbox.fail(INSTALL));
+        assertEquals("12", readyAfterTheController());
 
+        setReady("0", true);
         sandbox.run(INSTALL);
 
-        assertEquals("12", readyAfterTheController());
+        completeRollingUpdate();
     }
 
     @Test
