@@ -86,6 +86,8 @@ class DataBudgetTest {
         assertEquals(
                 ErrorCode.NO_ROOM,
                 prepare(new Request.SetAcl("/queue/item", acl, -1)).refusal());
+        assertTrue(write(delete("/data/0")) && write(delete("/data/1")));
+        assertTrue(write(new Request.SetAcl("/queue/item", acl, -1)), "the deleted copies still count");
     }
 
     @Test
@@ -226,7 +228,9 @@ class DataBudgetTest {
             pending.begin();
             Txn.Body body =
                     request instanceof Request.Multi ? null : rules.prepare(request, null, TreeRun.anonymous(session));
-            if (body != null) {
+            if (body != null && i % 3 == 0) {
+                pending.rollback(); // as if it were beyond a limit
+            } else if (body != null) {
                 long predicted = pending.dataSize();
                 long zxid = tree.lastZxid() + 1;
                 pending.commit(zxid);
