@@ -219,6 +219,30 @@ class StoredRetryTest {
         assertEquals(70, QueueContract.drain(queue).size());
     }
 
+    /** The second item has a copy already, as after a rival's call, and the slot of the third one was deleted by hand. */
+    @SimulatedTest(members = 1)
+    void conflictsInABatchCostNoOtherItemItsRetry(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = open(client);
+        queue.put("first");
+        String second = queue.put("second").id();
+        queue.replace("third", KEY);
+        queue.put("fourth");
+        queue.take(4, SECOND).forEach(item -> item.nack(DELAY));
+        ensemble.advance(SECOND);
+        String bucket = "/queue/items/0000000000";
+        for (String name : client.children(bucket)) {
+            if (name.contains(second)) {
+                byte[] data = client.get(bucket + "/" + name).data();
+                client.create(bucket + "/" + name.replaceFirst("\\.\\w+", ".1"), data);
+            }
+        }
+        client.children("/queue/dedup").forEach(slot -> client.delete("/queue/dedup/" + slot));
+
+        assertEquals(3, queue.retryNow());
+
+        assertEquals(List.of("first", "second", "third", "fourth"), QueueContract.drain(queue));
+    }
+
     /** A copy's check for room writes the znode of its claim, so the events show how many copies are in flight. */
     @SimulatedTest(members = 1)
     void largeItemsAreCopiedInTurnAndSmallOnesTogether(SimulatedEnsemble ensemble, PinfoldClient client)
