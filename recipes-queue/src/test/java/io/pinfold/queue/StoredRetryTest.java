@@ -316,6 +316,25 @@ class StoredRetryTest {
     }
 
     @SimulatedTest(members = 1)
+    void closingWaitsNoLongerThanTheWritesTake(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        open(client).putAll(List.of("delayed", "rejected", "acknowledged"));
+        PinfoldClient consumer = ensemble.client("consumer");
+        List<Delivery<String>> items = open(consumer).take(3, SECOND);
+        items.get(0).nack(DELAY);
+        items.get(1).reject("broken");
+        ensemble.advance(SECOND);
+        CompletableFuture<Void> acknowledged = items.get(2).ackAsync();
+        items.get(2).nack(DELAY);
+        ensemble.await(acknowledged);
+        Duration start = ensemble.elapsed();
+
+        consumer.close();
+
+        assertTrue(ensemble.elapsed().minus(start).toSeconds() < 2, ensemble.elapsed()::toString);
+        assertEquals(1, open(client).inspect().delayed());
+    }
+
+    @SimulatedTest(members = 1)
     void closingDoesNotWaitForTheEndOfAnOutage(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         open(client).put("item");
         PinfoldClient consumer = ensemble.client("consumer");
