@@ -39,8 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UpgradeTest {
     private static final String CURRENT = "HEAD";
-    /** The previous minor release, which is the only one to which a rollback in place is promised. */
-    private static final String ROLLBACK = "d9ff5211";
     /** The last release whose files remove no members. */
     private static final String IGNORES_DELETED_LINES = "e9809aad";
 
@@ -78,6 +76,18 @@ class UpgradeTest {
                 .matcher(page)
                 .results()
                 .map(row -> row.group(1));
+    }
+
+    /** {@return the newest release with another version than this one} A rollback in place is promised only to that release. */
+    private static String previousRelease() throws IOException {
+        String pom = Files.readString(Workstation.PROJECT.resolve("pom.xml"));
+        return Pattern.compile("\\| ([\\d.]+) \\| `(\\p{XDigit}{8})` \\|")
+                .matcher(Files.readString(Workstation.PROJECT.resolve("docs/versions.md")))
+                .results()
+                .filter(row -> !pom.contains("<revision>" + row.group(1) + "</revision>"))
+                .findFirst()
+                .orElseThrow()
+                .group(2);
     }
 
     /** There are no peers that could replace what the new server fails to read. */
@@ -130,7 +140,7 @@ class UpgradeTest {
     /** The fourth member is removed by the files, so the earlier release has to read a membership that this one wrote. */
     @Test
     void ensembleRollsBackInPlace() throws Exception {
-        List<Member> four = startEnsemble(4, ROLLBACK);
+        List<Member> four = startEnsemble(4, previousRelease());
         List<Member> three = four.subList(0, 3);
         try (PinfoldClient owner = connect(three)) {
             owner.create("/data", new byte[0]);
@@ -144,7 +154,7 @@ class UpgradeTest {
             for (int i = 0; i < three.size(); i++) {
                 stop(three.get(i));
                 Map<String, String> written = write(three.get((i + 1) % three.size()));
-                start(three.get(i), jarOf(ROLLBACK));
+                start(three.get(i), jarOf(previousRelease()));
                 assertAllHave(written, three);
             }
 
@@ -157,7 +167,7 @@ class UpgradeTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void membersAreRenamedHalfwayThroughAnUpgrade(int upgraded) throws Exception {
-        List<Member> members = startEnsemble(3, ROLLBACK);
+        List<Member> members = startEnsemble(3, previousRelease());
         List<Member> renamed = members.stream()
                 .map(old ->
                         new Member(old.directory(), old.address(), old.line().replace("127.0.0.1", "localhost")))
@@ -167,7 +177,7 @@ class UpgradeTest {
             list(members, renamed);
 
             restartInTurn(members.subList(0, upgraded), CURRENT);
-            restartInTurn(members.subList(upgraded, 3), ROLLBACK);
+            restartInTurn(members.subList(upgraded, 3), previousRelease());
 
             awaitVoters(client, renamed);
         }
@@ -183,7 +193,7 @@ class UpgradeTest {
             Awaitility.await().until(() -> hasSnapshot(server));
 
             running.get(server).close();
-            start(server, jarOf(ROLLBACK));
+            start(server, jarOf(previousRelease()));
 
             assertEquals(written, read(server));
         }
