@@ -28,6 +28,7 @@ public final class ReleasedLibrary extends ClassLoader {
     private static final Set<String> SHARED_INTERFACES = Set.of(
             "io.pinfold.client.net.ClientEnvironment",
             "io.pinfold.client.net.ClientEnvironment$Cancellable",
+            "io.pinfold.client.net.ClientEnvironment$Supervised",
             "io.pinfold.client.net.ServerConnection",
             "io.pinfold.client.net.ServerConnectionListener",
             "io.pinfold.client.net.SimulatedThread");
