@@ -18,7 +18,9 @@ import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.internal.shutdown.Phase;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.queue.Delivery;
 import io.pinfold.queue.WorkQueue;
+import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
@@ -150,6 +152,31 @@ class ShutdownTest {
         assertThat(other.tryCampaign(SECOND.multipliedBy(5))).isPresent();
         election.close();
         assertThat(ensemble.await(run)).isNull();
+    }
+
+    /** Many large items can take all the time of closing, which would leave none for the leader's last writes. */
+    @SimulatedTest(members = 1)
+    void termsEndWhileRetryDelaysAreStillBeingStored(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> queue = WorkQueue.at(ensemble.client("producer"), "/queue", Codec.TEXT);
+        for (int i = 0; i < 3; i++) {
+            queue.put("x".repeat(140_000));
+        }
+        CompletableFuture<Void> termEnded = new CompletableFuture<>();
+        var unused = LeaderElection.at(client, "/election")
+                .runAsync(term -> term.ended().thenRun(() -> termEnded.complete(null)));
+        List<Delivery<String>> items =
+                WorkQueue.at(client, "/queue", Codec.TEXT).take(3, SECOND);
+        ensemble.advance(SECOND);
+        // Each item takes two transactions.
+        CompletableFuture<Boolean> hadEndedAtLastItem =
+                ensemble.faults().onRequest(client, OpType.MULTI, 5).thenApply(sent -> termEnded.isDone());
+
+        items.forEach(item -> item.nack(Duration.ofHours(1)));
+        client.close();
+
+        assertThat(hadEndedAtLastItem).isCompletedWithValue(true);
+        assertThat(queue.inspect().delayed()).isEqualTo(3);
     }
 
     @SimulatedTest

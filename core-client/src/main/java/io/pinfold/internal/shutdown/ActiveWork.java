@@ -45,15 +45,10 @@ public final class ActiveWork {
     }
 
     /** Requests of a recipe that run none of the application's code. */
-    private record Requests(List<String> paths, Object group) implements Work {
+    private record Requests(List<String> paths, Object group, boolean isFinishing) implements Work {
         @Override
         public List<Thread> threads() {
             return List.of();
-        }
-
-        @Override
-        public boolean isFinishing() {
-            return true;
         }
 
         @Override
@@ -157,7 +152,22 @@ public final class ActiveWork {
      * @param path the path of the recipe
      */
     public Entry addRequests(String path) {
-        return add(new Requests(List.of(path), new Object()));
+        return add(new Requests(List.of(path), new Object(), true));
+    }
+
+    /**
+     * {@return the registration of requests on which none of the application's code depends} A closing client waits for
+     * them only in its last step, while its terms end, so that they cannot use up the time of a leader.
+     *
+     * @param path the path of the recipe
+     */
+    public Entry addBackgroundRequests(String path) {
+        return add(new Requests(List.of(path), new Object(), false));
+    }
+
+    /** {@return a future that completes when neither finishing work nor any requests are active} */
+    CompletableFuture<Void> withoutFinishingWorkOrRequests() {
+        return without(work -> work.isFinishing() || work instanceof Requests);
     }
 
     /** Ends all waiting for {@linkplain #addRequests requests}, because the client no longer sends any. */

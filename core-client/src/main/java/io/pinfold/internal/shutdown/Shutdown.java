@@ -288,7 +288,7 @@ public final class Shutdown {
     private void stop(Client closing, boolean hasFinished, long deadline) {
         if (hasFinished) {
             advanceTo(Phase.ENDING_TERMS);
-            await(closing, active.without(Work::isFinishing), deadline);
+            await(closing, active.withoutFinishingWorkOrRequests(), deadline);
         }
         active.removeRequests();
         closing.stop(
