@@ -1,14 +1,13 @@
 package io.pinfold.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.framework.Codec;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The write that checks the room for a dead letter does not use up the handling timeout, and does not switch it off. */
+/** A rejection is one write, so it takes effect even if its claim or its client ends while the server is busy with it. */
 class LateRejectionTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(1);
     private static final Duration FSYNC = Duration.ofMillis(400);
@@ -16,53 +15,48 @@ class LateRejectionTest {
     private static final Duration MARGIN = Duration.ofMillis(100);
 
     @Test
-    void rejectionJustBeforeTheTimeoutKeepsItsReason() throws Exception {
+    void rejectionJustBeforeTheTimeoutTakesOneWrite() throws Exception {
         SlowLink.run(ROUND_TRIP, link -> {
-            takeUntilShortlyBeforeTheTimeout(link).reject("late");
+            Delivery<String> delivery = takeUntilShortlyBeforeTheTimeout(link);
+            Duration start = link.now();
 
-            WorkQueue<String> queue = WorkQueue.at(link.near, "/queue", Codec.TEXT);
-            assertEquals("late", queue.deadLetters().take().reason().orElseThrow());
+            delivery.reject("late");
+
+            assertEquals(1, link.now().minus(start).dividedBy(FSYNC));
+            assertEquals(Optional.of("late"), reasonOfDeadLetter(link));
         });
     }
 
     @Test
-    void remainingTimeRunsOutAfterTheCheck() throws Exception {
+    void rejectionOutlastsAServerThatIsSilentForLongerThanTheTimeout() throws Exception {
         SlowLink.run(ROUND_TRIP, link -> {
             Delivery<String> delivery = takeUntilShortlyBeforeTheTimeout(link);
-
             var unused = delivery.rejectAsync("late");
+            link.advance(MARGIN.dividedBy(2));
 
-            link.advance(FSYNC);
-            assertFalse(delivery.lost().isDone());
-            link.advance(MARGIN.multipliedBy(2));
-            assertTrue(delivery.lost().isDone());
-        });
-    }
-
-    @Test
-    void extensionDuringTheCheckApplies() throws Exception {
-        SlowLink.run(ROUND_TRIP, link -> {
-            Delivery<String> delivery = takeUntilShortlyBeforeTheTimeout(link);
-
-            var unused = delivery.rejectAsync("late");
-            delivery.extend(TIMEOUT);
-
-            link.advance(FSYNC.plus(MARGIN.multipliedBy(2)));
-            assertFalse(delivery.lost().isDone());
-        });
-    }
-
-    @Test
-    void unansweredCheckAtMostDoublesTheTimeout() throws Exception {
-        SlowLink.run(ROUND_TRIP, link -> {
-            Delivery<String> delivery = takeUntilShortlyBeforeTheTimeout(link);
             link.pauseServer(TIMEOUT.multipliedBy(2));
 
-            var unused = delivery.rejectAsync("late");
-
-            link.advance(TIMEOUT.plus(MARGIN.multipliedBy(2)));
-            assertTrue(delivery.lost().isDone());
+            assertEquals(Optional.of("late"), reasonOfDeadLetter(link));
         });
+    }
+
+    @Test
+    void firstRejectionOfAClientOutlastsItsClose() throws Exception {
+        SlowLink.run(ROUND_TRIP, link -> {
+            var unused = takeUntilShortlyBeforeTheTimeout(link).rejectAsync("late");
+            link.advance(MARGIN.dividedBy(2));
+
+            link.distant.close();
+
+            assertEquals(Optional.of("late"), reasonOfDeadLetter(link));
+        });
+    }
+
+    private static Optional<String> reasonOfDeadLetter(SlowLink link) throws InterruptedException {
+        return WorkQueue.at(link.near, "/queue", Codec.TEXT)
+                .deadLetters()
+                .take(Duration.ofMinutes(1))
+                .flatMap(Delivery::reason);
     }
 
     private static Delivery<String> takeUntilShortlyBeforeTheTimeout(SlowLink link) throws InterruptedException {

@@ -77,6 +77,26 @@ class QueueAtDataLimitTest {
         assertEquals(List.of(reason, ""), List.of(reasons.get(1), reasons.get(199)));
     }
 
+    /** A transaction then mixes letters with and without a reason, and reasons that are shorter and longer than a claim. */
+    @Test
+    void batchesOfRejectionsSucceedAndLeaveRoomForClaims() throws Exception {
+        queue.putAll(Collections.nCopies(402, "item"));
+        queue.take(SOON).orElseThrow().reject("the first dead letter creates their directories");
+        fill();
+
+        while (queue.size() > 1) {
+            List<CompletableFuture<?>> rejections = new ArrayList<>();
+            for (Delivery<String> item : queue.take(Math.min(8, (int) queue.size() - 1), SOON)) {
+                rejections.add(item.rejectAsync("x".repeat(rejections.size() % 4 * 300)));
+            }
+            CompletableFuture.allOf(rejections.toArray(CompletableFuture<?>[]::new))
+                    .get(1, TimeUnit.MINUTES);
+        }
+
+        assertEquals(401, queue.deadLetters().size());
+        assertEquals("item", queue.take(SOON).orElseThrow().item());
+    }
+
     /** The reserve has room for about 100 claims. */
     @Test
     void itemsWhoseFirstDeadLetterDoesNotFitKeepNoClaims() throws Exception {

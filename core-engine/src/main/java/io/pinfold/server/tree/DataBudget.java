@@ -2,6 +2,8 @@ package io.pinfold.server.tree;
 
 import io.pinfold.ZnodePath;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /**
  * Decides whether a transaction may grow the data. Confined to one {@link TxnPreparer}.
@@ -11,12 +13,18 @@ import java.util.List;
  * the reserve, another quarter if the znode has few siblings, and another quarter if its session owns few ephemeral znodes.
  * Containers have no owner that they could count for, so they never get the last eighth.
  *
+ * <p>A transaction that frees at least as much as it adds is normally admitted. If it replaces an ephemeral znode with persistent data,
+ * however, the room of that znode never returns to the reserve. A client prevents that with a <em>room check</em>: it checks the ephemeral
+ * znode immediately before it deletes it. Such a transaction gets only the share of a lease holder, whatever its growth is. The room check
+ * is an ordinary check for Apache ZooKeeper and for servers older than 1.1.0.
+ *
  * <p>Equal access control lists share their memory, but snapshots repeat them, and so do the heaps of members older than 0.4.0. The repetitions
  * therefore count too, once they exceed an allowance.
  */
 final class DataBudget {
     private static final int MAX_RESERVED_WRITE_BYTES = 8 * 1024;
     private static final int FEW = 64;
+    private static final int LEASE_HOLDER_EIGHTHS = 6;
     /** The allowance for repeated access control lists, as a multiple of the limit. */
     private static final int REPEATED_ACLS = 8;
 
@@ -62,12 +70,29 @@ final class DataBudget {
         long surcharge = surcharge();
         long growth = pending.growth() + (surcharge > 0 ? pending.acls().unsharedGrowth() : 0);
         long size = pending.dataSize() + surcharge;
-        if (growth <= 0 || size <= limit) {
+        if (size <= limit) {
+            return true;
+        }
+        List<Txn.Body> ops = body instanceof Txn.Multi multi ? multi.ops() : List.of(body);
+        if (growth <= 0 && findRoomCheck(ops).isEmpty()) {
             return true;
         }
         reserveStart = Math.max(limit, Math.min(reserveStart, size - growth));
-        List<Txn.Body> ops = body instanceof Txn.Multi multi ? multi.ops() : List.of(body);
-        return growth <= MAX_RESERVED_WRITE_BYTES && size <= reserveStart + reserve(eighthsFor(ops, sessionId));
+        int eighths = growth <= 0 ? LEASE_HOLDER_EIGHTHS : eighthsFor(ops, sessionId);
+        return growth <= MAX_RESERVED_WRITE_BYTES && size <= reserveStart + reserve(eighths);
+    }
+
+    /** {@return the index of the first room check; empty if there is none, or if the transaction creates no persistent znode} */
+    OptionalInt findRoomCheck(List<Txn.Body> ops) {
+        if (ops.stream().noneMatch(op -> op instanceof Txn.Create create && create.kind() == NodeKind.PERSISTENT)) {
+            return OptionalInt.empty();
+        }
+        return IntStream.range(0, ops.size() - 1)
+                .filter(i -> ops.get(i) instanceof Txn.Check check
+                        && ops.get(i + 1) instanceof Txn.Delete delete
+                        && delete.path().equals(check.path())
+                        && isEphemeral(check.path()))
+                .findFirst();
     }
 
     /** {@return how many eighths of the reserve a transaction may use} */
@@ -94,7 +119,9 @@ final class DataBudget {
             }
         }
         // The holder of a lock or of a claim may update and move persistent znodes, but not add any.
-        return !writesOther ? eighths : holdsLease && addedPersistent <= 0 ? Math.min(eighths, 6) : 0;
+        return !writesOther
+                ? eighths
+                : holdsLease && addedPersistent <= 0 ? Math.min(eighths, LEASE_HOLDER_EIGHTHS) : 0;
     }
 
     private int eighthsFor(String path, long sessionId) {

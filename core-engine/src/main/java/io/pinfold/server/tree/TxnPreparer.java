@@ -154,7 +154,8 @@ public final class TxnPreparer {
         }
         Txn.Body body = new Txn.Multi(ops);
         if (!budget.admits(body, caller.sessionId())) { // only the net growth counts
-            return refuseMulti(firstGrowing, ErrorCode.NO_ROOM, Limit.DATA, requests.size());
+            int place = budget.findRoomCheck(ops).orElse(firstGrowing);
+            return refuseMulti(place, ErrorCode.NO_ROOM, Limit.DATA, requests.size());
         }
         return PrepareResult.of(accept(body, caller.sessionId(), cxid, timeMillis));
     }

@@ -199,6 +199,50 @@ class DataBudgetTest {
     }
 
     @Test
+    void checkedLeasesAreReplacedOnlyWhileThatLeavesRoomForLocks() {
+        fill();
+        int replaced = 0;
+        while (write(create("/queue/claim", 100, CreateMode.EPHEMERAL)) && write(replacement(replaced * 100 + 100))) {
+            replaced++;
+        }
+
+        assertEquals(LIMIT + RESERVE * 3 / 4.0, (double) tree.dataSize(), 500);
+        List<OpResult> results = prepare(replacement(replaced * 100 + 100)).failedMulti();
+        assertNotNull(results);
+        assertEquals(1, results.indexOf(new OpResult.Failed(ErrorCode.NO_ROOM)));
+        assertTrue(lock());
+    }
+
+    @Test
+    void otherTransactionsThatFreeRoomSucceedWhenTheReserveIsUsedUp() {
+        for (String lease : List.of("/a", "/b", "/c")) {
+            assertTrue(write(create(lease, 500, CreateMode.EPHEMERAL)));
+        }
+        fill();
+        flood(i -> {
+            session = openSession();
+            return create("/data/" + i + "/ephemeral", 0, CreateMode.EPHEMERAL);
+        });
+        Function<String, Request> check = path -> new Request.Check(path, -1);
+        Function<String, Request> result = path -> create(path, 0, CreateMode.PERSISTENT);
+
+        assertFalse(write(multi(check.apply("/a"), delete("/a"), result.apply("/1"))));
+        assertTrue(write(multi(check.apply("/b"), delete("/a"), result.apply("/1"))));
+        assertTrue(write(multi(check.apply("/b"), delete("/b"), create("/2", 0, CreateMode.EPHEMERAL))));
+        assertTrue(write(multi(check.apply("/queue/item"), delete("/queue/item"), result.apply("/3"))));
+        assertTrue(write(multi(check.apply("/c"), delete("/c"))));
+    }
+
+    /** {@return a transaction that deletes the claim, and adds fewer bytes to the item than that frees} */
+    private static Request replacement(int addedBytes) {
+        return multi(
+                delete("/queue/item"),
+                new Request.Check("/queue/claim", -1),
+                delete("/queue/claim"),
+                create("/queue/item", 500 + addedBytes, CreateMode.PERSISTENT));
+    }
+
+    @Test
     void otherRejectionsNameTheirLimit() {
         TxnPreparer strict = new TxnPreparer(
                 tree, tree.lastZxid(), new TxnPreparerOptions(Authorizer.OPEN, true, 400, true, false, quota -> {}));
