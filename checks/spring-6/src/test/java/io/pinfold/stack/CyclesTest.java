@@ -58,6 +58,10 @@ class CyclesTest {
             return self;
         }
 
+        public Accounts itself() {
+            return this;
+        }
+
         @WithLock("accounts")
         @Transactional
         public List<String> deposit() {
@@ -76,6 +80,7 @@ class CyclesTest {
             Accounts accounts = context.getBean(Accounts.class);
 
             assertThat(accounts.injected()).isSameAs(accounts);
+            assertThat(accounts.itself()).isSameAs(accounts);
         });
     }
 
