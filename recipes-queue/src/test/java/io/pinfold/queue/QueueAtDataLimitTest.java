@@ -86,7 +86,7 @@ class QueueAtDataLimitTest {
 
         while (queue.size() > 1) {
             List<CompletableFuture<?>> rejections = new ArrayList<>();
-            for (Delivery<String> item : queue.take(Math.min(8, (int) queue.size() - 1), SOON)) {
+            for (Delivery<String> item : queue.take(Math.min(8, queue.size() - 1), SOON)) {
                 rejections.add(item.rejectAsync("x".repeat(rejections.size() % 4 * 300)));
             }
             CompletableFuture.allOf(rejections.toArray(CompletableFuture<?>[]::new))
