@@ -7,10 +7,17 @@ import io.pinfold.queue.source.Item;
  *
  * @param item the parsed name
  * @param envelope the decoded data
+ * @param dataBytes the length of the data as it is stored
  * @param deliveries the number of deliveries, including this one
  * @param putMillis the time of the put
  * @param version the version of the data
  * @param hasLeftoverClaim whether the znode of an earlier claim still exists, because only its marker was deleted
  */
 record ClaimedItem(
-        Item item, Envelope envelope, int deliveries, long putMillis, int version, boolean hasLeftoverClaim) {}
+        Item item,
+        Envelope envelope,
+        int dataBytes,
+        int deliveries,
+        long putMillis,
+        int version,
+        boolean hasLeftoverClaim) {}

@@ -48,8 +48,9 @@ final class PutBatch {
         add(-1, mark);
         for (int i = 0; i < puts.size(); i++) {
             PendingPut pending = puts.get(i);
-            int owner = i;
-            pending.roomCheck().ifPresent(check -> add(owner, check));
+            for (Op op : pending.roomCheckOps()) {
+                add(i, op);
+            }
             firsts.add(ops.size());
             for (Op op : pending.along) {
                 add(i, op);
@@ -123,7 +124,7 @@ final class PutBatch {
         return owner < 0 ? Optional.empty() : Optional.of(puts.get(owner));
     }
 
-    /** {@return the index of an operation among the caller's own operations of its put; -1 for its room check} */
+    /** {@return the index of an operation among the caller's own operations of its put; negative for its room check} */
     int placeWithin(int op) {
         return op - firsts.get(owners.get(op));
     }

@@ -2,13 +2,17 @@ package io.pinfold.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.PinfoldException;
+import io.pinfold.client.ClientObserver;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
+import io.pinfold.testing.FaultProxy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,10 +20,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What consumers write about failed items must not use up the server's reserve for claims. */
 @Tag("slow")
@@ -56,12 +63,16 @@ class QueueAtDataLimitTest {
         assertEquals(List.of(0, 1), List.of(view.delayed(), view.claims().size()));
     }
 
-    /** The reserve has room for about 120 of these reasons. */
-    @Test
-    void deadLettersLoseTheirReasonsBeforeClaimsLackRoom() throws Exception {
+    /** The reserve has room for about 120 of these reasons. A session with many ephemeral znodes gets less of it. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 70})
+    void deadLettersLoseTheirReasonsBeforeClaimsLackRoom(int otherEphemerals) throws Exception {
         String reason = "x".repeat(500);
         queue.putAll(Collections.nCopies(200, "item"));
         queue.take(SOON).orElseThrow().reject("the first dead letter creates their directories");
+        for (int i = 0; i < otherEphemerals; i++) {
+            client.create("/ephemeral-" + i, null, CreateMode.EPHEMERAL);
+        }
         fill();
 
         for (int left = 199; left > 0; left--) {
@@ -95,6 +106,69 @@ class QueueAtDataLimitTest {
 
         assertEquals(401, queue.deadLetters().size());
         assertEquals("item", queue.take(SOON).orElseThrow().item());
+    }
+
+    @Test
+    void rejectionsThatShareATransactionAreRefusedOnlyOnce() throws Exception {
+        queue.putAll(Collections.nCopies(121, "item"));
+        queue.take(SOON).orElseThrow().reject("the first dead letter creates their directories");
+        fill();
+        for (int i = 0; i < 100; i++) {
+            queue.take(SOON).orElseThrow().reject("x".repeat(500));
+        }
+        queue.close();
+        AtomicInteger transactions = new AtomicInteger();
+        ClientObserver counter = new ClientObserver() {
+            @Override
+            public void called(Call call) {
+                if (call.kind().equals("Multi")) {
+                    transactions.incrementAndGet();
+                }
+            }
+        };
+        try (FaultProxy proxy = FaultProxy.to(server.clientPort());
+                PinfoldClient consumer = PinfoldClient.builder(proxy.connectString())
+                        .observer(counter)
+                        .build()) {
+            WorkQueue<String> items = WorkQueue.at(consumer, "/queue", Codec.TEXT);
+            List<Delivery<String>> deliveries = new ArrayList<>();
+            while (deliveries.size() < 20) {
+                deliveries.add(items.take(SOON).orElseThrow());
+            }
+
+            transactions.set(0);
+            proxy.stallReplies();
+            CompletableFuture<?>[] rejections = deliveries.stream()
+                    .map(item -> item.rejectAsync("x".repeat(500)))
+                    .toArray(CompletableFuture<?>[]::new);
+            proxy.restore();
+
+            CompletableFuture.allOf(rejections).get(1, TimeUnit.MINUTES);
+        }
+        assertTrue(transactions.get() >= 2 && transactions.get() < 15, transactions + " transactions");
+    }
+
+    /** Even without a reason, such a letter is larger than its item. */
+    @Test
+    void itemsInCuratorsFormatStayWhenTheirDeadLettersWouldTakeTheRoomForClaims() throws Exception {
+        WorkQueue<String> plain = WorkQueue.builder(client, "/plain", Codec.TEXT)
+                .curator(CuratorQueueKind.PLAIN, "/locks")
+                .build();
+        plain.putAll(Collections.nCopies(300, "item"));
+        plain.take(SOON).orElseThrow().reject("the first dead letter creates their directories");
+        fill();
+
+        PinfoldException refusal = assertThrows(PinfoldException.class, () -> {
+            while (plain.size() > 0) {
+                plain.take(SOON).orElseThrow().reject("x".repeat(300));
+            }
+        });
+
+        assertEquals(ErrorCode.NO_ROOM, refusal.code());
+        for (int left = plain.size(); left > 0; left--) {
+            plain.take(SOON).orElseThrow().ack();
+        }
+        assertEquals(0, plain.size());
     }
 
     /** The reserve has room for about 100 claims. */

@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
  *
  * <p>A transaction that frees at least as much as it adds is normally admitted. If it replaces an ephemeral znode with persistent data,
  * however, the room of that znode never returns to the reserve. A client prevents that with a <em>room check</em>: it checks the ephemeral
- * znode immediately before it deletes it. Such a transaction gets only the share of a lease holder, whatever its growth is. The room check
- * is an ordinary check for Apache ZooKeeper and for servers older than 1.1.0.
+ * znode twice, immediately before it deletes it. Whatever its growth is, such a transaction may use only five eighths of the reserve, so
+ * that even a session with many ephemeral znodes can still claim an item. The repetition has no other use, so no ordinary transaction is
+ * mistaken for a room check, and it has no effect on Apache ZooKeeper or on servers older than 1.1.0.
  *
  * <p>Equal access control lists share their memory, but snapshots repeat them, and so do the heaps of members older than 0.4.0. The repetitions
  * therefore count too, once they exceed an allowance.
@@ -24,7 +25,7 @@ import java.util.stream.IntStream;
 final class DataBudget {
     private static final int MAX_RESERVED_WRITE_BYTES = 8 * 1024;
     private static final int FEW = 64;
-    private static final int LEASE_HOLDER_EIGHTHS = 6;
+    private static final int ROOM_CHECK_EIGHTHS = 5;
     /** The allowance for repeated access control lists, as a multiple of the limit. */
     private static final int REPEATED_ACLS = 8;
 
@@ -74,22 +75,23 @@ final class DataBudget {
             return true;
         }
         List<Txn.Body> ops = body instanceof Txn.Multi multi ? multi.ops() : List.of(body);
-        if (growth <= 0 && findRoomCheck(ops).isEmpty()) {
+        boolean checksRoom = findRoomCheck(ops).isPresent();
+        if (growth <= 0 && !checksRoom) {
             return true;
         }
         reserveStart = Math.max(limit, Math.min(reserveStart, size - growth));
-        int eighths = growth <= 0 ? LEASE_HOLDER_EIGHTHS : eighthsFor(ops, sessionId);
+        int forGrowth = growth <= 0 ? 8 : eighthsFor(ops, sessionId);
+        int eighths = checksRoom ? Math.min(forGrowth, ROOM_CHECK_EIGHTHS) : forGrowth;
         return growth <= MAX_RESERVED_WRITE_BYTES && size <= reserveStart + reserve(eighths);
     }
 
-    /** {@return the index of the first room check; empty if there is none, or if the transaction creates no persistent znode} */
+    /** {@return the index at which the first room check begins; empty if there is none} */
     OptionalInt findRoomCheck(List<Txn.Body> ops) {
-        if (ops.stream().noneMatch(op -> op instanceof Txn.Create create && create.kind() == NodeKind.PERSISTENT)) {
-            return OptionalInt.empty();
-        }
-        return IntStream.range(0, ops.size() - 1)
+        return IntStream.range(0, ops.size() - 2)
                 .filter(i -> ops.get(i) instanceof Txn.Check check
-                        && ops.get(i + 1) instanceof Txn.Delete delete
+                        && ops.get(i + 1) instanceof Txn.Check repetition
+                        && ops.get(i + 2) instanceof Txn.Delete delete
+                        && repetition.path().equals(check.path())
                         && delete.path().equals(check.path())
                         && isEphemeral(check.path()))
                 .findFirst();
@@ -119,9 +121,7 @@ final class DataBudget {
             }
         }
         // The holder of a lock or of a claim may update and move persistent znodes, but not add any.
-        return !writesOther
-                ? eighths
-                : holdsLease && addedPersistent <= 0 ? Math.min(eighths, LEASE_HOLDER_EIGHTHS) : 0;
+        return !writesOther ? eighths : holdsLease && addedPersistent <= 0 ? Math.min(eighths, 6) : 0;
     }
 
     private int eighthsFor(String path, long sessionId) {

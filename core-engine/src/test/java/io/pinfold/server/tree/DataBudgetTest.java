@@ -206,7 +206,7 @@ class DataBudgetTest {
             replaced++;
         }
 
-        assertEquals(LIMIT + RESERVE * 3 / 4.0, (double) tree.dataSize(), 500);
+        assertEquals(LIMIT + RESERVE * 5 / 8.0, (double) tree.dataSize(), 500);
         List<OpResult> results = prepare(replacement(replaced * 100 + 100)).failedMulti();
         assertNotNull(results);
         assertEquals(1, results.indexOf(new OpResult.Failed(ErrorCode.NO_ROOM)));
@@ -225,18 +225,20 @@ class DataBudgetTest {
         });
         Function<String, Request> check = path -> new Request.Check(path, -1);
         Function<String, Request> result = path -> create(path, 0, CreateMode.PERSISTENT);
+        Request item = check.apply("/queue/item");
 
-        assertFalse(write(multi(check.apply("/a"), delete("/a"), result.apply("/1"))));
-        assertTrue(write(multi(check.apply("/b"), delete("/a"), result.apply("/1"))));
-        assertTrue(write(multi(check.apply("/b"), delete("/b"), create("/2", 0, CreateMode.EPHEMERAL))));
-        assertTrue(write(multi(check.apply("/queue/item"), delete("/queue/item"), result.apply("/3"))));
-        assertTrue(write(multi(check.apply("/c"), delete("/c"))));
+        assertFalse(write(multi(check.apply("/a"), check.apply("/a"), delete("/a"), result.apply("/1"))));
+        assertTrue(write(multi(check.apply("/b"), check.apply("/b"), delete("/a"), result.apply("/1"))));
+        assertTrue(write(multi(check.apply("/b"), delete("/b"), result.apply("/2"))));
+        assertTrue(write(multi(check.apply("/c"), item, delete("/c"), result.apply("/3"))));
+        assertTrue(write(multi(item, item, delete("/queue/item"), result.apply("/4"))));
     }
 
     /** {@return a transaction that deletes the claim, and adds fewer bytes to the item than that frees} */
     private static Request replacement(int addedBytes) {
         return multi(
                 delete("/queue/item"),
+                new Request.Check("/queue/claim", -1),
                 new Request.Check("/queue/claim", -1),
                 delete("/queue/claim"),
                 create("/queue/item", 500 + addedBytes, CreateMode.PERSISTENT));
