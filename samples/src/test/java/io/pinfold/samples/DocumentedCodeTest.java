@@ -129,7 +129,7 @@ class DocumentedCodeTest {
     @Test
     void client() throws Exception {
         run(UseZnodes::main);
-        expect("Event: NODE_DATA_CHANGED", "Znodes: .*farewell.*");
+        expectInAnyOrder("Event: NODE_DATA_CHANGED", "Znodes: .*farewell.*"); // the watcher has its own thread
         run(PublishAddress::main);
         expect("Published /addresses/worker-7");
         run(UseZnodesAsync::main);
@@ -332,6 +332,15 @@ class DocumentedCodeTest {
         threads.add(thread);
         thread.start();
         return thread;
+    }
+
+    private void expectInAnyOrder(String... lines) throws InterruptedException {
+        List<String> missing = new ArrayList<>(List.of(lines));
+        while (!missing.isEmpty()) {
+            String line = printed.poll(1, TimeUnit.MINUTES);
+            assertTrue(line != null, () -> "did not print " + missing);
+            missing.removeIf(line::matches);
+        }
     }
 
     /** Others may be printed between them: the program of the test before may still say that it ends. */
