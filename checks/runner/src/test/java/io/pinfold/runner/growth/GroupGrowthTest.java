@@ -19,6 +19,7 @@ import io.pinfold.groups.ServiceRegistry;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -114,8 +115,13 @@ class GroupGrowthTest {
         Group<String> group = group(crowd, members);
         Membership<String> own = group.join("own", "0");
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-        group.onChange(
-                change -> change.updated().forEach(member -> member.payload().ifPresent(seen::add)));
+        AtomicInteger reported = new AtomicInteger();
+        group.onChange(change -> {
+            reported.set(change.members().size());
+            change.updated().forEach(member -> member.payload().ifPresent(seen::add));
+        });
+        // A listener that has not yet heard of the member gets its first update as part of its joining.
+        await().until(() -> reported.get() == members + 1);
         int[] next = {1};
         return () -> {
             String state = Integer.toString(next[0]++);
