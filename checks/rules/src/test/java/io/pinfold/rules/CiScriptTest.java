@@ -43,6 +43,19 @@ class CiScriptTest {
         assertRun("released-tests", 0, "2 test runs, 1 of them skipped");
     }
 
+    @Test
+    void summaryShowsWhereAKilledTestWaited() throws Exception {
+        stub("bin/mvn", """
+                case "$*" in *-Dsurefire.timeout=*) ;; *) exit 0 ;; esac
+                mkdir -p shop/target/surefire-reports && cd shop/target/surefire-reports
+                echo 'Killing self fork JVM. Received SHUTDOWN command from Maven shutdown hook.' >1.dump
+                echo '        at app//shop.CartTest.waits(CartTest.java:7)' >>1.dump
+                touch -d tomorrow 1.dump
+                exit 1""");
+
+        assertRun("slow", 1, "shop/target/surefire-reports/1.dump: shop.CartTest.waits(CartTest.java:7)");
+    }
+
     private void stub(String name, String commands) throws IOException {
         Path file = checkout.resolve(name);
         Files.createDirectories(file.getParent());
