@@ -20,6 +20,7 @@ import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.Permits;
 import io.pinfold.queue.Delivery;
+import io.pinfold.queue.PutOptions;
 import io.pinfold.queue.WorkQueue;
 import java.time.Duration;
 import java.util.List;
@@ -269,6 +270,37 @@ class WhyCommandTest extends CommandScene {
             assertEquals(0, run.exitCode(), run.out());
             assertTrue(run.out().startsWith("/q: queue, 2 items, 1 claim\n"), run.out());
             taken.ack();
+        }
+    }
+
+    /** Reading the first item of every key would time out on a slow link, so the second key's item is unreadable. */
+    @Test
+    void itemsBehindADelayAreNoBacklogAndAreFoundByTheirNames() throws InterruptedException {
+        try (WorkQueue<String> queue = WorkQueue.at(client, "/delays", Codec.TEXT)) {
+            for (String key : List.of("a", "b")) {
+                queue.put("tomorrow", PutOptions.key(key).withDelay(Duration.ofDays(1)));
+                queue.put("behind", PutOptions.key(key));
+            }
+            String bucket = "/delays/items/0000000000";
+            String third = client.children(bucket).stream()
+                    .filter(name -> name.endsWith(".0000000002"))
+                    .findFirst()
+                    .orElseThrow();
+            client.setAcl(bucket + "/" + third, List.of(new Acl(Acl.ADMIN, "world", "anyone")));
+
+            assertSays(0, """
+                    /delays: queue, 4 items, no claims
+                      items: 4
+                      delayed: 2
+                      dead letters: 0
+                      oldest since: T
+                      behind a delay: 2
+                      nothing is wrong
+                    """, why("/delays"));
+
+            queue.put("first", PutOptions.key("c"));
+            queue.put("tomorrow", PutOptions.key("c").withDelay(Duration.ofDays(1)));
+            assertEquals(1, why("/delays").exitCode());
         }
     }
 

@@ -54,11 +54,12 @@ record QueueDiagnoser(
     }
 
     private void examineDueItems(QueueView view) {
-        int behindRetry = view.delayed() == 0 ? 0 : new RetryBacklog(client, path).count(System.currentTimeMillis());
-        if (behindRetry > 0) {
-            facts.put("behind a retry", String.valueOf(behindRetry));
+        int behindDelay =
+                view.delayed() == 0 ? 0 : new DelayedKeys(client, path).countDueItems(System.currentTimeMillis());
+        if (behindDelay > 0) {
+            facts.put("behind a delay", String.valueOf(behindDelay));
         }
-        if (view.size() > view.delayed() + behindRetry) {
+        if (view.size() > view.delayed() + behindDelay) {
             faults.add("items are due but none is claimed: no consumer is running, or none has claimed one yet");
         }
     }
