@@ -278,8 +278,8 @@ class WhyCommandTest extends CommandScene {
     void itemsBehindADelayAreNoBacklogAndAreFoundByTheirNames() throws InterruptedException {
         try (WorkQueue<String> queue = WorkQueue.at(client, "/delays", Codec.TEXT)) {
             for (String key : List.of("a", "b")) {
-                queue.put("tomorrow", PutOptions.key(key).withDelay(Duration.ofDays(1)));
-                queue.put("behind", PutOptions.key(key));
+                queue.put("tomorrow", PutOptions.DEFAULT.withKey(key).withDelay(Duration.ofDays(1)));
+                queue.put("behind", PutOptions.DEFAULT.withKey(key));
             }
             String bucket = "/delays/items/0000000000";
             String third = client.children(bucket).stream()
@@ -298,8 +298,8 @@ class WhyCommandTest extends CommandScene {
                       nothing is wrong
                     """, why("/delays"));
 
-            queue.put("first", PutOptions.key("c"));
-            queue.put("tomorrow", PutOptions.key("c").withDelay(Duration.ofDays(1)));
+            queue.put("first", PutOptions.DEFAULT.withKey("c"));
+            queue.put("tomorrow", PutOptions.DEFAULT.withKey("c").withDelay(Duration.ofDays(1)));
             assertEquals(1, why("/delays").exitCode());
         }
     }
