@@ -10,7 +10,8 @@ import java.util.Optional;
  * @param size the number of items
  * @param delayed the number of items that are not due yet
  * @param claims the current claims
- * @param oldest when the oldest item was put, by the leader's clock; empty if there is no item
+ * @param oldest when the oldest item was put, by the leader's clock; empty if there is no item. For an item of more than
+ *     64 KiB with a stored retry delay, this is when the delay was stored
  * @param buckets the number of directories with items
  * @param deadLetters the number of dead letters
  * @param isPaused whether the delivery is paused, see {@link WorkQueue#pause}

@@ -54,6 +54,22 @@ class StoredRetryTest {
         assertEquals(new QueueView(2, 1, List.of(), Optional.of(putAt), 2, 0, false), queue.inspect());
     }
 
+    /** Only the item's data have the time of its put, and reading them would hold up a slow link. */
+    @SimulatedTest(members = 1)
+    void inspectDoesNotReadALargeItem(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = open(client);
+        queue.put(LARGE);
+        Delivery<String> first = queue.take();
+        ensemble.advance(Duration.ofSeconds(10));
+        first.nack(DELAY);
+        ensemble.advance(SECOND);
+
+        Instant oldest = queue.inspect().oldest().orElseThrow();
+
+        assertEquals(10, Duration.between(first.putAt(), oldest).toMillis() / 1000.0, 1);
+        assertEquals(first.putAt(), queue.take().putAt());
+    }
+
     @SimulatedTest(members = 1)
     void onlyDelaysBetweenAMinuteAndThirtyDaysAreStored(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {
