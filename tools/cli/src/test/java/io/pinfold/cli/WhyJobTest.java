@@ -94,6 +94,13 @@ class WhyJobTest extends CommandScene {
     }
 
     @Test
+    void largeDataAreNotReadEvenIfTheyResembleARecord() {
+        client.create("/large", ("1 2 " + "x".repeat(100_000) + "\n" + TODAY).getBytes(UTF_8));
+
+        assertSays("/large", "/large: znode, nobody is here\n");
+    }
+
+    @Test
     void parentOfOtherLocksIsNotAJob() throws InterruptedException {
         client.create("/app/stopping", null, CreateOptions.PERSISTENT.withParents());
         try (Lease held = DistributedLock.at(client, "/app/running").acquire()) {

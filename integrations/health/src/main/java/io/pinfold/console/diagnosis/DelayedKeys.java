@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The keys of a queue whose first item is delayed, by its put or by a retry. No consumer can claim their later items. Only
@@ -22,9 +23,13 @@ record DelayedKeys(PinfoldClient client, String queue) {
         Map<String, Boolean> isKeyDelayed = new HashMap<>();
         int count = 0;
         String items = ZnodePath.child(queue, RecipeLayout.ITEMS);
-        for (String bucket :
-                children(items).stream().filter(RecipeLayout::isBucket).sorted().toList()) {
-            for (RecipeLayout.Item item : itemsWithKeys(ZnodePath.child(items, bucket))) {
+        List<CompletableFuture<List<String>>> buckets = BlockingRead.await(() -> children(items), items).stream()
+                .filter(RecipeLayout::isBucket)
+                .sorted()
+                .map(bucket -> children(ZnodePath.child(items, bucket)))
+                .toList();
+        for (CompletableFuture<List<String>> bucket : buckets) {
+            for (RecipeLayout.Item item : itemsWithKeys(BlockingRead.await(() -> bucket, items))) {
                 boolean isDelayed = item.dueMillis() > nowMillis;
                 if (isKeyDelayed.computeIfAbsent(item.claim(), key -> isDelayed) && !isDelayed) {
                     count++;
@@ -34,8 +39,8 @@ record DelayedKeys(PinfoldClient client, String queue) {
         return count;
     }
 
-    private List<RecipeLayout.Item> itemsWithKeys(String bucket) {
-        return children(bucket).stream()
+    private static List<RecipeLayout.Item> itemsWithKeys(List<String> names) {
+        return names.stream()
                 .map(RecipeLayout.Item::parse)
                 .filter(Objects::nonNull)
                 .filter(item -> !item.claim().equals(item.id()))
@@ -43,10 +48,8 @@ record DelayedKeys(PinfoldClient client, String queue) {
                 .toList();
     }
 
-    private List<String> children(String path) {
-        return BlockingRead.await(
-                () -> Failures.ifRefused(
-                        client.async().children(path).thenApply(Children::names), ErrorCode.NO_NODE, List.of()),
-                path);
+    private CompletableFuture<List<String>> children(String path) {
+        return Failures.ifRefused(
+                client.async().children(path).thenApply(Children::names), ErrorCode.NO_NODE, List.of());
     }
 }

@@ -19,10 +19,14 @@ import org.jspecify.annotations.Nullable;
 record JobDiagnoser(PinfoldClient client, String path) {
     private static final String LAST_RUN = "last recorded run";
 
+    /** A record has two numbers, an owner and a time. Larger data are not read, which could time out on a slow link. */
+    private static final int MAX_RECORD_BYTES = 16 * 1024;
+
     /** {@return the diagnosis; empty if the path, which has these children, is not a job's} */
     Optional<Diagnosis> examine(Children children) {
+        int size = children.stat().dataLength();
         boolean isJob =
-                children.stat().dataLength() == 0 ? hasOnlyItsLock(children) : recordIn(client.get(path)) != null;
+                size == 0 ? hasOnlyItsLock(children) : size <= MAX_RECORD_BYTES && recordIn(client.get(path)) != null;
         if (!isJob) {
             return Optional.empty();
         }
