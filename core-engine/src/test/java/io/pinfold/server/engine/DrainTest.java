@@ -176,9 +176,28 @@ class DrainTest {
 
         drain(3);
 
-        assertEquals(REFUSAL_MILLIS, fleet.runUntil(() -> ended.contains(3)));
+        assertEquals(2 * REFUSAL_MILLIS, fleet.runUntil(() -> ended.contains(3)));
         assertEquals(200 - WINDOW, fleet.connectedTo(3));
+        assertEquals(
+                2 * WINDOW,
+                fleet.clients.stream()
+                        .filter(client -> client.longestGapMillis > 0 || !client.isAt(3))
+                        .count());
         assertEquals("none of the clients that were sent away has reached another member in time", reasons.get(3));
+    }
+
+    /** For example, the JVM remembers a failed lookup of the other members' names for ten seconds. */
+    @Test
+    void drainGoesOnIfOnlyTheFirstWindowFindsNoOtherMember() {
+        fleet.add(200, true, 3, 1);
+        fleet.add(WINDOW, true, 3);
+        fleet.handshakeMillis = 50;
+
+        drain(3);
+        fleet.runUntil(() -> ended.contains(3));
+
+        assertEquals("", reasons.get(3));
+        fleet.runUntil(() -> fleet.connectedTo(1) == 200);
     }
 
     /** Behind one address, ZooKeeper's client sleeps for one to two seconds. */
@@ -195,7 +214,7 @@ class DrainTest {
 
     /** The members accept each other's sessions after their refusal, which must not look like progress. */
     @Test
-    void membersThatAllStopEndAfterOneRefusal() {
+    void membersThatAllStopEndAfterTwoRefusals() {
         fleet.add(200, true, 1, 2, 3);
         fleet.add(200, true, 2, 3, 1);
         fleet.add(200, true, 3, 1, 2);
@@ -203,11 +222,11 @@ class DrainTest {
         fleet.add(WINDOW / 2, true, 3, 1, 1, 1); // These move while the rest of their window is still refused.
 
         List.of(1, 2, 3).forEach(this::drain);
-        fleet.run(REFUSAL_MILLIS + LATE_MILLIS);
+        fleet.run(2 * REFUSAL_MILLIS + LATE_MILLIS);
 
         assertEquals(Set.of(1, 2, 3), ended);
         assertEquals(
-                3 * WINDOW,
+                3 * 2 * WINDOW,
                 fleet.clients.stream()
                         .filter(client -> client.longestGapMillis > 0)
                         .count());
