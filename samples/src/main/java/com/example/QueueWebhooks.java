@@ -20,9 +20,9 @@ public class QueueWebhooks {
     }
 
     private static WorkQueue<String> open(PinfoldClient client) {
-        // The pauses are 1, 2, 4, 8, 16 and 32 minutes, and then an hour each. The 32 deliveries span 26 hours.
+        // The retry delays are 2, 4, 8, 16 and 32 minutes, and then an hour each. The 32 deliveries span 27 hours.
         WorkQueue<String> hooks = WorkQueue.builder(client, "/queues/hooks", Codec.TEXT)
-                .redeliveryPause(Duration.ofMinutes(1), Duration.ofHours(1))
+                .redeliveryPause(Duration.ofMinutes(2), Duration.ofHours(1))
                 .maxDeliveries(32)
                 .build();
         return hooks;

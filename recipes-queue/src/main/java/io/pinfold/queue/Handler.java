@@ -11,8 +11,8 @@ import io.pinfold.framework.Failures;
 public interface Handler<T> {
     /**
      * Handles one item. If the delivery has not ended when this method returns, the item is acknowledged. If the method
-     * throws an exception, the item is released and delivered again after a delay, which grows with the number of
-     * deliveries.
+     * throws an exception, the item is released and delivered again after a retry delay, which grows with the number of
+     * deliveries. A handler may also end the delivery itself, for example with {@code nack} or {@code reject}, and return.
      *
      * @param delivery the item with its claim
      */

@@ -239,6 +239,7 @@ class DocumentedCodeTest {
         run(PackOrders::main);
         expect("Packing order 42 with token \\d+");
         run(PackManyOrders::main);
+        expect("Packing 41");
         try (PinfoldClient client = PinfoldClient.connect(server.connectString());
                 WorkQueue<String> orders = WorkQueue.at(client, "/queues/orders", Codec.TEXT)) {
             orders.put("43");
