@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** What the documents say is so: tests exist, code compiles, commands are known, links lead somewhere. */
@@ -127,9 +129,10 @@ class DocsTest {
         assertEquals(Arrays.stream(OpCode.values()).map(OpCode::number).collect(Collectors.toSet()), told);
     }
 
-    @Test
-    void everyGuaranteeNamesATestThatRunsForEachCommit() throws IOException {
-        List<String> rows = Files.readAllLines(ROOT.resolve("docs/guarantees.md")).stream()
+    @ParameterizedTest
+    @ValueSource(strings = {"docs/guarantees.md", "docs/guarantees-reference.md"})
+    void everyGuaranteeNamesATestThatRunsForEachCommit(String page) throws IOException {
+        List<String> rows = Files.readAllLines(ROOT.resolve(page)).stream()
                 .filter(line -> line.startsWith("|") && !line.startsWith("|--") && !line.startsWith("| Guarantee"))
                 .toList();
 
