@@ -55,7 +55,7 @@ public abstract sealed class PinfoldException extends RuntimeException
         return Optional.ofNullable(path);
     }
 
-    /** {@return the call's history: its session, duration and number of setbacks; empty if it was refused at once} */
+    /** {@return the call's history: its session, duration and number of failed attempts; empty if it was refused at once} */
     public final Optional<CallHistory> history() {
         return Optional.ofNullable(history);
     }

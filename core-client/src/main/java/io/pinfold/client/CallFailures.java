@@ -92,7 +92,7 @@ final class CallFailures {
         long millis = history(setbacks, startNanos).elapsed().toMillis();
         Session session = sessionNotifier.current();
         return " (" + (session.id() == 0 ? "no session yet" : "session " + session) + ", " + setbacks
-                + (setbacks == 1 ? " setback" : " setbacks") + " in " + millis + " ms)";
+                + (setbacks == 1 ? " failed attempt" : " failed attempts") + " in " + millis + " ms)";
     }
 
     /** {@return the failure of a call whose session had ended before it was sent} */

@@ -70,7 +70,7 @@ class CallsTest {
     }
 
     @Test
-    void failureNamesTheSessionAndTheNumberOfSetbacks() {
+    void failureNamesTheSessionAndTheNumberOfFailedAttempts() {
         server.down = true;
         client.cut();
         CompletableFuture<?> call = client.calls.get("/", null);
@@ -82,7 +82,7 @@ class CallsTest {
         assertTrue(history.setbacks() > 1, history.toString());
         assertEquals(client.core.settings().operationTimeout(), history.elapsed());
         String message = String.valueOf(failure.getMessage());
-        assertTrue(message.matches("(?s).*\\(session 0x[0-9a-f]+, [1-9]\\d* setbacks? in [1-9]\\d* ms\\)"), message);
+        assertTrue(message.matches("(?s).*\\(session 0x[0-9a-f]+, [1-9]\\d* failed attempts? in [1-9]\\d* ms\\)"), message);
     }
 
     @Test
