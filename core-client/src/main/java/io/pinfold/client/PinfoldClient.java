@@ -78,6 +78,13 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
      * <p>Does not wait for a server; the first call does. Each client tries the servers in its own random order, and pauses
      * between rounds. If a host name has several addresses, it tries one after the other.
      *
+     * <p>One address may stand for several servers, as that of a load balancer or a Kubernetes Service does. While a
+     * TCP connection is unanswered, the client therefore opens another one each second, up to five in all, and keeps
+     * the first that is answered.
+     *
+     * <p>If an {@code Error}, such as a linkage error, prevents the first connection of any client, that client stops.
+     * Its calls then throw {@code ClientClosedException} with that cause.
+     *
      * @param connectString {@code host:port,host2:port,[::1]:2181/chroot}; the port defaults to 2181, the chroot to none
      * @throws io.pinfold.BadArgumentsException if the connect string is malformed
      */
@@ -235,6 +242,8 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
      *
      * <p>Not atomic: after an exception, a part may be deleted. The operation timeout applies to each request. Lost replies and
      * concurrent changes are handled. If another client creates the znode again afterwards, the new one stays.
+     *
+     * <p>On ZooKeeper, the call fails if the names of one parent's children exceed the client's {@code maxReplyBytes}.
      *
      * @param path the znode
      * @throws io.pinfold.NoNodeException if there is no such znode

@@ -74,6 +74,8 @@ public final class IdempotentWrite {
     /**
      * Runs a transaction like {@link AsyncClient#multiOnce}, or without a marker if this client cannot create one. Then a lost reply leads to an {@link OutcomeUnknownException}.
      *
+     * <p>The client cannot create a marker if it lacks the permission, or if the directory is below an ephemeral znode.
+     *
      * @param async makes the calls
      * @param ops the operations
      * @param markers the directory for the marker

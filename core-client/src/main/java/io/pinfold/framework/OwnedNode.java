@@ -263,7 +263,10 @@ public final class OwnedNode implements AutoCloseable {
             return this;
         }
 
-        /** {@return this builder, for a znode whose first attempt also waits while another client's znode exists} */
+        /**
+         * {@return this builder, for a znode whose first attempt also waits while another client's znode exists} Without
+         * this option, that attempt fails with {@code NodeExistsException}.
+         */
         public Builder waitWhileOccupied() {
             this.waits = true;
             return this;

@@ -68,6 +68,9 @@ public interface Leadership extends Lease {
      * the successor, the leadership is not transferred. If the successor leaves the queue during the transfer, the next
      * candidate leads: it may die, or obey late an earlier transfer to another candidate that has timed out.
      *
+     * <p>Unlike other waits with a timeout, the call returns false at its timeout in any case, even if no server has
+     * answered.
+     *
      * @param candidate the name of the successor
      * @param timeout how long to wait until the successor is next
      * @return whether the leadership was transferred. If not, the successor does not exist or the time has passed, and

@@ -34,6 +34,8 @@ import java.util.concurrent.CompletableFuture;
  * <p><b>Layout.</b> A persistent znode contains the number of the round and the result of the last one. Each waiting
  * process has an ephemeral child. Apache Curator has no such recipe.
  *
+ * <p><b>Cost.</b> A wait costs about nine requests, and up to three more for every ten seconds that it lasts.
+ *
  * <p>Immutable and thread-safe. It needs no closing.
  */
 public final class DistributedCyclicBarrier {

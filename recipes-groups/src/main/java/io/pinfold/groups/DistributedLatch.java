@@ -35,6 +35,8 @@ import java.util.concurrent.CompletableFuture;
  * <p><b>Layout.</b> A persistent znode contains the required number as decimal text, and has a persistent child for
  * each counted name. Apache Curator has no such recipe.
  *
+ * <p><b>Cost.</b> A wait costs about nine requests, and up to three more for every ten seconds that it lasts.
+ *
  * <p>Immutable and thread-safe. It needs no closing.
  */
 public final class DistributedLatch {

@@ -258,6 +258,9 @@ public final class Group<T> implements AutoCloseable {
      * change. New data of a member do not prolong the wait; they are reported after it, too. The first call has all
      * members. Calls are made like those of {@link #onChange}.
      *
+     * <p>Nothing is reported in the meantime, not even a crashed member, and a member in a restart loop can delay the
+     * call indefinitely.
+     *
      * @param quiet how long no member must join or leave
      * @param listener called with the difference to the last call
      * @return the subscription; closing it ends the calls

@@ -47,6 +47,9 @@ import org.jspecify.annotations.Nullable;
  * a semaphore for each entity, delete its path together with the entity.
  *
  * <p>As in Curator, every child of the znode {@code leases} counts as a permit, whatever its name.
+ *
+ * <p><b>Cost.</b> Waiting for a permit of a full semaphore costs about 20 requests, with 20 permits as with 200. Some
+ * replies list all granted permits, so their size grows with the semaphore.
  */
 public final class DistributedSemaphore implements Acquirable<Permits> {
     private final RecipeClient client;
