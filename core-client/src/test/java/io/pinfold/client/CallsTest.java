@@ -82,7 +82,9 @@ class CallsTest {
         assertTrue(history.setbacks() > 1, history.toString());
         assertEquals(client.core.settings().operationTimeout(), history.elapsed());
         String message = String.valueOf(failure.getMessage());
-        assertTrue(message.matches("(?s).*\\(session 0x[0-9a-f]+, [1-9]\\d* failed attempts? in [1-9]\\d* ms\\)"), message);
+        assertTrue(
+                message.matches("(?s).*\\(session 0x[0-9a-f]+, [1-9]\\d* failed attempts? in [1-9]\\d* ms\\)"),
+                message);
     }
 
     @Test
