@@ -1,11 +1,14 @@
 package io.pinfold.spring;
 
+import io.pinfold.Op;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.config.ConfigTree;
 import io.pinfold.framework.Codec;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.RandomValuePropertySource;
@@ -45,6 +48,11 @@ final class SimulatedApplication {
         return this;
     }
 
+    ConfigProperties source() {
+        return (ConfigProperties) Objects.requireNonNull(
+                context.getEnvironment().getPropertySources().get(ConfigProperties.NAME));
+    }
+
     <T> Live<T> follow(Class<T> type) {
         return Live.follow(context, type);
     }
@@ -63,6 +71,11 @@ final class SimulatedApplication {
     void change(String... settings) throws InterruptedException {
         publish(settings);
         settle();
+    }
+
+    /** Applies operations in one transaction, without waiting for the application. */
+    void transact(List<Op> operations) {
+        operator.multi(operations);
     }
 
     void delete(String key) throws InterruptedException {
