@@ -23,6 +23,7 @@ import org.springframework.context.event.ContextStartedEvent;
  */
 final class KeepAlive implements ApplicationListener<ApplicationContextEvent>, DisposableBean {
     static final String THREAD = "pinfold-keep-alive";
+    private static final String PROPERTY = "spring.main.keep-alive";
     private static final Logger LOG = LoggerFactory.getLogger(KeepAlive.class);
 
     /** Hides the types of an optional module. */
@@ -47,8 +48,15 @@ final class KeepAlive implements ApplicationListener<ApplicationContextEvent>, D
     public void onApplicationEvent(ApplicationContextEvent event) {
         boolean hasStarted = context.equals(event.getApplicationContext())
                 && (event instanceof ContextRefreshedEvent || event instanceof ContextStartedEvent);
-        // With either value, the application has made its own decision.
-        if (!hasStarted || context.getEnvironment().containsProperty("spring.main.keep-alive")) {
+        if (!hasStarted) {
+            return;
+        }
+        // With either value, the application has made its own decision. Spring Boot does not see a published one.
+        if (context.getEnvironment().containsProperty(PROPERTY)) {
+            if (EarlyProperties.isPublishedAsTrue(PROPERTY, context.getEnvironment())
+                    && waiting.compareAndSet(false, true)) {
+                startThread(() -> true);
+            }
             return;
         }
         boolean mayBeBatch = hasRunner();
@@ -57,10 +65,14 @@ final class KeepAlive implements ApplicationListener<ApplicationContextEvent>, D
             LOG.info(
                     "keep-alive reason=the application keeps running for its @LeaderOnly beans or queue consumers. If it"
                             + " is meant to finish, close its context or set spring.main.keep-alive=false");
-            Thread thread = new Thread(() -> waitWhile(isNeeded), THREAD);
-            thread.setDaemon(false);
-            thread.start();
+            startThread(isNeeded);
         }
+    }
+
+    private void startThread(BooleanSupplier isNeeded) {
+        Thread thread = new Thread(() -> waitWhile(isNeeded), THREAD);
+        thread.setDaemon(false);
+        thread.start();
     }
 
     /** A runner may wait until a queue is empty, and expect the application to end when it returns. */

@@ -31,7 +31,7 @@ public record PinfoldProperties(
     /**
      * The settings below {@code pinfold.config}. Immutable.
      *
-     * <p>{@link Live} replaces the settings of a bean as a whole. The rest of this comment describes the updates in place,
+     * <p>{@link Live} replaces the settings of a bean as a whole. The next three sections describe the updates in place,
      * which each {@code @ConfigurationProperties} bean with setters gets, and which are not atomic.
      *
      * <p><b>Kept properties.</b> An update calls the setters of unchanged properties too, because one setter may depend on
@@ -55,6 +55,23 @@ public record PinfoldProperties(
      * collection is refilled in place, and a request that is reading it can fail. If the setter merges old and new elements
      * or adds some of its own, or if the collection cannot be copied exactly, any update of the bean can refill it. Examples
      * are priority queues, blocking queues and subclasses with their own fields.
+     *
+     * <p><b>Spring Cloud.</b> With its bootstrap context, a transaction that contains a {@code {cipher}} value waits for the
+     * next refresh. That support has these limits:
+     *
+     * <ul>
+     *   <li>Only a refresh or a restart shows whether a value can be decrypted. A new instance that reads a damaged value from
+     *       the servers fails to start.
+     *   <li>A later transaction without an encrypted value applies at once, even if it writes one of the withheld properties,
+     *       such as the user name.
+     *   <li>If an instance receives several transactions together, as after an outage, it treats each deletion as a part of
+     *       the last one.
+     *   <li>Spring Cloud can keep a decrypted value until a restart, even if you delete its znode.
+     * </ul>
+     *
+     * <p>If a refresh with the bootstrap context finds that you have edited {@code pinfold.config.root} or
+     * {@code pinfold.servers}, it reads the znodes from the new place, and the starter logs {@code config-frozen}. Restart the
+     * application to follow them again. A last-good file belongs to one root, so edit its name together with the root.
      *
      * @param root the znode whose descendants become properties of the application; without it there are none
      * @param lastGood a file of this process's own that keeps the last configuration, for a start without servers
