@@ -32,6 +32,9 @@ import picocli.CommandLine.Spec;
             "To see whether the member's files are up to date, the command opens a session in the ensemble of"
                     + " --connect, and waits until the files have it. If that ensemble cannot be asked, the file is"
                     + " complete as of the printed transaction, but may lack later changes.",
+            "The directory of the backup can need twice the backup's size, because the command uses a temporary file"
+                    + " there if the changes since the last snapshot exceed about half of its heap. A larger heap, such as"
+                    + " PINFOLD_JAVA_OPTS=-Xmx1g, makes such a backup faster.",
             "With --server, the command copies the snapshots and the log to java.io.tmpdir, about four times"
                     + " the size of the data, and deletes them at the end. Without TLS, the member serves only its own"
                     + " machine: use ssh -L 8080:127.0.0.1:8080 HOST, and --server http://localhost:8080.",

@@ -25,6 +25,10 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "",
+            "After the loss of the whole ensemble, keep the applications away until you have restored the backup and raised"
+                    + " their ID counters. Otherwise they issue IDs twice, run completed jobs again, and see only a part of"
+                    + " their settings.",
+            "",
             "If it is interrupted, run it again with the same login: it continues.",
             "",
             "Znodes keep their data, access control lists and kinds. Znodes that the backup does not have"
@@ -44,6 +48,8 @@ import picocli.CommandLine.Spec;
                     + " kill -9, the temporary access control list also stays until then.",
             "The advance check cannot try writes to a znode whose access control list is replaced, or the creation of its"
                     + " children, and does not count the space of the temporary list.",
+            "A large tree needs up to 200 bytes for each znode in java.io.tmpdir, or in the heap if that directory is"
+                    + " read-only or full.",
             "The restore refuses an ensemble whose clocks would make fencing tokens repeat."
         })
 final class RestoreCommand implements Callable<Integer> {

@@ -20,6 +20,12 @@ final class RestoreOptions {
     /** The check that a restore answers. */
     static final String PLACED = "whether all znodes are there";
 
+    /** Follows each message that offers to keep existing znodes. */
+    static final String KEEP_WARNING =
+            "If applications have run since the data was lost, keeping their znodes makes IDs"
+                    + " repeat, because their counters began again at 0. In that case, stop the applications, overwrite the"
+                    + " znodes, and raise the ID counters";
+
     private static final long NANOS_BETWEEN_REPORTS = 5_000_000_000L;
 
     @ArgGroup
@@ -32,7 +38,8 @@ final class RestoreOptions {
     private static final class Existing {
         @Option(
                 names = "--keep",
-                description = "Leave znodes that exist with different content, and create the others.")
+                description =
+                        "Leave znodes that exist with different content, and create the others. " + KEEP_WARNING + ".")
         private boolean isKept;
 
         @Option(names = "--replace", description = "Overwrite znodes that exist with different content.")
@@ -93,9 +100,10 @@ final class RestoreOptions {
             throw new IOException(String.format(
                     Locale.ROOT,
                     "nothing was changed, because %,d znodes exist with different content, such as %s; --keep leaves"
-                            + " them, --replace overwrites them",
+                            + " them, --replace overwrites them. %s",
                     survey.different(),
-                    survey.examples().get(0)));
+                    survey.examples().get(0),
+                    KEEP_WARNING));
         }
     }
 

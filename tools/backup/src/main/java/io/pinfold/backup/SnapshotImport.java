@@ -121,9 +121,10 @@ final class SnapshotImport {
             throw conflict(String.format(
                     Locale.ROOT,
                     "the ensemble has %,d znodes with different content, and %,d that are not in the snapshot; start all members"
-                            + " with empty directories, or add existing=keep or existing=replace, which delete no znodes",
+                            + " with empty directories, or add existing=keep or existing=replace, which delete no znodes. %s",
                     different,
-                    others));
+                    others,
+                    RestoreOptions.KEEP_WARNING));
         }
     }
 
@@ -150,7 +151,8 @@ final class SnapshotImport {
                 })
                 .findFirst());
         if (other.isPresent()) {
-            throw conflict(other.get() + " exists as another kind of znode; delete it, or add existing=keep");
+            throw conflict(other.get() + " exists as another kind of znode; delete it, or add existing=keep. "
+                    + RestoreOptions.KEEP_WARNING);
         }
     }
 

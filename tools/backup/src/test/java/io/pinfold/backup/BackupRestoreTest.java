@@ -93,6 +93,7 @@ class BackupRestoreTest extends BackupScene {
         assertEquals(1, refused.exitCode());
         assertTrue(refused.err().contains("nothing was changed, because 1 znodes")
                 && refused.err().contains("/app/a"));
+        assertTrue(refused.err().matches("(?s).*--keep.*makes IDs repeat.*"), refused.err());
         assertTrue(client.exists("/app/b").isEmpty());
 
         assertEquals(0, run("restore", file().toString(), "--keep").exitCode());
