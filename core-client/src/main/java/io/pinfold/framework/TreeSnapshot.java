@@ -54,7 +54,9 @@ public final class TreeSnapshot {
      *
      * <p>Always true, except when changes arrive so fast for a second or more that each read is overtaken by the next
      * change, or when the client may no longer read a znode that it knows. Some znodes may then be shown in a later state
-     * than others.
+     * than others, but a znode that one transaction deletes and creates again is never missing. If the server merely stops
+     * answering, the last snapshot stays. The first snapshot can be inexact too, but it is never published before the whole
+     * tree has been read.
      */
     public boolean exact() {
         return exact;

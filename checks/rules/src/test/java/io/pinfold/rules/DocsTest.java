@@ -55,6 +55,9 @@ class DocsTest {
             "tools/release/run",
             "mvn test -P long -pl checks/simulator -am -Dtest=EnsembleSimulationTest",
             "git clone",
+            // PrintedProceduresTest runs these.
+            "printf %016X 2000000 | basenc --base16 -d | ./pinfold set",
+            "printf 'db/password=%s\\n' \"$PASSWORD\" | sed",
             "echo srvr | nc 127.0.0.1 2181",
             "curl -s http://127.0.0.1:8080/readyz",
             "mvn -P packages -DskipTests package -pl tools/packaging -am",

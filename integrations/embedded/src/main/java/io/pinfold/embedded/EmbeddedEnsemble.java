@@ -216,8 +216,9 @@ public final class EmbeddedEnsemble implements AutoCloseable {
          * removes its link again, unless it has data already. If an instance crashes and never comes back with its
          * address, delete its link.
          *
-         * <p>Every instance keeps a copy of the links in its data directory, and restores them if the directory is lost. An
-         * instance therefore waits two seconds before it registers.
+         * <p>Every instance keeps a copy of the links in the file {@code embedded-members} in its data directory. If a link
+         * is missing at startup, the instance waits two seconds for the others to restore it, and then restores the links from
+         * its own copy. It registers as a member only if one of the links is still missing after that.
          *
          * @param path the directory, on a file system with symbolic links
          * @return this
