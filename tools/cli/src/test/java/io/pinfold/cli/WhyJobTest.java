@@ -136,6 +136,9 @@ class WhyJobTest extends CommandScene {
     }
 
     private static void assertSays(String path, String expected) {
-        assertEquals(expected + "  nothing is wrong\n", why(path));
+        String conclusion = expected.contains(": job,")
+                ? "the servers know neither the job's schedule nor its failures, so check the time of the last run"
+                : "nothing is wrong";
+        assertEquals(expected + "  " + conclusion + "\n", why(path));
     }
 }

@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the last recorded run of a job guard, and the process that is running the job. Immutable. */
 record JobDiagnoser(PinfoldClient client, String path) {
+    static final String KIND = "job";
+    /** A failed run leaves no trace, and a run that hangs looks like a long one. */
+    static final String CONCLUSION =
+            "the servers know neither the job's schedule nor its failures, so check the time of the last run";
+
     private static final String LAST_RUN = "last recorded run";
 
     /** A record has two numbers, an owner and a time. Larger data are not read, which could time out on a slow link. */
@@ -37,7 +42,7 @@ record JobDiagnoser(PinfoldClient client, String path) {
         JobRecord last = recordIn(node);
         return Optional.of(new Diagnosis(
                 path,
-                "job",
+                KIND,
                 runner.isPresent() ? "running" : "not running",
                 last == null ? Map.of(LAST_RUN, "none") : facts(last, node),
                 runner.map(holder -> participant(holder, last)).stream().toList(),
