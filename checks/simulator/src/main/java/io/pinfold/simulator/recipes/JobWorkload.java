@@ -10,17 +10,21 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Programs that run a periodic job, each with its own clock; some runs fail. Confined to the simulation thread. */
+/** Programs that run a periodic job, each with its own clock; some runs fail or hang. Confined to the simulation thread. */
 final class JobWorkload implements RecipeWorkload {
     private static final String PATH = "/jobs/one";
     private static final String PROMISE = "once in a period";
     private static final Duration PERIOD = Duration.ofMillis(250);
+    /** It is shorter than some of the runs that do not hang. */
+    private static final Duration MAX_HOLD = Duration.ofMillis(50);
+
     private static final int PROGRAMS = 4;
     private static final int SKEW = 1000;
 
     private final WorkloadContext context;
     private final ProgramGroup programs = new ProgramGroup();
     private final boolean atMostOnce;
+    private final boolean isLimited;
     private final Set<Long> begun = new HashSet<>();
     private final Set<Long> completed = new HashSet<>();
     private long lastSlot = Long.MIN_VALUE;
@@ -28,6 +32,7 @@ final class JobWorkload implements RecipeWorkload {
     JobWorkload(WorkloadContext context) {
         this.context = context;
         this.atMostOnce = context.mistake() == null && context.environment().below("jobs.once", 2) == 0;
+        this.isLimited = context.mistake() == null && context.environment().below("jobs.limited", 2) == 0;
         for (int i = 0; i < PROGRAMS; i++) {
             programs.add(new Program(context.environment(), "cron" + i, this::live));
         }
@@ -53,6 +58,9 @@ final class JobWorkload implements RecipeWorkload {
                 .catchUp(programRun.below("missed", 2))
                 // Larger steps permit repetitions, so ClockStepsTest checks them.
                 .clock(() -> Instant.ofEpochMilli(context.environment().nowNanos() / ProgramRun.MILLI + skew));
+        if (isLimited) {
+            builder.maxHold(MAX_HOLD);
+        }
         attempt(programRun, (atMostOnce ? builder.atMostOnce() : builder).build());
     }
 
@@ -82,10 +90,17 @@ final class JobWorkload implements RecipeWorkload {
             case 1, 2 -> programRun.holdUp(programRun.below("pause", 4000));
             default -> {}
         }
-        programRun.within("work", 60, () -> end(programRun, run));
+        long startNanos = context.environment().nowNanos();
+        boolean hangs = isLimited && programRun.oneIn("hangs", 10);
+        if (hangs && programRun.oneIn("hangs for ever", 2)) {
+            return; // only the limit can remove its lock node
+        }
+        programRun.within("work", hangs ? 4000 : 60, () -> end(programRun, run, startNanos));
     }
 
-    private void end(ProgramRun programRun, JobRun run) {
+    private void end(ProgramRun programRun, JobRun run, long startNanos) {
+        // The margin allows for the drift of the program's clock.
+        boolean isLate = isLimited && context.environment().nowNanos() - startNanos > 2 * MAX_HOLD.toNanos();
         if (programRun.oneIn("fails", 6)) {
             run.close();
         } else if (context.has(Mistake.RECORDED_WHEN_OVER)) {
@@ -95,6 +110,9 @@ final class JobWorkload implements RecipeWorkload {
         } else {
             run.completeAsync().whenComplete((done, failure) -> {
                 if (failure == null) {
+                    if (isLate && !atMostOnce) {
+                        context.environment().violated(PROMISE, "slot " + run.slot() + " is completed after maxHold");
+                    }
                     completed(run);
                 }
                 run.close();
