@@ -9,8 +9,11 @@ import io.pinfold.testing.junit.PinfoldTest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -18,6 +21,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.TargetSource;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.autoproxy.AbstractAutoProxyCreator;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -26,6 +36,9 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
@@ -46,6 +59,10 @@ class BeanOriginsTest {
             "WithLockMethods",
             "AnnotationAwareRetryOperationsInterceptor",
             "TransactionInterceptor");
+    /** Another library's advice is inside the lock, as it is outside a cycle. */
+    private static final List<String> AUDITED = Stream.of(ALL.subList(0, 4), List.of("Audit"), ALL.subList(4, 6))
+            .flatMap(List::stream)
+            .toList();
     /** If the proxy of {@code @Async} is inside the one for transactions, the latter runs in the caller's thread. */
     private static final List<String> WITHOUT_TRANSACTION = ALL.subList(0, 4);
 
@@ -67,7 +84,7 @@ class BeanOriginsTest {
         @Retryable
         @Transactional
         public void run(String key, CompletableFuture<List<String>> advice) {
-            advice.complete(Stack.callers(ALL));
+            advice.complete(Stack.callers(AUDITED));
         }
     }
 
@@ -153,7 +170,7 @@ class BeanOriginsTest {
         @Override
         @WithLock("lock")
         public void run(String key, CompletableFuture<List<String>> advice) {
-            advice.complete(Stack.callers(ALL));
+            advice.complete(Stack.callers(AUDITED));
         }
 
         @Override
@@ -178,6 +195,12 @@ class BeanOriginsTest {
             return new Origin(name + ", @Async " + async.getSimpleName(), beans, async, property, advice);
         }
 
+        Origin withOneTimeProxyCreator() {
+            List<Class<?>> all = new ArrayList<>(beans);
+            all.add(OneTimeProxyCreator.class);
+            return new Origin(name + ", one-time proxy creator", all, async, property, AUDITED);
+        }
+
         Origin expecting(List<String> advice) {
             return new Origin(name, beans, async, property, advice);
         }
@@ -193,6 +216,7 @@ class BeanOriginsTest {
                 origin -> origin,
                 origin -> origin.with("spring.aop.auto=false"),
                 origin -> origin.with("spring.aop.proxy-target-class=false"),
+                Origin::withOneTimeProxyCreator,
                 origin -> origin.with(AsyncTest.Early.class),
                 origin -> origin.with(AsyncTest.First.class).expecting(WITHOUT_TRANSACTION));
         return Stream.concat(
@@ -209,7 +233,10 @@ class BeanOriginsTest {
                         new Origin("lazy self-injection", LazySelfInjected.class),
                         new Origin("lookup in an init method", LookingItselfUp.class),
                         new Origin("self-injection without other advice", OnlyLocked.class)
-                                .expecting(List.of("WithLockMethods"))));
+                                .expecting(List.of("WithLockMethods")),
+                        new Origin("self-injection with only foreign advice", OnlyLocked.class)
+                                .withOneTimeProxyCreator()
+                                .expecting(List.of("WithLockMethods", "Audit"))));
     }
 
     @ParameterizedTest
@@ -234,6 +261,76 @@ class BeanOriginsTest {
                     .isNotEmpty()
                     .map(BeanOriginsTest::adviceOfACall)
                     .isEqualTo(Collections.nCopies(references.size(), origin.advice()));
+        });
+    }
+
+    /** Like Apache Seata's, it advises each bean only once, and adds its advice to a proxy that already exists. */
+    @SuppressWarnings("serial")
+    static class OneTimeProxyCreator extends AbstractAutoProxyCreator {
+        private final Set<String> advised = ConcurrentHashMap.newKeySet();
+        private final Advisor advisor = new DefaultPointcutAdvisor(new CyclesTest.Audit());
+
+        OneTimeProxyCreator() {
+            setOrder(1024);
+            setProxyTargetClass(true);
+        }
+
+        @Override
+        protected Object wrapIfNecessary(Object bean, String name, Object key) {
+            Object target =
+                    AopProxyUtils.getSingletonTarget(bean) == null ? bean : AopProxyUtils.getSingletonTarget(bean);
+            if (!(target instanceof Service || target instanceof CyclesTest.Accounts) || !advised.add(name)) {
+                return bean;
+            }
+            if (bean instanceof Advised proxy) {
+                proxy.addAdvisor(0, advisor);
+                return bean;
+            }
+            return super.wrapIfNecessary(bean, name, key);
+        }
+
+        @Override
+        protected Object[] getAdvicesAndAdvisorsForBean(Class<?> type, String name, TargetSource source) {
+            return new Object[] {advisor};
+        }
+    }
+
+    static class Paid extends ApplicationEvent {
+        final List<List<String>> calls = new CopyOnWriteArrayList<>();
+
+        Paid() {
+            super("test");
+        }
+    }
+
+    static class Listener extends SelfInjected implements ApplicationListener<Paid> {
+        @Override
+        @WithLock("lock")
+        @Transactional
+        public void onApplicationEvent(Paid event) {
+            event.calls.add(Stack.callers(ALL));
+        }
+    }
+
+    static class DeclaredAsService {
+        @Bean
+        Service service() {
+            return new Listener();
+        }
+    }
+
+    @Lazy
+    static class LazyAndDeclaredAsService extends DeclaredAsService {}
+
+    @ParameterizedTest
+    @ValueSource(classes = {Listener.class, DeclaredAsService.class, LazyAndDeclaredAsService.class})
+    void listenerInACycleGetsEachEventOnceAndWithItsAdvice(Class<?> origin) {
+        Stack.checked(origin).withAllowCircularReferences(true).run(context -> {
+            context.getBean(Service.class);
+            Paid event = new Paid();
+            context.publishEvent(event);
+
+            assertThat(event.calls).containsExactly(List.of("WithLockMethods", "TransactionInterceptor"));
         });
     }
 

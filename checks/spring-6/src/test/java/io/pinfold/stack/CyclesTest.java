@@ -8,19 +8,22 @@ import io.pinfold.spring.OncePer;
 import io.pinfold.spring.WithLock;
 import io.pinfold.testing.junit.PinfoldTest;
 import java.io.IOException;
+import java.security.ProtectionDomain;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.framework.autoproxy.BeanNameAutoProxyCreator;
@@ -35,6 +38,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.core.SmartClassLoader;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
@@ -128,6 +132,32 @@ class CyclesTest {
         with(Billing.class)
                 .run(context -> assertThat(context.getBean(Billing.class).runsAfter(10))
                         .containsExactlyInAnyOrder("remind", "invoice"));
+    }
+
+    /** Like that of Spring Boot's DevTools, it defines the proxies for which it is chosen. */
+    static class RestartClassLoader extends ClassLoader implements SmartClassLoader {
+        RestartClassLoader() {
+            super(CyclesTest.class.getClassLoader());
+        }
+
+        @Override
+        public ClassLoader getOriginalClassLoader() {
+            return getParent();
+        }
+
+        @Override
+        public Class<?> publicDefineClass(String name, byte[] bytes, ProtectionDomain domain) {
+            return defineClass(name, bytes, 0, bytes.length, domain);
+        }
+    }
+
+    @Test
+    void proxyOfALibrarysBeanIsInTheClassLoaderOfThatLibrary() {
+        with(Accounts.class)
+                .withClassLoader(new RestartClassLoader())
+                .run(context -> assertThat(
+                                context.getBean(Accounts.class).getClass().getClassLoader())
+                        .isSameAs(Accounts.class.getClassLoader()));
     }
 
     static class Paid extends ApplicationEvent {
@@ -381,12 +411,30 @@ class CyclesTest {
                         .containsExactly("WithLockMethods", "Audit"));
     }
 
+    static Stream<Arguments> beansAndProcessors() {
+        return Stream.of(Accounts.class, Listener.class, Opening.class, FailingOnce.class)
+                .flatMap(bean -> Stream.of(
+                                WrappingProcessor.class,
+                                SecondProxyCreator.class,
+                                BeanOriginsTest.OneTimeProxyCreator.class,
+                                RememberingProcessor.class)
+                        .map(processor -> Arguments.of(bean, processor)));
+    }
+
     @ParameterizedTest
-    @ValueSource(classes = {WrappingProcessor.class, SecondProxyCreator.class})
-    void proxyOfAnEarlierProcessorAppliesOnce(Class<?> processor) {
-        with(processor, Accounts.class)
-                .run(context -> assertThat(
-                                context.getBean(Accounts.class).injected().deposit())
-                        .containsExactly("WithLockMethods", "Audit", "TransactionInterceptor"));
+    @MethodSource("beansAndProcessors")
+    void proxyOfAnEarlierProcessorAppliesOnce(Class<? extends Accounts> bean, Class<?> processor) {
+        List<String> expected = processor == RememberingProcessor.class
+                ? List.of("Audit", "WithLockMethods", "TransactionInterceptor")
+                : List.of("WithLockMethods", "Audit", "TransactionInterceptor");
+        with(processor)
+                .withBean("theAccounts", bean)
+                .withBean(AtomicBoolean.class, () -> new AtomicBoolean(true))
+                .run(context -> {
+                    Accounts accounts = context.getBean(Accounts.class);
+
+                    assertThat(List.of(accounts.deposit(), accounts.injected().deposit()))
+                            .containsOnly(expected);
+                });
     }
 }
