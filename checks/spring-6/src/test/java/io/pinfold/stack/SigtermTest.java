@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -81,6 +82,7 @@ class SigtermTest {
             assertThat(operator.children("/"))
                     .as(Files.readString(log))
                     .containsAll(WORK.stream().map(name -> name + "-finished").toList());
+            assertThat(operator.children("/")).as(Files.readString(log)).contains("flushed");
             assertThat(reply.get()).isEqualTo("ok");
             assertThat(orders.size()).isZero();
             assertThat(JobGuard.builder(operator, "/shop/jobs/report")
@@ -101,7 +103,7 @@ class SigtermTest {
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     @EnableScheduling
-    @Import(Work.class)
+    @Import({Work.class, Buffer.class})
     static class Shop {
         public static void main(String[] args) {
             ConfigurableApplicationContext shop = new SpringApplicationBuilder(Shop.class)
@@ -115,6 +117,13 @@ class SigtermTest {
         @Bean
         Consumption workers(PinfoldClient client, Work work) {
             return orders(client).consume(1, order -> work.outlastTheSignal("handler"));
+        }
+    }
+
+    record Buffer(Work work) implements DisposableBean {
+        @Override
+        public void destroy() {
+            work.flush();
         }
     }
 
@@ -137,6 +146,11 @@ class SigtermTest {
         String request() throws InterruptedException {
             outlastTheSignal("request");
             return "ok";
+        }
+
+        @WithLock("totals")
+        void flush() {
+            client.create("/flushed", new byte[0]);
         }
 
         @Scheduled(fixedDelay = 100)
