@@ -23,7 +23,8 @@ final class Page {
     private static final Pattern INSTRUCTION =
             Pattern.compile("(?i)(?:save this as `([^`]+)`|add this to `<(\\w+)>`):$");
 
-    private static final Pattern SAMPLE_FILE = Pattern.compile("]\\(\\.\\./(integrations/[\\w-]+-sample/[^)]+)\\)");
+    private static final Pattern SAMPLE_FILE =
+            Pattern.compile("]\\(\\.\\./((?:integrations/[\\w-]+-sample|checks/spring-6)/[^)]+)\\)");
 
     private record Block(String sentence, String language, String text) {}
 
