@@ -9,8 +9,10 @@ import io.pinfold.server.engine.Fleet.Client;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,8 +29,8 @@ class DrainTest {
 
     private static final long NEVER = Integer.MAX_VALUE;
 
-    private final EngineTeam team = new EngineTeam(3);
-    private final Fleet fleet = new Fleet(team);
+    private EngineTeam team = new EngineTeam(3);
+    private Fleet fleet = new Fleet(team);
     private final Map<Integer, String> reasons = new HashMap<>();
     private final Set<Integer> ended = reasons.keySet();
 
@@ -210,6 +212,43 @@ class DrainTest {
         fleet.runUntil(() -> ended.contains(3));
 
         assertEquals("", reasons.get(3));
+    }
+
+    /** Each attempt of ZooKeeper's client goes to any of the members, so a third of them come back to the draining one. */
+    @Test
+    void clientsBehindOneNameDoNotStallTheDrain() {
+        Random random = new Random(1);
+        for (int i = 0; i < 640; i++) {
+            Stream<Integer> attempts = random.ints(20, 1, 4).boxed();
+            Client client = fleet.add(1, true, Stream.concat(Stream.of(3), attempts).toArray(Integer[]::new))
+                    .get(0);
+            client.sleepMillis = 1_000 + random.nextInt(900);
+            client.sleepsAfterEachAttempt = true;
+        }
+
+        drain(3, 40);
+
+        assertBetween(fleet.runUntil(() -> ended.contains(3)), 0, 40_000);
+        assertEquals("", reasons.get(3));
+    }
+
+    /** ZooKeeper's log has no moves, so to this member, the clients seem to vanish. */
+    @ParameterizedTest
+    @CsvSource({"200, 120, 32", "339, 20, 34"})
+    void followerOfZooKeeperSendsAWindowAwayEveryTwoSecondsAndEndsInTime(int clients, int limitSeconds, int window) {
+        team = EngineTeam.followingZooKeeper(3);
+        fleet = new Fleet(team);
+        fleet.add(clients, true, 3).forEach(client -> client.sleepMillis = NEVER);
+
+        drain(3, limitSeconds);
+        fleet.run(LATE_MILLIS / 2);
+        assertEquals(window, fleet.disconnected());
+        fleet.run(2 * LATE_MILLIS);
+        assertEquals(3 * window, fleet.disconnected());
+        fleet.runUntil(() -> ended.contains(3));
+
+        assertEquals("", reasons.get(3));
+        assertBetween(fleet.nowMillis, 0, limitSeconds * 1_000L - LATE_MILLIS / 2);
     }
 
     /** The members accept each other's sessions after their refusal, which must not look like progress. */

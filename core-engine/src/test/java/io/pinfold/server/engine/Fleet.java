@@ -95,6 +95,9 @@ final class Fleet {
 
         long longestGapMillis;
 
+        /** Whether it also sleeps after each failed attempt, as ZooKeeper's client does if it has only one name. */
+        boolean sleepsAfterEachAttempt;
+
         private final boolean isSecure;
         private final List<Integer> known;
         private final int timeoutMillis = sessionMillis;
@@ -104,6 +107,7 @@ final class Fleet {
         private byte[] password = new byte[16];
         private boolean isConnected;
         private boolean isInQueue;
+        private boolean hasTried;
         private long lostMillis;
         private long nextAttemptMillis;
 
@@ -128,6 +132,7 @@ final class Fleet {
 
         private void greet() {
             isInQueue = false;
+            hasTried = true;
             EngineTeam.Mate server = team.member(member());
             link = new EngineClient(server.engine) {
                 @Override
@@ -148,6 +153,10 @@ final class Fleet {
                 isConnected = false;
                 lostMillis = nowMillis;
                 nextAttemptMillis = nowMillis + sleepMillis;
+                hasTried = false;
+            } else if (hasTried && sleepsAfterEachAttempt) {
+                nextAttemptMillis = nowMillis + sleepMillis;
+                hasTried = false;
             } else if (!isInQueue && nowMillis >= nextAttemptMillis) {
                 attempts++;
                 isInQueue = true;
