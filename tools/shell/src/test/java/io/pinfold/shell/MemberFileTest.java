@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.io.StringWriter;
 import java.util.List;
+import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,6 +18,9 @@ class MemberFileTest {
             strings = {
                 "sever.3=c:2888:3888",
                 "Server.3=c:2888",
+                "sever.3=c\\:2888\\:3888",
+                "server=c\\:2888\\:3888",
+                "tickTime=2000server.3\\=c\\:2888\\:3888",
                 "server3 = c:2888:3888:participant;2181",
                 "server 3=c:2888",
                 "sever.3: [::1]:2888:3888",
@@ -39,6 +45,28 @@ class MemberFileTest {
         assertEquals(
                 "server.1=a:1:2,server.2=b:1:2",
                 MemberFile.members(List.of("\uFEFFserver.1=a:1:2", "\uFEFFserver.2=b:1:2")));
+    }
+
+    @Test
+    void fileThatPropertiesHasStoredIsRead() throws IOException {
+        Properties settings = new Properties();
+        settings.setProperty("server.1", "[::1]:2888:3888:participant;127.0.0.1:2181");
+        settings.setProperty("group.1", "1:2:3");
+        settings.setProperty("DigestAuthenticationProvider.superDigest", "admin1:0sxEug2Dpm/NpzMPieOlFREd9Ao=");
+        StringWriter file = new StringWriter();
+        settings.store(file, "written by a tool");
+
+        assertEquals(
+                "server.1=[::1]:2888:3888:participant;127.0.0.1:2181",
+                MemberFile.members(file.toString().lines().toList()));
+    }
+
+    @Test
+    void fileWithoutMembersIsRefusedWithTheReason() {
+        Exception refusal = assertThrows(
+                IllegalArgumentException.class,
+                () -> MemberFile.members(List.of("dataDir=/data", "dynamicConfigFile=/conf/members")));
+        assertTrue(refusal.getMessage().matches(".*no server.N line.*dynamicConfigFile.*"), refusal::toString);
     }
 
     @Test
