@@ -9,20 +9,22 @@ import io.pinfold.testing.sim.EnsembleSetup;
 import io.pinfold.testing.sim.PlantedBug;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Something happens in the moment when requests wait, because three members take over from a simulated ZooKeeper ensemble. */
 @Tag("slow")
 class TakeoverFaultsTest {
     private static final long MILLI = 1_000_000;
-    /** The copies are proven to be complete by then. */
-    private static final long BEGIN = 20_000 * MILLI;
-    /** The members stand still, and the old servers run. */
-    private static final long HELD = BEGIN + 40 * MILLI;
 
     private static final int PATIENCE_MILLIS = 2_000;
 
-    private static FollowedCluster takingOver() {
+    /**
+     * {@return members that have just begun to hold their clients' requests, while the old servers still run}
+     *
+     * @param beginSeconds when the takeover begins; the copies are proven to be complete after 20 s
+     */
+    private static FollowedCluster takingOver(int beginSeconds) {
         FollowedCluster followed = new FollowedCluster(1, EnsembleSetup.of(3), PlantedBug.NONE, ZooKeeperBug.NONE);
         ClientBehavior writes = new ClientBehavior(
                 20_000,
@@ -39,32 +41,40 @@ class TakeoverFaultsTest {
         for (int i = 0; i < 6; i++) {
             new RawClient(followed.cluster(), "client" + i, writes).start();
         }
-        followed.run(BEGIN);
+        long begin = beginSeconds * 1_000 * MILLI;
+        followed.run(begin);
         followed.takeOver(1, PATIENCE_MILLIS);
-        followed.run(HELD);
+        for (long now = begin; !followed.isHeld(); now += MILLI) {
+            assertTrue(now < begin + 10_000 * MILLI, "The members are never held");
+            followed.run(now);
+        }
         return followed;
     }
 
-    @Test
-    void clientsWaitOnlyAMomentLongerForAMemberThatIsSilent() {
-        try (FollowedCluster followed = takingOver()) {
+    @ParameterizedTest
+    @ValueSource(ints = {20, 60})
+    void clientsWaitOnlyAMomentLongerForAMemberThatIsSilent(int beginSeconds) {
+        try (FollowedCluster followed = takingOver(beginSeconds)) {
+            long held = followed.cluster().nowNanos();
             followed.breakLinks(2, false, false);
-            followed.run(HELD + 200 * MILLI);
+            followed.run(held + 200 * MILLI);
             long answers = followed.cluster().answers();
 
-            followed.run(HELD + (PATIENCE_MILLIS + 1_500) * MILLI);
+            followed.run(held + (PATIENCE_MILLIS + 1_500) * MILLI);
 
             assertTrue(followed.cluster().answers() > answers);
         }
     }
 
-    @Test
-    void oldServersGoOnIfOneOfTheirClientsCameBack() {
-        try (FollowedCluster followed = takingOver()) {
+    @ParameterizedTest
+    @ValueSource(ints = {20, 60})
+    void oldServersGoOnIfOneOfTheirClientsCameBack(int beginSeconds) {
+        try (FollowedCluster followed = takingOver(beginSeconds)) {
+            long held = followed.cluster().nowNanos();
             followed.ensemble().addClient();
-            followed.run(HELD + 300 * MILLI);
+            followed.run(held + 300 * MILLI);
             followed.ensemble().removeClients();
-            for (long now = HELD + 300 * MILLI; now < HELD + 6_000 * MILLI; now += 50 * MILLI) {
+            for (long now = held + 300 * MILLI; now < held + 6_000 * MILLI; now += 50 * MILLI) {
                 followed.run(now);
                 assertFalse(followed.ensemble().isStopped());
             }

@@ -154,9 +154,14 @@ public final class LocalParticipant implements TakeoverParticipant {
         }
     }
 
+    /** {@return whether the requests of this server's clients wait for the end of a takeover} On the node loop. */
+    public boolean holdsClients() {
+        return adapter.clients().isHeld();
+    }
+
     /** Refuses to go on if another leader ended the takeover. */
     void checkHeld() throws IOException {
-        if (!node.call(engine -> adapter.clients().isHeld())) {
+        if (!node.call(engine -> holdsClients())) {
             throw new IOException("the old ensemble has a new leader; try again");
         }
     }
@@ -194,7 +199,7 @@ public final class LocalParticipant implements TakeoverParticipant {
             if (known != null) {
                 return;
             }
-            boolean wasHeld = node.call(engine -> adapter.clients().isHeld());
+            boolean wasHeld = node.call(engine -> holdsClients());
             if (!wasHeld && !areOldServersStopped()) {
                 throw new IOException(
                         "it follows the old ensemble, which may still be running: only a minority of its servers refuses connections");

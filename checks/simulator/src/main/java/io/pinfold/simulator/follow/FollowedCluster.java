@@ -151,6 +151,11 @@ public final class FollowedCluster implements FollowedEnsemble, AutoCloseable {
         return cluster.members().stream().anyMatch(this::tookOver);
     }
 
+    /** {@return whether all members let the requests of their clients wait for a takeover} */
+    public boolean isHeld() {
+        return cluster.members().stream().allMatch(takeover::holdsClients);
+    }
+
     boolean tookOver(int member) {
         return TakeoverFile.exists(SimTakeover.directory(directory, member));
     }

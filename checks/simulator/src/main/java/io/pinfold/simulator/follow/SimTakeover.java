@@ -125,6 +125,11 @@ final class SimTakeover {
         candidates.put(member.id, new Candidate(process, member, participant));
     }
 
+    boolean holdsClients(int member) {
+        Candidate candidate = candidates.get(member);
+        return candidate != null && candidate.participant.holdsClients();
+    }
+
     /** A process runs that took over. */
     void tookOver(SimFollower process, SimMember member, TakeoverFile file, Storage storage) {
         member.turn(() -> member.engine().acceptZooKeeperPasswords(file.sessions()));
