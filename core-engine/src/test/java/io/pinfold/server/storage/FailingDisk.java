@@ -128,6 +128,7 @@ public final class FailingDisk implements Disk {
 
     @Override
     public void forceDirectory() throws IOException {
+        call("sync", "directory");
         disk.forceDirectory();
     }
 

@@ -23,6 +23,10 @@ enum Incident {
             "member 3",
             "cannot use the one in the configuration files, three.example:",
             "Correct server.3 in every configuration file"),
+    FILES_MISSING(
+            "member 2",
+            "Member 2 cannot start again, because files of its data directory were deleted: log-",
+            "Replace one member at a time, the leader last"),
     DISK_NEARLY_FULL("member 3", " MB of free disk space", "Delete other files on the volume of its data directory"),
     DATA_NEARLY_FULL("ensemble", " of the data limit of 16.0 MB", "Delete znodes, or give every voter a larger heap"),
     LIMIT_REACHED(

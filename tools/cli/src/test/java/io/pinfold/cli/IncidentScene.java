@@ -150,6 +150,7 @@ final class IncidentScene {
             case MEMBER_BEHIND, MEMBER_SLOW -> stopTheDisk(incident);
             case MEMBER_UNLISTED -> omitThirdMember();
             case ADDRESS_UNUSABLE -> renameThirdMember();
+            case FILES_MISSING -> deleteTheLog();
             case DISK_NEARLY_FULL -> shrinkTheDisk(200);
             case DATA_NEARLY_FULL -> fillTheData();
             case LIMIT_REACHED -> leakConnections();
@@ -224,6 +225,16 @@ final class IncidentScene {
             Files.writeString(file, right);
         }
         remedies.push(() -> restart(3, Map.of())); // one file that differs ends the probes
+    }
+
+    private void deleteTheLog() throws IOException {
+        Path data = home(2).resolve("data");
+        DeletedFilesTest.delete(data, "log-*");
+        remedies.push(() -> {
+            members.get(1).stop();
+            DeletedFilesTest.delete(data, "{identity,metadata,log,snapshot}-*");
+            members.get(1).restart();
+        });
     }
 
     private SmallDisk shrinkTheDisk(int megabytes) throws IOException, InterruptedException {
