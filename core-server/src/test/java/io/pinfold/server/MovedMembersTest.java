@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Moves and renames members as {@code docs/operations/upgrade.md} says. A peer port stands for a machine with its own disk. */
+/** Moves and renames members as {@code docs/operations/members.md} says. A peer port stands for a machine with its own disk. */
 @Timeout(300)
 @Tag("slow")
 class MovedMembersTest {

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Follows the procedures of {@code docs/operations/upgrade.md} with processes that use TLS, while a client holds a lock and writes.
+ * Follows the procedures of {@code docs/operations/members.md} with processes that use TLS, while a client holds a lock and writes.
  * Each machine has its own ports and data directory.
  */
 @Tag("extended")

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * The operators of an ensemble. They do one task after the other, as {@code docs/operations/upgrade.md} says: they restart a member or
+ * The operators of an ensemble. They do one task after the other, as the manual says: they restart a member or
  * replace its disk only when all members say that they are ready. They also make mistakes, which must be refused or do no harm, and
  * correct them. Confined to the simulation thread.
  */

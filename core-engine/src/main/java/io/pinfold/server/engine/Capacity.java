@@ -20,6 +20,10 @@ import static io.pinfold.server.engine.SharedMemory.WATCH_BYTES;
  * ones. If the stored data exceeds the limit by more than the reserve, each restart grants another one. A snapshot keeps the former data of
  * znodes that change, and starts again if that and the current data together exceed the limit by an eighth.
  *
+ * <p>A TLS connection takes about 11 KB of heap if the clients share a certificate, and 17 KB if each has its own. Beyond the base limit for
+ * connections, {@link TlsCapacity} therefore admits one only while all of them, at 19 KiB each, fit into the heap beside the data, sessions,
+ * watches and plaintext connections in use. A sixth of the heap, and at least 20 MiB, is kept for the server itself.
+ *
  * <p>A loan reaches the leader without an acknowledgement, and lapses while this member is disconnected; see {@link ClientMemory}. Writes
  * that are in flight by then, or that are made during such an interruption, can take the data above the lower limit. The data then cannot
  * grow until it is below that limit again.

@@ -37,7 +37,7 @@ final class PrintedCommands {
 
     /** {@return the first block of shell commands after a heading of a page in {@code docs/operations}} */
     static String block(String page, String heading) throws IOException {
-        Matcher block = Pattern.compile("(?s)# " + Pattern.quote(heading) + "\n.*?```sh\n(.*?)```")
+        Matcher block = Pattern.compile("(?s)# " + Pattern.quote(heading) + "\n.*?```shell\n(.*?)```")
                 .matcher(Files.readString(Path.of("../../docs/operations", page)));
         assertTrue(block.find(), page + " has no commands under " + heading);
         return block.group(1);

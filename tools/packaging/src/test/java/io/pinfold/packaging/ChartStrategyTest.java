@@ -135,7 +135,7 @@ class ChartStrategyTest {
         install(olderChart, serverSide);
         sandbox.run(Manual.block("kubectl patch"));
 
-        sandbox.run(INSTALL + "--reuse-values " + Manual.command("--set updateStrategy="));
+        sandbox.run(INSTALL + "--reuse-values " + Manual.upgradeCommand("--set updateStrategy="));
 
         assertEquals(ON_DELETE, strategy());
     }

@@ -31,7 +31,15 @@ final class Manual {
 
     /** {@return the first command in the prose that begins with a text} */
     static String command(String beginning) throws IOException {
-        String page = page();
+        return command(page(), beginning);
+    }
+
+    /** {@return the first command in the prose of the page on upgrades that begins with a text} */
+    static String upgradeCommand(String beginning) throws IOException {
+        return command(Files.readString(Sandbox.PROJECT.resolve("docs/operations/upgrade.md")), beginning);
+    }
+
+    private static String command(String page, String beginning) {
         int start = page.indexOf("`" + beginning) + 1;
         if (start == 0) {
             throw new AssertionError("No command on the page begins with " + beginning);
