@@ -36,8 +36,9 @@ class DeletedCopiesSimulationTest {
             await(cluster, () -> cluster.view().leader().isPresent());
             int leader = cluster.view().leader().orElseThrow();
             faults.kill(leader);
-            List<Integer> others =
-                    cluster.members().stream().filter(member -> member != leader).toList();
+            List<Integer> others = cluster.members().stream()
+                    .filter(member -> member != leader)
+                    .toList();
             others.forEach(member -> COPIES.forEach(name -> faults.deleteFile(member, name)));
             for (int member : others) {
                 cluster.after(random.nextLong(30 * MILLI), () -> faults.checkCopies(member));
@@ -68,7 +69,9 @@ class DeletedCopiesSimulationTest {
     private static void await(SimCluster cluster, BooleanSupplier condition) {
         long end = cluster.nowNanos() + 30_000 * MILLI;
         while (!condition.getAsBoolean()) {
-            assertTrue(cluster.step(end), () -> "The condition never holds:" + cluster.view().describe());
+            assertTrue(
+                    cluster.step(end),
+                    () -> "The condition never holds:" + cluster.view().describe());
         }
     }
 }

@@ -38,7 +38,8 @@ public final class MissingFiles {
      * @throws IOException if the directory exists, but cannot be read
      */
     public List<String> scan() throws IOException {
-        // The server deletes a log file only after it has stored the snapshot that covers it, so the log is examined first.
+        // The server deletes a log file only after it has stored the snapshot that covers it, so the log is examined
+        // first.
         List<SegmentHeader> headers = log.headers();
         long snapshotZxid = newestSnapshotZxid();
         List<String> lacking = missingLogFiles(headers, snapshotZxid);

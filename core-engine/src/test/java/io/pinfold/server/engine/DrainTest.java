@@ -220,7 +220,8 @@ class DrainTest {
         Random random = new Random(1);
         for (int i = 0; i < 640; i++) {
             Stream<Integer> attempts = random.ints(20, 1, 4).boxed();
-            Client client = fleet.add(1, true, Stream.concat(Stream.of(3), attempts).toArray(Integer[]::new))
+            Client client = fleet.add(
+                            1, true, Stream.concat(Stream.of(3), attempts).toArray(Integer[]::new))
                     .get(0);
             client.sleepMillis = 1_000 + random.nextInt(900);
             client.sleepsAfterEachAttempt = true;

@@ -39,8 +39,9 @@ class MissingFilesTest {
                         snapshot(storage);
                     }
                 }
-                List<String> deleted =
-                        own.list().stream().filter(name -> random.nextInt(5) == 0).toList();
+                List<String> deleted = own.list().stream()
+                        .filter(name -> random.nextInt(5) == 0)
+                        .toList();
                 deleted.forEach(own::remove);
 
                 List<String> missing = scanTwice(storage.missingFiles(List.of()));

@@ -146,7 +146,9 @@ class DeletedFilesTest {
             ensemble.restart(leader);
 
             assertTrue(ensemble.server(leader).awaitReady(SOON));
-            assertEquals(Set.of("before", "zookeeper"), znodes(ensemble.server(leader).connectString()));
+            assertEquals(
+                    Set.of("before", "zookeeper"),
+                    znodes(ensemble.server(leader).connectString()));
             assertFalse(status(ensemble.connectString()).contains("files-missing"));
         }
     }
