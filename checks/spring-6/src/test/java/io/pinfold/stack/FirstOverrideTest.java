@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -97,6 +98,33 @@ class FirstOverrideTest {
                 application.delete("limiter");
                 assertThat(new int[] {limiter.rate, live.get().rate}).containsOnly(100);
             }
+        }
+    }
+
+    @ConfigurationProperties("gateway")
+    static class Gateway {
+        private final Limiter limiter = new Limiter(100);
+
+        public Limiter getLimiter() {
+            return limiter;
+        }
+
+        public void setName(String name) {}
+    }
+
+    @Import({Gateway.class, WithUnlistedNames.class})
+    static class GatewayWithUnlistedNames {}
+
+    /** The manual advises the initial setting for a source that cannot list its names. */
+    @ParameterizedTest
+    @CsvSource({"false, gateway.name=a, 7", "true, gateway.limiter.rate=1, 7", "true, gateway.name=a, 100"})
+    void settingReachesANestedObjectWithoutADefaultConstructor(
+            boolean hasUnlistedNames, String initial, int expected, PinfoldClient client) {
+        Class<?> beans = hasUnlistedNames ? GatewayWithUnlistedNames.class : Gateway.class;
+        try (var application = new LiveApplication(client, beans, initial)) {
+            application.set("gateway/limiter/rate", "7");
+
+            assertThat(application.bean(Gateway.class).getLimiter().rate).isEqualTo(expected);
         }
     }
 

@@ -9,7 +9,10 @@ import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.config.ConfigTree;
 import io.pinfold.framework.Codec;
+import io.pinfold.server.PinfoldServer;
+import io.pinfold.server.ServerConfig;
 import io.pinfold.spring.Live;
+import io.pinfold.testing.ServerProcess;
 import io.pinfold.testing.junit.PinfoldTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,6 +104,45 @@ class SpringCloudTest {
 
             assertThat(environment.getProperty("located")).isEqualTo("moved in /bootstrap");
             assertThat(application.bean(Settings.class).limit).isEqualTo(7);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refreshKeepsTheSettingsAfterTheServersHaveLostThem(boolean fileHasCiphertext, @TempDir Path directory)
+            throws Exception {
+        TextEncryptor encryptor = new EncryptorFactory().create("key");
+        Path file = Files.writeString(
+                directory.resolve("application.properties"),
+                fileHasCiphertext ? "other={cipher}" + encryptor.encrypt("x") : "");
+        ServerConfig config = ServerConfig.standalone().withClientPort(ServerProcess.freePort());
+        PinfoldServer lost = PinfoldServer.start(config);
+        try (lost;
+                PinfoldClient client = PinfoldClient.connect(lost.connectString())) {
+            ConfigTree.at(client, "/lost")
+                    .publish(Map.of(
+                            "shop/limit", Codec.TEXT.encode("7"),
+                            "shop/password", Codec.TEXT.encode("{cipher}" + encryptor.encrypt("secret"))));
+            try (var application = new LiveApplication(
+                    client,
+                    Shop.class,
+                    "pinfold.servers=" + lost.connectString(),
+                    "pinfold.config.root=/lost",
+                    "encrypt.key=key",
+                    "spring.cloud.bootstrap.enabled=true",
+                    "spring.config.import=" + file.toUri())) {
+                Live<Settings> live = Live.follow(application.context(), Settings.class);
+                lost.close();
+                try (PinfoldServer empty = PinfoldServer.start(config)) {
+                    assertThat(empty.connectString()).isEqualTo(lost.connectString());
+
+                    application.bean(ContextRefresher.class).refresh();
+
+                    assertThat(List.of(application.bean(Settings.class), live.get()))
+                            .extracting("password", "limit")
+                            .containsOnly(tuple("secret", 7));
+                }
+            }
         }
     }
 

@@ -1,11 +1,17 @@
 package io.pinfold.spring;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
  * Puts the live configuration back after Spring Cloud's refresh has replaced it with a copy, whose client is closed. A copy
@@ -13,14 +19,23 @@ import org.springframework.core.env.MutablePropertySources;
  */
 final class CloudRefresh implements ApplicationListener<ApplicationEvent> {
     private static final Logger LOG = LoggerFactory.getLogger(CloudRefresh.class);
+    /** The name of the source in which Spring Cloud puts the values that it has decrypted. */
+    private static final String DECRYPTED = "decrypted";
 
     private final MutablePropertySources sources;
     private final ConfigProperties live;
     private final AtomicReference<ConfigProperties> lastCopy = new AtomicReference<>();
+    /** That source as of the start or the last refresh. */
+    private volatile @Nullable PropertySource<?> lastDecrypted;
 
     CloudRefresh(MutablePropertySources sources, ConfigProperties live) {
         this.sources = sources;
         this.live = live;
+    }
+
+    /** Called when the application has started, because Spring Cloud decrypts after this object is created. */
+    void rememberDecrypted() {
+        lastDecrypted = sources.get(DECRYPTED);
     }
 
     /** {@return whether the application uses a copy from another place, so that its beans no longer judge the live one} */
@@ -40,6 +55,10 @@ final class CloudRefresh implements ApplicationListener<ApplicationEvent> {
         }
         if (!isFrozen()) {
             sources.replace(ConfigProperties.NAME, live);
+            if (live.hasRoot() && !copy.hasRoot()) {
+                keepDecrypted();
+            }
+            rememberDecrypted();
             live.resumeAfterRefresh(copy);
         } else {
             copy.acceptWhile(() -> true); // the next start needs the last-good file of the new place
@@ -47,6 +66,21 @@ final class CloudRefresh implements ApplicationListener<ApplicationEvent> {
                     "config-frozen root={} reason=The refresh has changed pinfold.config.root or pinfold.servers."
                             + " Until the application restarts, changed znodes apply only at a refresh",
                     copy.origin().root());
+        }
+    }
+
+    /** The refresh has not seen the settings that the servers have lost, so beans would get their ciphertext. */
+    private void keepDecrypted() {
+        PropertySource<?> before = lastDecrypted;
+        if (before != null && sources.get(DECRYPTED) instanceof MapPropertySource now) {
+            Map<String, Object> values = new LinkedHashMap<>(now.getSource());
+            for (String name : live.getPropertyNames()) {
+                Object plaintext = before.getProperty(name);
+                if (plaintext != null) {
+                    values.put(name, plaintext);
+                }
+            }
+            sources.replace(DECRYPTED, new SystemEnvironmentPropertySource(DECRYPTED, values)); // as Spring Cloud does
         }
     }
 }
