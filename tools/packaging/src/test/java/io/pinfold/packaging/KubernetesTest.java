@@ -113,6 +113,17 @@ class KubernetesTest {
                 unit::toString);
     }
 
+    /** With the default of one second, the kubelet of a busy node would kill members that serve. */
+    @Test
+    void probesWaitForABusyNode() throws Exception {
+        load();
+        Map<String, Object> pod = part(part(part(find("StatefulSet"), "spec"), "template"), "spec");
+        Map<String, Object> container = list(pod, "containers").get(0);
+
+        assertEquals(5, part(container, "readinessProbe").get("timeoutSeconds"));
+        assertEquals(10, part(container, "livenessProbe").get("timeoutSeconds"));
+    }
+
     /** By default, systemd gives up after five starts within ten seconds. */
     @Test
     void systemdKeepsRestartingAMemberThatFailsAtOnce() throws Exception {
