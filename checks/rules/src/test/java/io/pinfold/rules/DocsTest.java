@@ -76,10 +76,21 @@ class DocsTest {
             "tar xzf pinfold-",
             "touch /var/lib/pinfold/accept-loss-from-",
             "kill -TERM",
+            // NodeScenario runs these.
+            "(umask 077; pod cat",
+            "./pinfold backup --verify monday.backup && pod rm",
+            "kubectl cp monday.backup",
+            "kubectl delete pod",
+            "kubectl delete pvc -l app=pinfold",
+            "kubectl get configmap pinfold",
+            "kubectl wait --for=delete",
+            "pod pinfold",
+            "pod sh -c",
+            "pod() {",
             // SecretChangeTest and ChartTest run these.
             "(umask 077; openssl rand -hex 32",
             "(echo; cat new-secret) >> peer-secret",
-            "cat new-secret",
+            "cp new-secret peer-secret",
             "(umask 077; kubectl get secret pinfold-members",
             "kubectl create secret generic pinfold-members");
 
