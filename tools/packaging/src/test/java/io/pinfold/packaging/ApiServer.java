@@ -68,6 +68,11 @@ final class ApiServer {
         return chartOf(sandbox, "c1de3bed");
     }
 
+    /** {@return the directory of the chart of the newest release in the manual's table} */
+    static String previousChart(Sandbox sandbox) throws IOException, InterruptedException {
+        return chartOf(sandbox, sandbox.run("grep -m 1 -oP '^\\| [\\d.]+ \\| `\\K\\w+' docs/versions.md"));
+    }
+
     /** {@return the directory of the chart of a commit} */
     static String chartOf(Sandbox sandbox, String commit) throws IOException, InterruptedException {
         Sandbox.assumeHistory();

@@ -28,11 +28,13 @@ final class Sandbox implements AutoCloseable {
     /** The commit of 0.4.0, the first release whose image and manifest must keep working. */
     private static final String RELEASE = "47831256";
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final String NEW_NAMESPACES = "exec unshare --net --mount --pid --fork --kill-child --mount-proc"
+            + " bash -ec 'ip link set lo up; mount -t tmpfs tmpfs /run; echo namespaces ready; read -r'";
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
     private final Path dir;
     private final Map<String, String> environment;
-    private final Process namespaces;
+    private final Command holder;
     private final long init;
 
     /** A started command, and the file with its standard output and error. */
@@ -69,17 +71,40 @@ final class Sandbox implements AutoCloseable {
 
     /** Skips the test if one of the programs is missing. */
     Sandbox(Path dir, Map<String, String> environment, String... programs) throws IOException {
+        this(NEW_NAMESPACES, dir, environment, programs);
+    }
+
+    /**
+     * Uses the namespaces that other commands create with {@code unshare --fork}.
+     *
+     * @param holding prints "namespaces ready", and keeps the namespaces until its standard input ends
+     */
+    Sandbox(String holding, Path dir, Map<String, String> environment, String... programs) throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"), "Only root can create the namespaces");
         Stream.concat(Stream.of("unshare", "nsenter", "ip"), Stream.of(programs))
                 .forEach(program -> assumeTrue(isInstalled(program), "There is no " + program));
         this.dir = dir;
         this.environment = environment;
-        Command holder = start(
-                List.of("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"),
-                "ip link set lo up; mount -t tmpfs tmpfs /run; echo ready; read -r");
-        holder.awaitOutput("ready");
-        namespaces = holder.process();
-        init = namespaces.children().findFirst().orElseThrow().pid();
+        holder = start(List.of(), holding);
+        try {
+            holder.awaitOutput("namespaces ready");
+            init = Stream.concat(
+                            Stream.of(holder.process().toHandle()),
+                            holder.process().children())
+                    .filter(process -> process.info().command().orElse("").endsWith("/unshare"))
+                    .flatMap(ProcessHandle::children)
+                    .findFirst()
+                    .orElseThrow()
+                    .pid();
+        } catch (AssertionError | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** {@return what the commands that hold the namespaces have printed} */
+    String log() {
+        return holder.output();
     }
 
     private static boolean isInstalled(String program) {
@@ -127,7 +152,19 @@ final class Sandbox implements AutoCloseable {
     }
 
     Command start(String lines) throws IOException {
-        return start(List.of("nsenter", "--target", String.valueOf(init), "--net", "--mount", "--pid", "--wd"), lines);
+        return start(
+                List.of(
+                        "nsenter",
+                        "--target",
+                        String.valueOf(init),
+                        "--net",
+                        "--mount",
+                        "--pid",
+                        "--ipc",
+                        "--uts",
+                        "--cgroup",
+                        "--wd"),
+                lines);
     }
 
     /** {@return the output of commands that need the machine's network to download packages} */
@@ -144,14 +181,16 @@ final class Sandbox implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         // These variables could lead a command to the user's own engine, cluster or ensemble.
-        builder.environment().keySet().removeIf(name -> name.matches("(DOCKER|CONTAINER|COMPOSE|HELM|PINFOLD)_.*"));
+        builder.environment()
+                .keySet()
+                .removeIf(name -> name.matches("(DOCKER|CONTAINER|COMPOSE|HELM|PINFOLD)_.*|(CONTAINERD|ETCD|KUBE).*"));
         builder.environment().putAll(environment);
         return new Command(lines, builder.start(), log);
     }
 
     @Override
     public void close() throws IOException {
-        namespaces.getOutputStream().close();
-        namespaces.onExit().join();
+        holder.process().getOutputStream().close();
+        holder.process().onExit().join();
     }
 }
