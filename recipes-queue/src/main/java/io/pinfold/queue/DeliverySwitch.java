@@ -7,7 +7,7 @@ import io.pinfold.ReadResult;
 import io.pinfold.ZnodePath;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
-import io.pinfold.queue.source.SourceLayout;
+import io.pinfold.queue.format.QueueNames;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -46,6 +46,6 @@ record DeliverySwitch(QueueContext context) {
     }
 
     String path() {
-        return ZnodePath.child(context.layout().claims(), SourceLayout.PAUSED);
+        return ZnodePath.child(context.layout().claims(), QueueNames.PAUSED);
     }
 }

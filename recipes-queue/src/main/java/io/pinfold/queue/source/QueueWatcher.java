@@ -3,6 +3,7 @@ package io.pinfold.queue.source;
 import io.pinfold.WatchEvent;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.Subscription;
+import io.pinfold.queue.format.QueueNames;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -107,7 +108,7 @@ final class QueueWatcher {
             onItem(0, parts[0], created);
             return;
         }
-        OptionalInt bucket = parts.length > 2 ? OptionalInt.empty() : SourceLayout.bucketNumber(parts[0]);
+        OptionalInt bucket = parts.length > 2 ? OptionalInt.empty() : QueueNames.bucketNumber(parts[0]);
         if (bucket.isEmpty()) {
             return;
         }

@@ -18,6 +18,7 @@ import io.pinfold.locks.LockView;
 import io.pinfold.locks.ReadWriteLockView;
 import io.pinfold.locks.ReadWritePlace;
 import io.pinfold.locks.SemaphoreView;
+import io.pinfold.queue.format.QueueNames;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -84,7 +85,7 @@ public final class PathDiagnoser {
         Set<String> names = new TreeSet<>(children.names());
         Set<RecipeKind> kinds = RecipeLayout.kindsOf(names);
         ClientTree tree = new ClientTree(client);
-        boolean isQueue = names.contains(RecipeLayout.ITEMS) && RecipeLayout.isQueue(tree, path);
+        boolean isQueue = names.contains(QueueNames.ITEMS) && RecipeLayout.isQueue(tree, path);
         boolean isSemaphore = names.contains(RecipeLayout.LEASES) && RecipeLayout.isSemaphore(tree, path);
         if (kinds.size() + (isQueue ? 1 : 0) + (isSemaphore ? 1 : 0) > 1) {
             faults.add("different recipes use this path, and they do not exclude each other");

@@ -1,9 +1,8 @@
 package io.pinfold.console.diagnosis;
 
 import io.pinfold.client.PinfoldClient;
-import io.pinfold.framework.Codec;
-import io.pinfold.queue.QueueView;
-import io.pinfold.queue.WorkQueue;
+import io.pinfold.queue.format.BlockedKeys;
+import io.pinfold.queue.format.Item;
 import java.util.List;
 import java.util.Map;
 
@@ -16,50 +15,50 @@ import java.util.Map;
  */
 record QueueDiagnoser(
         PinfoldClient client, String path, Map<String, String> facts, List<Participant> seats, List<String> faults) {
+    /** Asking for the leader's time would be a write, so the clock of this machine decides which items are delayed. */
     Diagnosis examine() {
-        QueueView view;
-        try (WorkQueue<byte[]> queue = WorkQueue.at(client, path, Codec.BYTES)) {
-            view = queue.inspect();
-        }
-        view.claims()
-                .forEach(claim -> seats.add(new Participant(
-                        "claim",
-                        claim.consumer(),
-                        claim.fencingToken(),
-                        claim.since(),
-                        claim.sessionId(),
-                        path + "/" + RecipeLayout.CLAIMS + "/" + claim.itemId(),
-                        claim.itemId())));
-        facts.put("items", String.valueOf(view.size()));
-        facts.put("delayed", String.valueOf(view.delayed()));
-        facts.put("dead letters", String.valueOf(view.deadLetters()));
-        view.oldest().ifPresent(oldest -> facts.put(Diagnosis.OLDEST_ITEM, String.valueOf(oldest)));
-        if (view.isPaused()) {
+        QueueZnodes queue = new QueueZnodes(client, path);
+        List<QueueZnodes.Entry> entries = queue.entries();
+        List<Item> items = entries.stream().map(QueueZnodes.Entry::item).toList();
+        List<Participant> claims = queue.claims();
+        int deadLetters = queue.deadLetters().size();
+        long nowMillis = System.currentTimeMillis();
+        long delayed = items.stream().filter(item -> item.isDelayedAt(nowMillis)).count();
+        seats.addAll(claims);
+        facts.put("items", String.valueOf(items.size()));
+        facts.put("delayed", String.valueOf(delayed));
+        facts.put("dead letters", String.valueOf(deadLetters));
+        entries.stream()
+                .findFirst()
+                .flatMap(queue::putTime)
+                .ifPresent(oldest -> facts.put(Diagnosis.OLDEST_ITEM, String.valueOf(oldest)));
+        if (queue.isPaused()) {
             faults.add("the queue is paused: consumers receive no items until it is resumed");
-        } else if (view.size() > view.delayed() && view.claims().isEmpty()) {
-            examineDueItems(view);
+        } else if (claims.isEmpty()) {
+            examineDueItems(items, items.size() - delayed, nowMillis);
         }
-        if (view.deadLetters() > 0) {
-            faults.add(PathDiagnoser.counted(view.deadLetters(), "item is", "items are") + " in the dead-letter queue");
+        if (deadLetters > 0) {
+            faults.add(PathDiagnoser.counted(deadLetters, "item is", "items are") + " in the dead-letter queue");
         }
         return new Diagnosis(
                 path,
                 "queue",
-                PathDiagnoser.counted(view.size(), "item", "items") + ", "
-                        + PathDiagnoser.counted(view.claims().size(), "claim", "claims"),
+                PathDiagnoser.counted(items.size(), "item", "items") + ", "
+                        + PathDiagnoser.counted(claims.size(), "claim", "claims"),
                 facts,
                 seats,
                 faults,
                 List.of());
     }
 
-    private void examineDueItems(QueueView view) {
-        int behindDelay =
-                view.delayed() == 0 ? 0 : new DelayedKeys(client, path).countDueItems(System.currentTimeMillis());
+    private void examineDueItems(List<Item> items, long due, long nowMillis) {
+        BlockedKeys keys = new BlockedKeys(nowMillis);
+        items.forEach(item -> keys.add(item, item.due()));
+        long behindDelay = items.stream().filter(keys::isBlocked).count();
         if (behindDelay > 0) {
             facts.put("behind a delay", String.valueOf(behindDelay));
         }
-        if (view.size() > view.delayed() + behindDelay) {
+        if (due > behindDelay) {
             faults.add("items are due but none is claimed: no consumer is running, or none has claimed one yet");
         }
     }

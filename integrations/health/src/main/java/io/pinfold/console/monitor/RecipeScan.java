@@ -4,6 +4,7 @@ import io.pinfold.ZnodePath;
 import io.pinfold.console.diagnosis.RecipeKind;
 import io.pinfold.console.diagnosis.RecipeLayout;
 import io.pinfold.console.diagnosis.RecipeLayout.Marker;
+import io.pinfold.queue.format.QueueNames;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.Znode;
 import java.util.ArrayDeque;
@@ -70,7 +71,9 @@ public final class RecipeScan implements Scan {
     private final Deque<Directory> directories = new ArrayDeque<>();
     private final Map<RecipeKind, Contenders> byKind = new EnumMap<>(RecipeKind.class);
     private @Nullable QueueTally queue;
-    private boolean isRecounting;
+    /** The number of the bucket whose items are being read. */
+    private int bucket;
+
     private int size = 1;
     private String persistentPlace = "";
     private @Nullable Znode top;
@@ -90,8 +93,7 @@ public final class RecipeScan implements Scan {
         if (node == null
                 || node.ephemeralOwner() != 0
                 || !RecipeLayout.recipeOf(tree, path).equals(path)
-                || ZnodePath.name(path).equals(RecipeLayout.DEAD)
-                        && RecipeLayout.isQueue(tree, ZnodePath.parent(path))) {
+                || RecipeLayout.isDeadLetters(tree, path)) {
             return;
         }
         top = node;
@@ -100,8 +102,8 @@ public final class RecipeScan implements Scan {
         } else if (RecipeLayout.isSemaphore(tree, path)) {
             size = RecipeLayout.size(tree.data(path));
             Contenders all = contenders(RecipeKind.SEMAPHORE);
-            plan(view, RecipeLayout.LEASES, false, child -> ifMarked(child, Marker.PERMIT, all::addHolder));
-            plan(view, RecipeLayout.LOCKS, false, child -> ifMarked(child, Marker.LOCK, all::addWaiter));
+            plan(view, ZnodePath.child(path, RecipeLayout.LEASES), false, child -> ifMarked(child, Marker.PERMIT, all::addHolder));
+            plan(view, ZnodePath.child(path, RecipeLayout.LOCKS), false, child -> ifMarked(child, Marker.LOCK, all::addWaiter));
         } else if (node.childCount() > 0) {
             directories.add(new Directory(new TreeCursor(node), false, this::addContender));
         } else if (before != null && before.queue() == null) {
@@ -113,20 +115,24 @@ public final class RecipeScan implements Scan {
     private void planQueue(EngineView view) {
         size = 0;
         Contenders consumers = contenders(RecipeKind.QUEUE);
-        boolean isPaused = view.znode(ZnodePath.child(path, RecipeLayout.CLAIMS + "/" + RecipeLayout.PAUSED)) != null;
+        boolean isPaused = view.znode(QueueNames.pause(path)) != null;
         QueueTally tally = new QueueTally(isPaused, nowMillis);
         queue = tally;
-        plan(view, RecipeLayout.CLAIMS, false, claim -> {
+        plan(view, QueueNames.claims(path), false, claim -> {
             if (claim.ephemeralOwner() != 0) {
                 consumers.addHolder(claim);
             }
         });
-        plan(view, RecipeLayout.ITEMS, true, tally::addItem);
-        plan(view, RecipeLayout.DEAD + "/" + RecipeLayout.ITEMS, false, tally::addDeadLetters);
+        planItems(view, tally);
+        plan(view, QueueNames.items(QueueNames.deadLetters(path)), false, tally::addDeadLetters);
     }
 
-    private void plan(EngineView view, String child, boolean hasBuckets, Consumer<Znode> reader) {
-        directories.add(new Directory(new TreeCursor(view.znode(ZnodePath.child(path, child))), hasBuckets, reader));
+    private void planItems(EngineView view, QueueTally tally) {
+        plan(view, QueueNames.items(path), true, item -> tally.addItem(bucket, item));
+    }
+
+    private void plan(EngineView view, String directory, boolean hasBuckets, Consumer<Znode> reader) {
+        directories.add(new Directory(new TreeCursor(view.znode(directory)), hasBuckets, reader));
     }
 
     private Contenders contenders(RecipeKind kind) {
@@ -160,9 +166,8 @@ public final class RecipeScan implements Scan {
     @Override
     public boolean step(EngineView view) {
         Directory directory = directories.peek();
-        if (directory == null && queue != null && !isRecounting && queue.beginRecount()) {
-            isRecounting = true;
-            plan(view, RecipeLayout.ITEMS, true, queue::addItem);
+        if (directory == null && queue != null && queue.beginNextPass()) {
+            planItems(view, queue);
             return true;
         }
         if (directory == null) {
@@ -174,8 +179,11 @@ public final class RecipeScan implements Scan {
             directories.remove();
         } else if (!directory.hasBuckets || directory.cursor.depth() > 1) {
             directory.reader.accept(node);
-        } else if (RecipeLayout.isBucket(TreeCursor.nameOf(node))) {
-            directory.cursor.enter(Integer.MAX_VALUE);
+        } else {
+            QueueNames.bucketNumber(TreeCursor.nameOf(node)).ifPresent(number -> {
+                bucket = number;
+                directory.cursor.enter(Integer.MAX_VALUE);
+            });
         }
         return true;
     }

@@ -1,0 +1,196 @@
+package io.pinfold.console.diagnosis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.pinfold.ErrorCode;
+import io.pinfold.NoAuthException;
+import io.pinfold.NoNodeException;
+import io.pinfold.Stat;
+import io.pinfold.ZnodePath;
+import io.pinfold.client.Node;
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.BlockingRead;
+import io.pinfold.framework.Codec;
+import io.pinfold.framework.Failures;
+import io.pinfold.queue.WorkQueue;
+import io.pinfold.queue.format.Item;
+import io.pinfold.queue.format.ItemNameParser;
+import io.pinfold.queue.format.QueueNames;
+import io.pinfold.queue.format.StoredItem;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Reads the znodes of a work queue, or of its dead letters, for {@code pinfold queue} and {@code pinfold why}. It never writes, so
+ * it cannot ask for the leader's time. Its methods block. Immutable.
+ */
+public record QueueZnodes(PinfoldClient client, String path) {
+    private static final int MAX_IN_FLIGHT = 256;
+
+    /** The znode of an item. */
+    public record Entry(String path, Item item) {}
+
+    /** {@return the queue at a path, with all changes from before this call; throws if there is none} */
+    public static QueueZnodes open(PinfoldClient client, String path) throws IOException {
+        client.sync(path);
+        if (client.exists(path).isEmpty()) {
+            throw new IOException("there is no queue at " + path + ": the path does not exist");
+        }
+        for (String part : QueueNames.REQUIRED_CHILDREN) {
+            if (client.exists(ZnodePath.child(path, part)).isEmpty()) {
+                throw notAQueue(path, "it has no child \"" + part + '"');
+            }
+        }
+        QueueZnodes queue = new QueueZnodes(client, path);
+        if (!RecipeLayout.isQueue(new ClientTree(client), path)) {
+            // If the reason is a missing permission, these reads report it.
+            client.children(QueueNames.items(path));
+            client.children(queue.claimsPath());
+            throw notAQueue(path, "its items are not in buckets");
+        }
+        return queue;
+    }
+
+    private static IOException notAQueue(String path, String reason) {
+        return new IOException(path + " is not a queue in Pinfold's format: " + reason);
+    }
+
+    /** {@return the dead letters, which are empty if their znodes do not exist yet} */
+    public QueueZnodes deadLetters() {
+        return new QueueZnodes(client, QueueNames.deadLetters(path));
+    }
+
+    /** {@return whether the path is that of another queue's dead letters, in any format} */
+    public boolean isDeadLetters() {
+        return QueueNames.isNamedLikeDeadLetters(path)
+                && (QueueNames.isBesideCuratorQueue(ZnodePath.parent(path)) || origin().isPresent());
+    }
+
+    /** {@return the queue of these dead letters; empty if it has one of Curator's formats} */
+    public Optional<String> origin() {
+        return RecipeLayout.isDeadLetters(new ClientTree(client), path)
+                ? Optional.of(ZnodePath.parent(path))
+                : Optional.empty();
+    }
+
+    public String claimsPath() {
+        return QueueNames.claims(path);
+    }
+
+    public boolean isPaused() {
+        return children(claimsPath()).contains(QueueNames.PAUSED);
+    }
+
+    /** {@return the number of items that consumers hold} */
+    public long held() {
+        return markers().size();
+    }
+
+    /** {@return the consumers of the held items, once for each item} */
+    List<Participant> claims() {
+        return readAll(markers(), this::readClaim);
+    }
+
+    private List<String> markers() {
+        return children(claimsPath()).stream()
+                .filter(name -> !name.equals(QueueNames.PAUSED))
+                .toList();
+    }
+
+    private CompletableFuture<Participant> readClaim(String marker) {
+        String znode = QueueNames.marker(path, marker);
+        return client.async().get(znode).thenApply(node -> {
+            byte[] consumer = node.data();
+            Stat stat = node.stat();
+            return new Participant(
+                    "claim",
+                    consumer == null ? "" : new String(consumer, UTF_8),
+                    stat.czxid(),
+                    Instant.ofEpochMilli(stat.ctime()),
+                    stat.ephemeralOwner(),
+                    znode,
+                    marker);
+        });
+    }
+
+    /** {@return the number of items, without listing them} */
+    public int size() {
+        try (WorkQueue<byte[]> queue = WorkQueue.at(client, path, Codec.BYTES)) {
+            return queue.size();
+        }
+    }
+
+    /** {@return all items, in the order of their arrival} Only their names are read. */
+    public List<Entry> entries() {
+        List<Integer> buckets = QueueNames.bucketNumbers(children(QueueNames.items(path)));
+        return readAll(buckets, this::readBucket).stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparing(Entry::item, Item.BY_ARRIVAL))
+                .toList();
+    }
+
+    private CompletableFuture<List<Entry>> readBucket(int number) {
+        String bucket = QueueNames.bucket(path, number);
+        return client.async()
+                .children(bucket)
+                .thenApply(children -> children.names().stream()
+                        .flatMap(name -> ItemNameParser.parse(number, name).stream()
+                                .map(item -> new Entry(ZnodePath.child(bucket, name), item)))
+                        .toList());
+    }
+
+    /** {@return an item with its data, which may have a megabyte; empty if it has left the queue} */
+    public Optional<StoredItem> read(Entry entry) {
+        try {
+            Node node = client.get(entry.path());
+            return Optional.of(new StoredItem(entry.item(), node.stat(), node::data));
+        } catch (NoNodeException e) {
+            return Optional.empty(); // a consumer has finished it
+        }
+    }
+
+    /** {@return when an item was put; empty if it has left the queue} A large or protected item is dated by its znode. */
+    Optional<Instant> putTime(Entry entry) {
+        return client.exists(entry.path()).map(stat -> Instant.ofEpochMilli(putMillis(entry, stat)));
+    }
+
+    private long putMillis(Entry entry, Stat stat) {
+        try {
+            return StoredItem.isWorthReadingForPutTime(entry.item(), stat)
+                    ? read(entry).map(StoredItem::putMillis).orElse(stat.ctime())
+                    : stat.ctime();
+        } catch (NoAuthException e) {
+            return stat.ctime();
+        }
+    }
+
+    private List<String> children(String parent) {
+        try {
+            return client.children(parent);
+        } catch (NoNodeException e) {
+            return List.of(); // a queue without dead letters
+        }
+    }
+
+    /** {@return the results of pipelined reads, in order, without those of the znodes that have been deleted} */
+    public <K, T> List<T> readAll(List<K> znodes, Function<K, CompletableFuture<T>> read) {
+        List<T> results = new ArrayList<>();
+        for (int from = 0; from < znodes.size(); from += MAX_IN_FLIGHT) {
+            List<CompletableFuture<Optional<T>>> reads = new ArrayList<>();
+            for (K znode : znodes.subList(from, Math.min(from + MAX_IN_FLIGHT, znodes.size()))) {
+                reads.add(Failures.ifRefused(
+                        read.apply(znode).thenApply(Optional::of), ErrorCode.NO_NODE, Optional.empty()));
+            }
+            for (CompletableFuture<Optional<T>> result : reads) {
+                BlockingRead.await(() -> result, path).ifPresent(results::add);
+            }
+        }
+        return results;
+    }
+}
