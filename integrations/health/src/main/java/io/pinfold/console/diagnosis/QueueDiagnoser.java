@@ -23,7 +23,7 @@ record QueueDiagnoser(
         List<Participant> claims = queue.claims();
         int deadLetters = queue.deadLetters().size();
         long nowMillis = System.currentTimeMillis();
-        long delayed = items.stream().filter(item -> item.isDelayedAt(nowMillis)).count();
+        long delayed = QueueZnodes.countDelayed(entries, nowMillis);
         seats.addAll(claims);
         facts.put("items", String.valueOf(items.size()));
         facts.put("delayed", String.valueOf(delayed));

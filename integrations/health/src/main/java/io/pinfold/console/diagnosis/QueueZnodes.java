@@ -135,6 +135,11 @@ public record QueueZnodes(PinfoldClient client, String path) {
                 .toList();
     }
 
+    /** {@return how many of these items are not due at a time} */
+    public static long countDelayed(List<Entry> entries, long nowMillis) {
+        return entries.stream().filter(entry -> entry.item().isDelayedAt(nowMillis)).count();
+    }
+
     private CompletableFuture<List<Entry>> readBucket(int number) {
         String bucket = QueueNames.bucket(path, number);
         return client.async()
