@@ -63,8 +63,11 @@ function state(item) {
   if (item.consumer) return el('span', { class: 'accent' }, label(item.consumer));
   if (item.deliveries === undefined) return item.isDelayed ? 'delayed' : 'waiting';
   const retry = (item.isDelayed ? 'retry at ' + when(item.due) : 'retry is due') + ', after ' + count(item.deliveries, 'delivery', 'deliveries');
-  return el('p', {}, retry + (item.lastError ? ': ' + item.lastError : ''));
+  return retry;
 }
+
+// An error has a line of its own below its item. Unlike the names in other texts, its words are never cut.
+const error = (field, title) => ({ title, cell: item => el('span', {}, item[field] ?? ''), class: 'error', still: true });
 
 function detail(path) {
   const note = el('p');
@@ -73,8 +76,10 @@ function detail(path) {
     { title: 'Priority', cell: item => item.priority, class: 'num' },
     { title: 'Age', cell: item => since(item.since), class: 'num' }
   ];
-  const items = table([...columns, { title: 'State', cell: state }], item => item.id);
-  const dead = table([columns[0], columns[2], { title: 'Reason', cell: item => el('p', {}, item.reason ?? ''), still: true }], item => item.id);
+  const items = table([...columns, { title: 'State', cell: state }, error('lastError', 'Last error')], item => item.id);
+  const dead = table([columns[0], columns[2], error('reason', 'Reason')], item => item.id);
+  items.className = 'failures items';
+  dead.className = 'failures';
   const problems = el('div');
   const consumers = table([
     { title: 'Consumer', cell: each => label(each.name || '?') },
@@ -87,7 +92,7 @@ function detail(path) {
   let first;
   const change = (action, values) => post(action, values).then(() => { problem.textContent = ''; }, failure => { problem.textContent = failure.message; });
   const retry = el('button', { onclick: () => change('retry', { path, item: first }) }, 'Retry the first one');
-  const retryAll = el('button', { onclick: () => change('retry-all', { path }) }, 'Retry all');
+  const retryAll = el('button', { onclick: () => change('retry-all', { path }) }, 'Retry all dead letters');
   const given = el('div', {}, el('h2', {}, 'Dead letters'),
     el('p', {}, ...!me().writable ? [(me().user ? '' : 'Log in to see the reasons. ') + 'To put them back from here, set pinfold.console=write.'] : me().user ? [retry, ' ', retryAll, ' ', problem] : ['Log in to see the reasons and to put them back.']), more, dead);
   panel(path, link(name, { ...chosen, path: undefined }), problems, consumers, watchers, given, el('h2', {}, 'Items'), note, items);
