@@ -9,6 +9,7 @@ import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 
 /** Delays and timeouts end when they are due, and not later. Only simulated time can show the latter on any machine. */
@@ -43,6 +44,23 @@ class QueueTimesTest {
         assertEquals(Optional.empty(), queue.tryTake());
         assertEquals(2, queue.take().count());
         assertDelayHasJustPassed(ensemble, start);
+    }
+
+    /** The guide to testing states this drift of the simulated leader's clock. */
+    @SimulatedTest(members = 1)
+    @Tag("slow")
+    void storedRetryDelayOfAnHourIsOffByNoMoreThanTheDrift(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        WorkQueue<String> queue = WorkQueue.at(client, "/queue", Codec.TEXT);
+        queue.put("a");
+        Delivery<String> first = queue.take();
+        Duration start = ensemble.elapsed();
+
+        first.nack(Duration.ofHours(1));
+        ensemble.advance(Duration.ofMinutes(59));
+
+        assertEquals(2, queue.take().count());
+        assertEquals(3600, ensemble.elapsed().minus(start).toMillis() / 1000.0, 1.8 + 0.5); // and the round trips
     }
 
     @SimulatedTest
