@@ -34,8 +34,8 @@ class DelayWithoutRoomOnServerTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void failedItemsLeaveRoomForTheOthers(boolean hasQuota) throws Exception {
-        try (PinfoldServer server =
-                        PinfoldServer.start(ServerConfig.standalone().withClientPort(0).withDataLimit(1 << 20));
+        try (PinfoldServer server = PinfoldServer.start(
+                        ServerConfig.standalone().withClientPort(0).withDataLimit(1 << 20));
                 PinfoldClient client = PinfoldClient.connect(server.connectString())) {
             WorkQueue<String> queue = WorkQueue.builder(client, "/app/queue", Codec.TEXT)
                     .redeliveryPause(Duration.ofHours(1))

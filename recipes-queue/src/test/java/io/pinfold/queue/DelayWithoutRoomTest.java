@@ -32,7 +32,9 @@ class DelayWithoutRoomTest {
         ensemble.advance(Duration.ofSeconds(5));
 
         QueueView view = queue.inspect();
-        assertEquals(List.of(2, 0, 0), List.of(view.size(), view.delayed(), view.claims().size()));
+        assertEquals(
+                List.of(2, 0, 0),
+                List.of(view.size(), view.delayed(), view.claims().size()));
         assertEquals(0, queue.retryNow());
         assertEquals(Optional.empty(), queue.tryTake());
         assertEquals("failing", queue.take().item());

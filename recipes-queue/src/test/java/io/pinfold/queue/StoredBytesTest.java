@@ -30,7 +30,6 @@ class StoredBytesTest {
     // The fields are the format, the key, the dedup key, the deaths, the reason and the payload.
     private static final String ITEM = "51 0000000473686f70 000000046f6e6365 00000000 ffffffff 6869";
     private static final String DEAD_LETTER = "51 0000000473686f70 ffffffff 00000001 000000054bc3b66c6e 6869";
-    private static final String STORED_RETRY = "51 0000000473686f70 000000046f6e6365 00000000 %08x%s 6869";
 
     @SimulatedTest(members = 1)
     void itemItsClaimAndItsDeadLetterAreWrittenAsReleased(PinfoldClient client) throws Exception {
@@ -82,7 +81,10 @@ class StoredBytesTest {
         queue.take().reject("");
         queue.deadLetters().take().ack();
         create(client, BUCKET + "/007.0.=shop." + ID + ".0000000001", ITEM);
-        create(client, BUCKET + "/008.1.=shop." + ID + ".0000000002", storedRetry("delivery 3 failed (put at 42): down"));
+        create(
+                client,
+                BUCKET + "/008.1.=shop." + ID + ".0000000002",
+                storedRetry("delivery 3 failed (put at 42): down"));
         create(client, DEAD_BUCKET + "/009.0._." + ID + ".0000000001", DEAD_LETTER);
 
         Delivery<String> item = queue.take();
@@ -102,7 +104,9 @@ class StoredBytesTest {
     }
 
     private static String storedRetry(String note) {
-        return String.format(STORED_RETRY, note.length(), HexFormat.of().formatHex(note.getBytes(UTF_8)));
+        return String.format(
+                "51 0000000473686f70 000000046f6e6365 00000000 %08x%s 6869",
+                note.length(), HexFormat.of().formatHex(note.getBytes(UTF_8)));
     }
 
     private static void create(PinfoldClient client, String path, String hex) {
@@ -110,6 +114,7 @@ class StoredBytesTest {
     }
 
     private static void assertData(String hex, PinfoldClient client, String path) {
-        assertEquals(hex.replace(" ", ""), HexFormat.of().formatHex(client.get(path).data()));
+        assertEquals(
+                hex.replace(" ", ""), HexFormat.of().formatHex(client.get(path).data()));
     }
 }

@@ -38,7 +38,10 @@ class BlockedKeysTest {
             items.forEach(item -> shuffled.add(item, item.due()));
             assertEquals(
                     List.of(behind, overdueBehind),
-                    items.stream().filter(shuffled::isBlocked).sorted(Item.BY_ARRIVAL).toList());
+                    items.stream()
+                            .filter(shuffled::isBlocked)
+                            .sorted(Item.BY_ARRIVAL)
+                            .toList());
         }
     }
 

@@ -63,7 +63,8 @@ class StoredItemTest {
             byte[] cut = Arrays.copyOf(data, length);
             StoredItem item = new StoredItem(DATED, stat(0, 0, 0), () -> cut);
             assertEquals(
-                    List.of("", CREATED, ByteBuffer.wrap(cut)), List.of(item.reason(), item.putMillis(), item.payload()));
+                    List.of("", CREATED, ByteBuffer.wrap(cut)),
+                    List.of(item.reason(), item.putMillis(), item.payload()));
         }
         assertEquals("", text(new StoredItem(DATED, stat(0, 0, 0), () -> null)));
         assertEquals("{}", text(new StoredItem(DATED, stat(0, 0, 0), () -> "{}".getBytes(UTF_8))));

@@ -54,9 +54,10 @@ class QueueViewsAgreeTest {
 
     @Test
     void allViewsShowWhatAConsumerFinds() throws Exception {
-        String settings = "clientPort=0\nclientPortAddress=127.0.0.1\nadmin.serverPort=0\npinfold.jmx=false\nforceSync=no\n"
-                + "pinfold.console=read\npinfold.alarmDelaySeconds=1\npinfold.alarmWaitSeconds=1\ndataDir="
-                + dir.resolve("data");
+        String settings =
+                "clientPort=0\nclientPortAddress=127.0.0.1\nadmin.serverPort=0\npinfold.jmx=false\nforceSync=no\n"
+                        + "pinfold.console=read\npinfold.alarmDelaySeconds=1\npinfold.alarmWaitSeconds=1\ndataDir="
+                        + dir.resolve("data");
         try (PinfoldServer started =
                         PinfoldServer.start(ServerConfig.load(Files.writeString(dir.resolve("zoo.cfg"), settings)));
                 PinfoldClient application = PinfoldClient.connect(started.connectString());
@@ -69,7 +70,8 @@ class QueueViewsAgreeTest {
                 queues.add(new GeneratedQueue(client, "/queues/" + i, new Random(random.nextLong())));
             }
             assertTrue(queues.stream()
-                    .anyMatch(queue -> queue.backlog().size() < queue.count("waiting") && !queue.deadLetters.isEmpty()));
+                    .anyMatch(
+                            queue -> queue.backlog().size() < queue.count("waiting") && !queue.deadLetters.isEmpty()));
 
             await().untilAsserted(() -> {
                 String metrics = get("/metrics");
@@ -92,11 +94,14 @@ class QueueViewsAgreeTest {
     }
 
     private static void assertMetrics(GeneratedQueue queue, String metrics) {
-        UnaryOperator<String> gauge = name -> find("pinfold_queue_" + name + "\\{path=\"" + queue.path + "\"} (\\S+)", metrics);
+        UnaryOperator<String> gauge =
+                name -> find("pinfold_queue_" + name + "\\{path=\"" + queue.path + "\"} (\\S+)", metrics);
         assertEquals(
                 texts(counts(queue), !queue.backlog().isEmpty()),
                 texts(
-                        Stream.of("items", "claimed_items", "delayed_items", "dead_letters").map(gauge).toList(),
+                        Stream.of("items", "claimed_items", "delayed_items", "dead_letters")
+                                .map(gauge)
+                                .toList(),
                         !gauge.apply("oldest_item_seconds").equals("0")),
                 queue.path);
     }
@@ -135,14 +140,21 @@ class QueueViewsAgreeTest {
                         isUnattended && !queue.backlog().isEmpty(),
                         queue.isPaused),
                 texts(
-                        Stream.of("  items: (\\d+)", ", (\\d+) claim", "delayed: (\\d+)", "dead letters: (\\d+)", "behind a delay: (\\d+)")
+                        Stream.of(
+                                        "  items: (\\d+)",
+                                        ", (\\d+) claim",
+                                        "delayed: (\\d+)",
+                                        "dead letters: (\\d+)",
+                                        "behind a delay: (\\d+)")
                                 .map(pattern -> find(pattern, why))
                                 .toList(),
                         why.contains("items are due but none is claimed"),
                         why.contains("the queue is paused: ")),
                 why);
         assertEquals(
-                queue.items.isEmpty() ? "0" : Instant.ofEpochMilli(oldest(queue)).toString(),
+                queue.items.isEmpty()
+                        ? "0"
+                        : Instant.ofEpochMilli(oldest(queue)).toString(),
                 find("oldest since: (\\S+)", why));
     }
 
@@ -209,11 +221,15 @@ class QueueViewsAgreeTest {
     }
 
     private static List<String> texts(List<?> first, Object... more) {
-        return Stream.concat(first.stream(), Stream.of(more)).map(String::valueOf).toList();
+        return Stream.concat(first.stream(), Stream.of(more))
+                .map(String::valueOf)
+                .toList();
     }
 
     private static List<String> fields(String json, String... names) {
-        return Stream.of(names).map(name -> find('"' + name + "\":(\\w+)", json)).toList();
+        return Stream.of(names)
+                .map(name -> find('"' + name + "\":(\\w+)", json))
+                .toList();
     }
 
     /** {@return the first group of a pattern; 0 without a match, because the tools leave out some counts that are 0} */
@@ -229,7 +245,9 @@ class QueueViewsAgreeTest {
     }
 
     private String get(String path) throws IOException, InterruptedException {
-        URI address = URI.create("http://127.0.0.1:" + requireNonNull(server.adminAddress()).getPort() + path);
-        return HTTP.send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString()).body();
+        URI address = URI.create(
+                "http://127.0.0.1:" + requireNonNull(server.adminAddress()).getPort() + path);
+        return HTTP.send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString())
+                .body();
     }
 }

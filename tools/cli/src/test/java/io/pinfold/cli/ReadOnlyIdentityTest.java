@@ -30,36 +30,59 @@ import io.pinfold.queue.CuratorQueueKind;
 import io.pinfold.queue.Delivery;
 import io.pinfold.queue.PutOptions;
 import io.pinfold.queue.WorkQueue;
+import io.pinfold.server.PinfoldServer;
+import io.pinfold.server.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Whatever claims to change nothing gives an identity that may only read the same answer as the owner of the recipes. A new
  * command, method or recipe of this kind belongs here.
  */
 @Tag("slow")
-class ReadOnlyIdentityTest extends CommandScene {
+@Timeout(300)
+class ReadOnlyIdentityTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final List<String> QUEUES = List.of("/app/retry", "/app/delayed", "/app/retry/dead");
 
+    @TempDir
+    private static Path dir;
+
+    private static PinfoldServer server;
+    private static PinfoldClient client;
+
     @BeforeAll
     static void useEachRecipe() throws Exception {
+        String settings = "clientPort=0\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\npinfold.jmx=false\n"
+                + "forceSync=no\npinfold.alarmIgnoredPaths=/app\ndataDir=" + dir.resolve("data");
+        server = PinfoldServer.start(ServerConfig.load(Files.writeString(dir.resolve("zoo.cfg"), settings)));
+        client = PinfoldClient.connect(server.connectString());
         client.addAuth("digest", "shop:example".getBytes(UTF_8));
         DistributedLock.at(client, "/app/lock").acquire();
-        var unused = DistributedLock.builder(client, "/app/lock").owner("waiter").build().acquireAsync();
+        var unused = DistributedLock.builder(client, "/app/lock")
+                .owner("waiter")
+                .build()
+                .acquireAsync();
         await().until(() -> client.children("/app/lock").size() == 2);
         DistributedReadWriteLock.at(client, "/app/read-write").read().acquire();
-        DistributedSemaphore.builder(client, "/app/semaphore").permits(2).build().acquire();
+        DistributedSemaphore.builder(client, "/app/semaphore")
+                .permits(2)
+                .build()
+                .acquire();
         job(client).runIfDue(run -> {});
         LeaderElection.at(client, "/app/election").campaign();
         Group.at(client, "/app/group", Codec.TEXT).join("member", "here");
@@ -71,6 +94,12 @@ class ReadOnlyIdentityTest extends CommandScene {
         fillQueues();
         List<Acl> acl = List.of(Acl.CREATOR_ALL.get(0), Acl.READ_ONLY.get(0));
         znodes("/").filter(path -> !path.startsWith("/zookeeper")).forEach(path -> client.setAcl(path, acl));
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        server.close();
     }
 
     private static void fillQueues() throws InterruptedException {
@@ -88,7 +117,8 @@ class ReadOnlyIdentityTest extends CommandScene {
 
     @Test
     void commandsNeedOnlyTheReadPermissionAndWriteNothing() throws IOException {
-        String owner = " --auth-file " + Files.writeString(Files.createTempFile(dir, "identity", null), "digest:shop:example");
+        String owner =
+                " --auth-file " + Files.writeString(Files.createTempFile(dir, "identity", null), "digest:shop:example");
         List<String> commands = new ArrayList<>(List.of("publish --dry-run /app/config limit=70"));
         for (String name : client.children("/app")) {
             Stream.of("why", "why --json", "ls", "get", "stat", "tree", "find")
@@ -105,11 +135,13 @@ class ReadOnlyIdentityTest extends CommandScene {
             assertEquals(run(command + owner), ofReader, command);
             assertTrue(ofReader.exitCode() <= 2 && !ofReader.err().contains("Usage"), command + ": " + ofReader);
         }
-        String backup = dir.resolve("backup").toString();
-        for (String command : List.of("backup " + backup, "restore --dry-run " + backup, "status")) {
+        String files = " --data " + dir.resolve("data") + " ";
+        for (String command :
+                List.of("backup" + files + dir.resolve("backup"), "restore --dry-run " + dir.resolve("backup"))) {
             Invocation result = run(command);
-            assertTrue(result.exitCode() == 0 || result.out().contains("dead-letters"), command + ": " + result);
+            assertEquals(0, result.exitCode(), result::toString);
         }
+        assertEquals(run("status" + owner).exitCode(), run("status").exitCode());
 
         assertEquals(before, stats());
     }

@@ -137,7 +137,9 @@ public record QueueZnodes(PinfoldClient client, String path) {
 
     /** {@return how many of these items are not due at a time} */
     public static long countDelayed(List<Entry> entries, long nowMillis) {
-        return entries.stream().filter(entry -> entry.item().isDelayedAt(nowMillis)).count();
+        return entries.stream()
+                .filter(entry -> entry.item().isDelayedAt(nowMillis))
+                .count();
     }
 
     private CompletableFuture<List<Entry>> readBucket(int number) {

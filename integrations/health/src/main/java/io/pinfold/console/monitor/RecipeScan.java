@@ -102,8 +102,16 @@ public final class RecipeScan implements Scan {
         } else if (RecipeLayout.isSemaphore(tree, path)) {
             size = RecipeLayout.size(tree.data(path));
             Contenders all = contenders(RecipeKind.SEMAPHORE);
-            plan(view, ZnodePath.child(path, RecipeLayout.LEASES), false, child -> ifMarked(child, Marker.PERMIT, all::addHolder));
-            plan(view, ZnodePath.child(path, RecipeLayout.LOCKS), false, child -> ifMarked(child, Marker.LOCK, all::addWaiter));
+            plan(
+                    view,
+                    ZnodePath.child(path, RecipeLayout.LEASES),
+                    false,
+                    child -> ifMarked(child, Marker.PERMIT, all::addHolder));
+            plan(
+                    view,
+                    ZnodePath.child(path, RecipeLayout.LOCKS),
+                    false,
+                    child -> ifMarked(child, Marker.LOCK, all::addWaiter));
         } else if (node.childCount() > 0) {
             directories.add(new Directory(new TreeCursor(node), false, this::addContender));
         } else if (before != null && before.queue() == null) {
