@@ -136,8 +136,8 @@ class ReadOnlyIdentityTest {
             assertTrue(ofReader.exitCode() <= 2 && !ofReader.err().contains("Usage"), command + ": " + ofReader);
         }
         String files = " --data " + dir.resolve("data") + " ";
-        for (String command :
-                List.of("backup" + files + dir.resolve("backup"), "restore --dry-run " + dir.resolve("backup"))) {
+        for (String command : List.of(
+                "backup" + files + dir.resolve("backup"), "restore --dry-run --keep " + dir.resolve("backup"))) {
             Invocation result = run(command);
             assertEquals(0, result.exitCode(), result::toString);
         }
