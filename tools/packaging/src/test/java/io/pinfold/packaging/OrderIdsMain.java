@@ -19,7 +19,7 @@ final class OrderIdsMain {
 
     private OrderIdsMain() {}
 
-    /** @param args the connect string */
+    /** Takes the connect string as its argument. */
     public static void main(String[] args) throws InterruptedException {
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
