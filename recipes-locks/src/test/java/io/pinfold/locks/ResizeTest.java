@@ -37,6 +37,16 @@ class ResizeTest {
     }
 
     @SimulatedTest
+    void resizeBeforeTheFirstUseOverridesTheConfiguredSize(PinfoldClient client) throws Exception {
+        DistributedSemaphore two = configured(client, "/printers", 2);
+
+        two.resize(3);
+
+        assertEquals(3, two.permits(3).callWithLock(Permits::count));
+        assertEquals("3 2", Codec.TEXT.decode(client.get("/printers").data()));
+    }
+
+    @SimulatedTest
     void sharedCountAlwaysApplies(PinfoldClient client) throws Exception {
         var builder = DistributedSemaphore.builder(client, "/printers").sharedCount("/count");
         builder.permits(4).build().acquire().close();
