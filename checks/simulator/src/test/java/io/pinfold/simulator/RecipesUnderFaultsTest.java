@@ -24,7 +24,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RecipesUnderFaultsTest {
     private static final int FIRST_SEED = 61;
     private static final int SEEDS = 20;
-    private static final int SEEDS_OF_A_FAMILY = 6;
+    private static final int SEEDS_OF_A_FAMILY = 12;
+    /** About one seed in seven resizes the semaphore between the two steps of a grant. */
+    private static final int SEEDS_OF_THE_SEMAPHORE = 36;
+
     private static final int SUCCESSES_OF_A_SEED = 5;
 
     /** See also {@code MistakesTest}, {@code RememberedPlansTest}. */
@@ -53,15 +56,16 @@ class RecipesUnderFaultsTest {
         }
     }
 
-    /** Only some runs of these families have crowds, nested reads or balanced members. */
+    /** Mixed runs reach the variants and the rare states of one family too seldom. */
     @ParameterizedTest
-    @EnumSource(names = {"LOCKS", "READ_WRITE", "PARTITION"})
+    @EnumSource
     void variantsOfAFamilyKeepTheirGuarantees(RecipeFamily family) {
         SeededRuns runs = new SeededRuns(
                 PlantedBug.NONE,
                 RecipePrograms.of(Set.of(family)),
                 seed -> "./pinfold sim --recipes " + family.label() + " --seed " + seed);
+        int seeds = family == RecipeFamily.SEMAPHORE ? SEEDS_OF_THE_SEMAPHORE : SEEDS_OF_A_FAMILY;
 
-        assertEquals("", SeedRunner.run(runs, FIRST_SEED, SEEDS_OF_A_FAMILY).failure());
+        assertEquals("", SeedRunner.run(runs, FIRST_SEED, seeds).failure());
     }
 }
