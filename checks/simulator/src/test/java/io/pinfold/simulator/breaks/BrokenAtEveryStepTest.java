@@ -1,5 +1,6 @@
 package io.pinfold.simulator.breaks;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.client.PinfoldClient;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * Repeats each use of each recipe with a disturbance at each of its requests in turn. Then compares the result for the
  * caller with the state that others see.
  *
- * <p>Without an option it chooses one request for each use and disturbance. {@code -Dpinfold.breaks.seeds=20} disturbs all of them
- * with that many seeds, as the extended tier does with one, and {@code -Dpinfold.breaks.only=job.*} selects recipes.
+ * <p>Without an option it chooses one request for each use and disturbance, unless the use {@linkplain Trial#isExhaustive
+ * asks for all}. {@code -Dpinfold.breaks.seeds=20} disturbs all of them with that many seeds, as the extended tier does with
+ * one, and {@code -Dpinfold.breaks.only=job.*} selects recipes.
  */
 @Tag("long")
 @Tag("safety")
@@ -51,10 +54,12 @@ class BrokenAtEveryStepTest {
     void guaranteeHoldsWhicheverRequestIsDisturbed(String recipe) {
         List<String> broken = new ArrayList<>();
         int disturbed = 0;
+        Trial trial = Trials.ALL.get(recipe).get();
         for (Disturbance disturbance : Disturbance.values()) {
-            boolean isExhaustive = disturbance == Disturbance.REPLY_LOST
-                    && Trials.ALL.get(recipe).get().resolvesEachLoss();
-            int seeds = isExhaustive ? Math.max(1, SEEDS) : SEEDS;
+            if (!trial.appliesTo(disturbance)) {
+                continue;
+            }
+            int seeds = trial.isExhaustive(disturbance) ? Math.max(1, SEEDS) : SEEDS;
             if (seeds == 0) {
                 int request = 1 + Math.floorMod((recipe + disturbance).hashCode(), FIRST_REQUESTS);
                 while (request > 0 && !run(recipe, disturbance, request, 1, broken)) {
@@ -77,6 +82,25 @@ class BrokenAtEveryStepTest {
         assertTrue(disturbed > 0, "nothing was disturbed");
     }
 
+    /** Every trial passes if a disturbance has no effect. */
+    @Test
+    void fullDiskRefusesExactlyTheChosenWriteAndThoseAfterIt() throws Exception {
+        for (int request = 1; request <= 3; request++) {
+            int accepted = request - 1;
+            Trial threeWrites = new Use(
+                    other -> other.create("/znode", new byte[0]),
+                    (client, other) -> {
+                        for (int i = 0; i < 3; i++) {
+                            client.set("/znode", new byte[] {1});
+                        }
+                        return null;
+                    },
+                    (told, other) -> assertEquals(accepted, other.get("/znode").version()));
+
+            run(threeWrites, Disturbance.DISK_FULL, request, 1, new AtomicBoolean());
+        }
+    }
+
     /** {@return whether the call made enough requests to be disturbed} */
     private static boolean run(String recipe, Disturbance disturbance, int request, long seed, List<String> broken) {
         AtomicBoolean reached = new AtomicBoolean();
@@ -95,7 +119,8 @@ class BrokenAtEveryStepTest {
             PinfoldClient other = ensemble.client("b", settings -> settings.operationTimeout(OPERATION));
             trial.prepare(other);
             client.awaitConnected(Duration.ofSeconds(30));
-            CompletableFuture<Call> begun = new CompletableFuture<>();
+            trial.begin(client, disturbance);
+            CompletableFuture<Thread> caller = new CompletableFuture<>();
             CompletableFuture<Told> told = new CompletableFuture<>();
             CompletableFuture<Void> over = new CompletableFuture<>();
             CompletableFuture<Void> moment = disturbance.arm(ensemble.faults(), client, request);
@@ -110,13 +135,13 @@ class BrokenAtEveryStepTest {
                 if (moment.isDone()) {
                     reached.set(true);
                     if (!told.isDone()) {
-                        disturbance.happen(ensemble, begun.join());
+                        disturbance.happen(ensemble, new Call(trial, client, other, caller, future));
                     }
                 }
                 over.complete(null);
             });
             ensemble.start("caller", () -> {
-                begun.complete(new Call(trial, client, other, Thread.currentThread(), future));
+                caller.complete(Thread.currentThread());
                 Told outcome;
                 try {
                     outcome = new Told(future.isPresent() ? ensemble.await(future.get()) : trial.call(client), null);

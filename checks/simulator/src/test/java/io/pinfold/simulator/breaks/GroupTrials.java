@@ -194,6 +194,12 @@ final class GroupTrials {
             second = pass(rounds(other));
         }
 
+        /** The znode of a member is its only evidence that a round has passed with it. Without that, it arrives again. */
+        @Override
+        public boolean appliesTo(Disturbance disturbance) {
+            return disturbance != Disturbance.REPLY_LOST_AND_ZNODES_DELETED;
+        }
+
         private static CompletableFuture<Arrival> pass(DistributedCyclicBarrier rounds) {
             return rounds.arrive()
                     .exceptionallyCompose(failure -> Failures.innermost(failure) instanceof BrokenRoundException

@@ -29,6 +29,14 @@ interface Trial {
     /** Prepares the call, without a disturbance. */
     default void prepare(PinfoldClient other) throws Exception {}
 
+    /** {@return whether the trial is run with a disturbance} */
+    default boolean appliesTo(Disturbance disturbance) {
+        return true;
+    }
+
+    /** Uses the client of the call before the disturbance is armed. */
+    default void begin(PinfoldClient client, Disturbance disturbance) throws Exception {}
+
     /** The disturbed call. */
     @Nullable
     Object call(PinfoldClient client) throws Exception;
@@ -43,9 +51,16 @@ interface Trial {
         return false;
     }
 
-    /** {@return whether the call must succeed if one request or reply is lost} Every run then loses each reply in turn. */
+    /** {@return whether the call must succeed if one request or reply is lost} */
     default boolean resolvesEachLoss() {
         return false;
+    }
+
+    /** {@return whether every run disturbs each request in turn, and not only the runs of the extended tier} */
+    default boolean isExhaustive(Disturbance disturbance) {
+        return disturbance == Disturbance.DISK_FULL
+                || disturbance.deletesZnodesDuringALoss()
+                || disturbance == Disturbance.REPLY_LOST && resolvesEachLoss();
     }
 
     /** Closes the recipe during the call. */

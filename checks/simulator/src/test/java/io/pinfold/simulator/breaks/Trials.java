@@ -31,6 +31,9 @@ final class Trials {
         QueueTrials.addTo(ALL);
         QueueTrials.addCancellationsTo(ALL);
         ReopeningTrials.addTo(ALL);
+        LeaseSequences.addTo(ALL);
+        ValueSequences.addTo(ALL);
+        QueueSequences.addTo(ALL);
     }
 
     private Trials() {}
@@ -112,8 +115,13 @@ final class Trials {
             if (waited.compareTo(LONG) > 0) {
                 throw new NeverTrueException();
             }
-            Waiting.atMost(new CompletableFuture<>(), LOOK_EVERY);
+            sleep(LOOK_EVERY);
         }
+    }
+
+    /** Lets simulated time pass. */
+    static void sleep(Duration time) throws InterruptedException {
+        Waiting.atMost(new CompletableFuture<>(), time);
     }
 
     /** Releases the result of an asynchronous call. */
