@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.server.storage.MemoryDisk;
+import io.pinfold.server.storage.Storage;
 import io.pinfold.server.storage.StorageException;
 import java.io.IOException;
 import java.util.List;
@@ -350,7 +351,7 @@ class DamagedMembersTest {
     }
 
     /**
-     * Whatever is damaged on one member at a time, nothing that was acknowledged is lost, and the member is repaired.
+     * Whatever is damaged or deleted on one member at a time, nothing that was acknowledged is lost, and the member is repaired.
      *
      * <p>See also {@code DamagedDirectoryTest}, {@code DamagedSnapshotTest}, {@code EnsembleTest}.
      */
@@ -386,10 +387,20 @@ class DamagedMembersTest {
             team.write(other, team.chance.nextInt(30));
             team.powerFails(other);
         }
-        team.powerFails(id);
+        long forcedZxid = team.member(id).storage.forcedZxid();
+        boolean deletes = team.chance.nextInt(3) == 0;
+        if (deletes) {
+            team.kill(id); // A power failure can also lose the mark that a log file has a successor, which has no fsync of its own.
+        } else {
+            team.powerFails(id);
+        }
         team.write(behind, team.chance.nextInt(30));
-        damage(team, id);
-        team.start(id);
+        if (deletes) {
+            deleteAFileAndStart(team, id, forcedZxid);
+        } else {
+            damage(team, id);
+            team.start(id);
+        }
         if (all) {
             team.start(behind);
             team.run(3_000);
@@ -397,6 +408,25 @@ class DamagedMembersTest {
         }
         team.recover();
         team.checkNothingIsLost();
+    }
+
+    /** The member must have all its entries, know that some are lost, or refuse to start. The operator then empties its directory. */
+    private static void deleteAFileAndStart(WritingTeam team, int id, long forcedZxid) throws IOException {
+        List<String> names = team.chance.nextBoolean() ? logFiles(team.disk(id)) : team.disk(id).list();
+        String name = names.get(team.chance.nextInt(names.size()));
+        team.disk(id).remove(name);
+        try {
+            team.start(id);
+        } catch (StorageException refusal) {
+            assertTrue(refusal.getMessage().contains("empty"), refusal::toString);
+            team.disks.put(id, new MemoryDisk());
+            team.start(id);
+            return;
+        }
+        Storage storage = team.member(id).storage;
+        assertTrue(
+                storage.lastZxid() >= forcedZxid || storage.lostRange() != null,
+                "member " + id + " starts without " + name + ", and does not know that it has lost entries");
     }
 
     private static void damage(WritingTeam team, int id) {

@@ -16,6 +16,8 @@ import io.pinfold.wire.Request;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 
 class SessionsTest {
     private final EngineHarness harness = new EngineHarness();
@@ -374,6 +376,26 @@ class SessionsTest {
         restarted.at(11_001);
         restarted.settle();
         assertFalse(restarted.tree.sessions().contains(clients[2].sessionId));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4000, 0", "4000, 1000", "4000, 3000", "10000, 1000", "10000, 5000", "10000, 9000"})
+    void deadSessionEndsOneTimeoutAfterTheLastClientCameBack(int timeoutMillis, int returnMillis) {
+        Client dead = harness.session(timeoutMillis);
+        Client alive = harness.session(timeoutMillis);
+        EngineHarness restarted = new EngineHarness(harness.tree, 2, EngineHarness.options());
+        restarted.at(returnMillis);
+        reconnect(restarted, alive);
+
+        long endMillis = returnMillis;
+        while (restarted.tree.sessions().contains(dead.sessionId) && endMillis < 5L * timeoutMillis) {
+            endMillis += 100;
+            restarted.at(endMillis);
+            restarted.settle();
+        }
+
+        long lateMillis = endMillis - returnMillis - timeoutMillis;
+        assertTrue(lateMillis >= 0 && lateMillis <= 1000, "the session ends " + lateMillis + " ms after its timeout");
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * A session lives for its timeout after the sending of each answered ping. Without any contact it expires not much
@@ -26,6 +27,16 @@ final class SessionTiming implements Invariant {
     /** The sessions that their clients wanted to close. */
     private final Set<Long> closed = new HashSet<>();
 
+    /** The timeout with which each session was created, in milliseconds. */
+    private final Map<Long, Integer> timeouts = new HashMap<>();
+
+    /**
+     * By how much sessions have expired too late since faults last ended. A further fault would excuse that, so they are reported only at
+     * the end, when the caller knows that there was none.
+     */
+    private final Map<Long, Long> lateExpiries = new TreeMap<>();
+
+    private boolean haveFaultsEnded;
     private long servedNanos;
 
     SessionTiming(Timing timing) {
@@ -38,6 +49,8 @@ final class SessionTiming implements Invariant {
             servedNanos = served.atNanos();
         } else if (event instanceof SimEvent.FaultsEnded healed) {
             servedNanos = Math.max(servedNanos, healed.atNanos());
+            haveFaultsEnded = true;
+            lateExpiries.clear();
         } else if (event instanceof SimEvent.HandshakeAnswered welcomed) {
             ConnectionHistory connectionHistory = history.conversation(welcomed.connection());
             if (connectionHistory.welcomed) {
@@ -62,9 +75,14 @@ final class SessionTiming implements Invariant {
         Model.Step step = history.newStep();
         Txn txn = step == null ? null : step.txn();
         if (txn != null && isEnd(txn) && !closed.contains(txn.sessionId())) {
-            expired.putIfAbsent(txn.sessionId(), event.atNanos());
+            boolean isFirstStep = expired.putIfAbsent(txn.sessionId(), event.atNanos()) == null;
+            long overdue = overdueNanos(txn.sessionId(), event.atNanos(), history);
+            if (isFirstStep && haveFaultsEnded && overdue > 0) {
+                lateExpiries.put(txn.sessionId(), overdue);
+            }
             check(txn.sessionId());
-        } else if (txn != null && txn.body() instanceof Txn.CreateSession) {
+        } else if (txn != null && txn.body() instanceof Txn.CreateSession created) {
+            timeouts.put(txn.sessionId(), created.timeoutMillis());
             heard.putIfAbsent(txn.sessionId(), event.atNanos());
         }
     }
@@ -89,21 +107,30 @@ final class SessionTiming implements Invariant {
         }
     }
 
+    /** {@return by how much a session that still exists at a time is overdue; not positive if it is not} */
+    private long overdueNanos(long session, long atNanos, History history) {
+        long timeout = timeouts.getOrDefault(session, 0) * NANOS_PER_MILLI;
+        SessionHistory sessionHistory = history.session(session);
+        if (sessionHistory != null) {
+            for (ConnectionHistory connectionHistory : sessionHistory.conversations) {
+                timeout = Math.max(timeout, connectionHistory.timeoutMillis * NANOS_PER_MILLI);
+            }
+        }
+        long since = Math.max(servedNanos, heard.getOrDefault(session, 0L));
+        return atNanos - (since + timeout + timeout / 1000 * timing.slackPerMille() + timing.lateNanos());
+    }
+
     @Override
     public void end(long atNanos, History history) {
+        lateExpiries.forEach((session, nanos) -> {
+            throw violation("session 0x" + Long.toHexString(session) + " expired " + nanos / NANOS_PER_MILLI + " ms too late");
+        });
         history.model().last().sessions.forEach((session, timeoutMillis) -> {
-            SessionHistory sessionHistory = history.session(session);
-            long timeout = timeoutMillis * NANOS_PER_MILLI;
-            if (sessionHistory != null) {
-                for (ConnectionHistory connectionHistory : sessionHistory.conversations) {
-                    timeout = Math.max(timeout, connectionHistory.timeoutMillis * NANOS_PER_MILLI);
-                }
-            }
-            long since = Math.max(servedNanos, heard.getOrDefault(session, 0L));
-            long latest = since + timeout + timeout / 1000 * timing.slackPerMille() + timing.lateNanos();
-            if (atNanos > latest) {
+            timeouts.put(session, timeoutMillis);
+            long overdue = overdueNanos(session, atNanos, history);
+            if (overdue > 0) {
                 throw violation("session 0x" + Long.toHexString(session) + " should have expired "
-                        + (atNanos - latest) / NANOS_PER_MILLI + " ms ago");
+                        + overdue / NANOS_PER_MILLI + " ms ago");
             }
         });
     }

@@ -209,6 +209,17 @@ class ClientOraclesTest {
     }
 
     @Test
+    void lateExpiryIsDetectedUnlessAFaultExcusesIt() {
+        harness.checker.onEvent(new SimEvent.FaultsEnded(0));
+        harness.now = 1600 * InvariantHarness.MILLI;
+        harness.commit(InvariantHarness.SESSION, 0, new Txn.CloseSession(List.of()));
+        InvariantHarness.assertViolates(SessionTiming.class, () -> harness.checker.end(harness.now));
+
+        harness.checker.onEvent(new SimEvent.FaultsEnded(harness.now));
+        harness.checker.end(harness.now);
+    }
+
+    @Test
     void missingExpiryIsDetected() {
         harness.checker.end(1400 * InvariantHarness.MILLI);
         InvariantHarness.assertViolates(SessionTiming.class, () -> harness.checker.end(1600 * InvariantHarness.MILLI));
