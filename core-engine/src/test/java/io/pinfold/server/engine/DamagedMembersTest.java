@@ -390,7 +390,8 @@ class DamagedMembersTest {
         long forcedZxid = team.member(id).storage.forcedZxid();
         boolean deletes = team.chance.nextInt(3) == 0;
         if (deletes) {
-            team.kill(id); // A power failure can also lose the mark that a log file has a successor, which has no fsync of its own.
+            team.kill(id); // A power failure can also lose the mark that a log file has a successor, which has no fsync
+            // of its own.
         } else {
             team.powerFails(id);
         }
@@ -412,7 +413,9 @@ class DamagedMembersTest {
 
     /** The member must have all its entries, know that some are lost, or refuse to start. The operator then empties its directory. */
     private static void deleteAFileAndStart(WritingTeam team, int id, long forcedZxid) throws IOException {
-        List<String> names = team.chance.nextBoolean() ? logFiles(team.disk(id)) : team.disk(id).list();
+        List<String> names = team.chance.nextBoolean()
+                ? logFiles(team.disk(id))
+                : team.disk(id).list();
         String name = names.get(team.chance.nextInt(names.size()));
         team.disk(id).remove(name);
         try {

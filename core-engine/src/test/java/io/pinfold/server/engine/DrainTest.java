@@ -223,7 +223,7 @@ class DrainTest {
             Client client = fleet.add(
                             1, true, Stream.concat(Stream.of(3), attempts).toArray(Integer[]::new))
                     .get(0);
-            client.sleepMillis = 1_000 + random.nextInt(900);
+            client.sleepMillis = 1_000L + random.nextInt(900);
             client.sleepsAfterEachAttempt = true;
         }
 
@@ -245,7 +245,7 @@ class DrainTest {
         fleet.run(LATE_MILLIS / 2);
         assertEquals(window, fleet.disconnected());
         fleet.run(2 * LATE_MILLIS);
-        assertEquals(3 * window, fleet.disconnected());
+        assertEquals(3L * window, fleet.disconnected());
         fleet.runUntil(() -> ended.contains(3));
 
         assertEquals("", reasons.get(3));

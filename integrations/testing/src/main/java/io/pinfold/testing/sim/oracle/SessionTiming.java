@@ -123,7 +123,8 @@ final class SessionTiming implements Invariant {
     @Override
     public void end(long atNanos, History history) {
         lateExpiries.forEach((session, nanos) -> {
-            throw violation("session 0x" + Long.toHexString(session) + " expired " + nanos / NANOS_PER_MILLI + " ms too late");
+            throw violation(
+                    "session 0x" + Long.toHexString(session) + " expired " + nanos / NANOS_PER_MILLI + " ms too late");
         });
         history.model().last().sessions.forEach((session, timeoutMillis) -> {
             timeouts.put(session, timeoutMillis);
