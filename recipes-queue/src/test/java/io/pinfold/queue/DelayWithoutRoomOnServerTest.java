@@ -16,7 +16,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -34,8 +33,9 @@ class DelayWithoutRoomOnServerTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void failedItemsLeaveRoomForTheOthers(boolean hasQuota) throws Exception {
-        try (PinfoldServer server = PinfoldServer.start(
-                        ServerConfig.standalone().withClientPort(0).withDataLimit(1 << 20));
+        ServerConfig config = ServerConfig.standalone().withClientPort(0).withDataLimit(1 << 20);
+        try (PinfoldServer server =
+                        PinfoldServer.start(config.withPolicy(config.policy().withQuotasEnforced(true)));
                 PinfoldClient client = PinfoldClient.connect(server.connectString())) {
             WorkQueue<String> queue = WorkQueue.builder(client, "/app/queue", Codec.TEXT)
                     .redeliveryPause(Duration.ofHours(1))
@@ -45,21 +45,20 @@ class DelayWithoutRoomOnServerTest {
             } else {
                 fillServer(queue);
             }
-            AtomicBoolean isDown = new AtomicBoolean(true);
+            int failures = hasQuota ? 1 : 100; // their claims take all the room
             Set<String> failed = ConcurrentHashMap.newKeySet();
+            long startNanos = System.nanoTime();
 
-            try (Consumption consumer = queue.consume(1, item -> {
-                if (isDown.get()) {
+            try (var unused = queue.consume(1, item -> {
+                if (failed.size() < failures) {
                     failed.add(item.id());
                     throw new IllegalStateException("The receiver is down: " + ITEM);
                 }
             })) {
-                await().until(() -> consumer.failure().isPresent()); // no further claim fits
-                assertTrue(failed.size() < queue.size());
-                isDown.set(false);
-
-                await().atMost(Duration.ofMinutes(5)).until(() -> queue.size() == failed.size());
+                await().atMost(Duration.ofMinutes(5)).until(() -> queue.size() == failures);
             }
+
+            assertTrue(Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() >= 59, "No claim lacked room");
             assertEquals(0, queue.deadLetters().size());
         }
     }
