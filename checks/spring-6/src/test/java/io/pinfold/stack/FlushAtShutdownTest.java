@@ -1,6 +1,7 @@
 package io.pinfold.stack;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.SessionState;
@@ -9,6 +10,13 @@ import io.pinfold.spring.WithLock;
 import io.pinfold.testing.junit.PinfoldTest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.Phase;
+import io.pinfold.internal.shutdown.Shutdown;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -127,6 +135,50 @@ class FlushAtShutdownTest {
 
         assertThat(buffer.get().flushes).containsExactly(true);
         assertThat(client.get().session().state()).isEqualTo(SessionState.CLOSED);
+    }
+
+    static class Running implements DisposableBean {
+        private final CompletableFuture<Void> began = new CompletableFuture<>();
+        private final List<String> events = new CopyOnWriteArrayList<>();
+
+        @WithLock("running")
+        public void workUntil(Callable<Boolean> isOver) {
+            began.complete(null);
+            await().until(isOver);
+            events.add("work ended");
+        }
+
+        List<String> awaitWork() {
+            began.join();
+            return events;
+        }
+
+        @Override
+        public void destroy() {
+            events.add("destroyed");
+        }
+    }
+
+    record FailingStart(Running running, PinfoldClient client, AtomicReference<List<String>> events)
+            implements SmartInitializingSingleton {
+        @Override
+        public void afterSingletonsInstantiated() {
+            Shutdown shutdown = LeaseRunner.shutdown(client.runtime());
+            new Thread(() -> running.workUntil(() -> shutdown.phase() != Phase.OPEN)).start();
+            events.set(running.awaitWork());
+            throw new IllegalStateException("the start fails");
+        }
+    }
+
+    @Test
+    void failedStartWaitsForRunningWorkBeforeItDestroysItsBean() {
+        AtomicReference<List<String>> events = new AtomicReference<>();
+
+        Stack.checked(Running.class, FailingStart.class)
+                .withBean(AtomicReference.class, () -> events)
+                .run(context -> assertThat(context).getFailure().hasMessage("the start fails"));
+
+        assertThat(events.get()).containsExactly("work ended", "destroyed");
     }
 
     @Test
