@@ -389,12 +389,7 @@ class DamagedMembersTest {
         }
         long forcedZxid = team.member(id).storage.forcedZxid();
         boolean deletes = team.chance.nextInt(3) == 0;
-        if (deletes) {
-            team.kill(id); // A power failure can also lose the mark that a log file has a successor, which has no fsync
-            // of its own.
-        } else {
-            team.powerFails(id);
-        }
+        team.powerFails(id);
         team.write(behind, team.chance.nextInt(30));
         if (deletes) {
             deleteAFileAndStart(team, id, forcedZxid);
