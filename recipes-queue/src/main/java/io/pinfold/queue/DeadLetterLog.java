@@ -8,6 +8,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Reports the items that a consumer has turned into dead letters. The client's observers get all of them, and the log
  * gets a limited number, because one incompatible producer can cause thousands in a second. Thread-safe.
+ *
+ * <p>A {@link WorkQueue} logs at most ten dead letters per minute, and its next line has the number of the omitted ones
+ * as {@code suppressed}.
  */
 final class DeadLetterLog {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterLog.class);

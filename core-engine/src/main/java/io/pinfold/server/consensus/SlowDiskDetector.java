@@ -6,6 +6,9 @@ package io.pinfold.server.consensus;
  * <p>Under load, the disk of the leader is always slightly behind the committed entries. So this class repeatedly marks a commit
  * point, and measures how long the disk takes to reach it. The disk is slow if it reaches no mark within a small part of the
  * limit.
+ *
+ * <p>Members that are down, or that have a new disk and no vote yet, do not count for the majority with which the
+ * leader's disk is compared.
  */
 final class SlowDiskDetector {
     private static final int MARKS = 10;

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * The part of one server in a live move: it follows a running ZooKeeper ensemble, or has taken over from one. The server calls
  * {@link #recover}, {@link #membership}, {@link #attach} and {@link #start} in this order while it starts. The default methods are those
  * of a server that moves nothing.
+ *
+ * <p>A server loads the code of {@code core-migration} through this service, and only while it is migrating.
  */
 public interface LiveMove {
     /** The part of a server that moves nothing. */

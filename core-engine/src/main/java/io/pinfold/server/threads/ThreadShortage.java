@@ -9,6 +9,9 @@ import org.slf4j.LoggerFactory;
  * Turns a thread that cannot be started into a transient failure. The JVM reports it as an {@link OutOfMemoryError}, but does not exit
  * for it even with {@code -XX:+ExitOnOutOfMemoryError}. The shortage concerns the whole process, so it is logged once a minute for all
  * of its members. Thread-safe.
+ *
+ * <p>Background work, such as reloading certificates or stopping after a disk failure, continues when threads are
+ * available again.
  */
 public final class ThreadShortage {
     /** How long work that must not be lost waits for the next attempt. */

@@ -9,7 +9,13 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Looks from outside whether a ZooKeeper server runs, and whom it serves. Stateless. */
+/**
+ * Looks from outside whether a ZooKeeper server runs, and whom it serves. Stateless.
+ *
+ * <p>The check before a takeover assumes that each session has a connection, and that clients spread evenly over the
+ * Pinfold servers. It counts ZooKeeper's watches every 30 seconds with the four-letter word {@code mntr}, or else with
+ * {@code wchs}, which omits watches on children. If ZooKeeper allows neither, a note says so.
+ */
 final class OldServerProbe {
     private static final int MOST_BYTES = 1 << 20;
     private static final Pattern CONNECTIONS = Pattern.compile("(?m)^Connections: (\\d+)$");

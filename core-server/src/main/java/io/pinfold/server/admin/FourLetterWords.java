@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers the words that operators and their scripts send to the port for clients, with Apache ZooKeeper's words and fields. A
  * word is what would be the length of a client's first frame, far beyond any that is allowed. Confined to the node loop.
+ *
+ * <p>A member that has just started does not count as serving until it has caught up and can vote, so a rolling restart
+ * that uses these words, or the HTTP commands, does not stop the next member too early.
  */
 public record FourLetterWords(MemberInfo info, AdminHttpServer.Member member) {
     static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";

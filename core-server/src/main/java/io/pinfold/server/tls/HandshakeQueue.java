@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Under overload, that order would serve only clients that are about to give up, so the newest hello goes first until the queue is
  * empty again. The queue is overloaded once a client has given up because of it, or has waited for two seconds.
+ *
+ * <p>A server finishes the handshakes that it has begun before it starts others, on 2 to 16 threads, depending on its
+ * CPUs.
  */
 final class HandshakeQueue {
     private static final Logger LOG = LoggerFactory.getLogger(HandshakeQueue.class);

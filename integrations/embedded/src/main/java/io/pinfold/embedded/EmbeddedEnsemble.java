@@ -253,6 +253,9 @@ public final class EmbeddedEnsemble implements AutoCloseable {
          * counts as a voter is not ready without its member. If {@code config(...)} enables {@code reconfig}, first
          * remove the members 5 and 4 with it; then they can join again only with {@code reconfig}.
          *
+         * <p>An instance 4 or 5 that is deployed too early stays unready to stop the deployment, provided that it may
+         * read {@code /zookeeper/config}.
+         *
          * @param count 3, which tolerate the loss of one, or 5, which tolerate the loss of two; 1 for development. 3 unless set
          * @return this
          */

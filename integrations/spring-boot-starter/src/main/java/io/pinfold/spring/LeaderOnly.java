@@ -26,6 +26,11 @@ import java.lang.annotation.Target;
  * <p>The application does not start if the annotation would have no effect; {@link OncePer} has the rules for methods.
  *
  * <p>Where a mistake would be costly, pass the {@linkplain Leaders#leadership fencing token} of the leadership along.
+ *
+ * <p>If a call has waited in vain to learn whether the instance leads, calls are skipped until the servers answer, and
+ * {@code leader-undecided} is logged.
+ *
+ * <p>A standby exits when its context is closed, or when it leads and its beans have stopped by themselves.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.TYPE})

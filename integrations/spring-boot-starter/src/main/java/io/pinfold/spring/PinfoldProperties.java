@@ -8,6 +8,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The settings below {@code pinfold}. Immutable.
  *
+ * <p>An invalid {@code pinfold.root}, such as {@code shop} or {@code /shop/}, stops the start if a bean has {@link
+ * WithLock}, {@link OncePer} or {@link LeaderOnly}, and is otherwise logged as {@code root-invalid}.
+ *
  * @param servers the addresses of the servers, {@code host:port,host:port}; without them the starter does nothing, and refuses beans with {@link OncePer} or
  *     {@link LeaderOnly}
  * @param name what the client is called in logs and metrics; {@code spring.application.name} by default

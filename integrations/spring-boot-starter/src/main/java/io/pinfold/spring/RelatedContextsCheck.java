@@ -13,6 +13,8 @@ import org.springframework.context.event.ContextRefreshedEvent;
 /**
  * Warns of annotated beans in parent and child contexts without the starter, which its post-processors never see. A child
  * becomes known through its events, which Spring passes on to its ancestors. Thread-safe.
+ *
+ * <p>The check cannot see the beans of any other context, such as a sibling.
  */
 final class RelatedContextsCheck implements ApplicationListener<ContextRefreshedEvent> {
     private static final Logger LOG = LoggerFactory.getLogger(RelatedContextsCheck.class);

@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Loads Amazon Corretto Crypto Provider for {@code pinfold.nativeCrypto}, and installs it behind a {@link PrivateKeyProvider}. Its jars
  * are signed and differ by platform, so they are not part of {@code pinfold.jar}, but in the directory {@code native} beside it.
+ *
+ * <p>The JDK still runs the protocol, verifies all certificates and encrypts the requests, so the same clients are
+ * admitted and refused.
  */
 final class NativeCrypto {
     private static final Logger LOG = LoggerFactory.getLogger(NativeCrypto.class);

@@ -4,7 +4,11 @@ import io.pinfold.console.diagnosis.RecipeKind;
 import io.pinfold.server.tree.QuotaUse;
 import java.util.List;
 
-/** The metrics of the recipes and quotas of one survey. Not thread-safe. */
+/**
+ * The metrics of the recipes and quotas of one survey. Not thread-safe.
+ *
+ * <p>A lock gets its own label only after a client has waited for it for a second or held it for a minute.
+ */
 final class RecipeMetrics {
     private static final String HOLDERS = "pinfold_lock_holders";
     private static final String WAITERS = "pinfold_lock_waiters";

@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Adds the changes of the leader to the history, each with its cause as far as this member saw it. Not thread-safe. */
+/**
+ * Adds the changes of the leader to the history, each with its cause as far as this member saw it. Not thread-safe.
+ *
+ * <p>If this member was not asked to vote in the election, the cause is shown as unknown.
+ */
 final class LeaderEvents {
     /** A shorter time without a leader is only mentioned with the next leader. */
     private static final long LONG_GAP_NANOS = TimeUnit.SECONDS.toNanos(5);
