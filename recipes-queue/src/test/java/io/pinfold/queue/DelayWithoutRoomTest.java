@@ -41,25 +41,33 @@ class DelayWithoutRoomTest {
         assertEquals(300, ensemble.elapsed().minus(start).toMillis() / 1000.0, 1);
     }
 
+    /** Otherwise, an item that always fails would block its key, and so keep the server full, for ever. */
     @SimulatedTest(members = 1)
-    void earlyDeliveriesToOtherConsumersMakeNoDeadLetter(SimulatedEnsemble ensemble, PinfoldClient client)
+    void itemThatAlwaysFailsBecomesADeadLetterAndFreesItsKey(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {
         WorkQueue<String> queue = open(client);
-        queue.put("failing");
-        queue.take().nack();
+        queue.putAll(List.of("failing", "same key"), PutOptions.DEFAULT.withKey("shop"));
 
-        for (int i = 0; i < 3; i++) {
-            Delivery<String> item = open(ensemble.client("consumer-" + i))
-                    .take(Duration.ofSeconds(65))
-                    .orElseThrow();
-            assertEquals(2, item.count());
+        for (int count = 1; count <= 3; count++) {
+            Delivery<String> item = queue.take();
+            assertEquals(List.of("failing", count), List.of(item.item(), item.count()));
             nackWithoutRoom(ensemble, item);
         }
 
-        queue.take().nack(DELAY); // is stored, and counts
-        ensemble.advance(MOMENT);
-        assertEquals(1, queue.retryNow());
-        assertEquals(3, queue.take().count());
+        assertEquals("same key", queue.take().item());
+        assertEquals(1, queue.deadLetters().size());
+    }
+
+    @SimulatedTest(members = 1)
+    void otherConsumerReceivesTheItemAfterAMinute(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = open(client);
+        queue.put("failing");
+        Duration start = nackWithoutRoom(ensemble, queue.take());
+
+        Delivery<String> early = open(ensemble.client("other")).take();
+
+        assertEquals(2, early.count());
+        assertEquals(60, ensemble.elapsed().minus(start).toMillis() / 1000.0, 1);
     }
 
     private static WorkQueue<String> open(PinfoldClient client) {
