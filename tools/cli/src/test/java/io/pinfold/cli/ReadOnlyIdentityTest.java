@@ -128,6 +128,8 @@ class ReadOnlyIdentityTest {
             Stream.of("list", "list --json", "list --dead", "purge", "purge --older-than 0s", "purge --dead")
                     .forEach(command -> commands.add("queue " + command + " " + queue));
         }
+        client.create("/app/config/deleted", new byte[0]);
+        client.delete("/app/config/deleted");
         Map<String, Stat> before = stats();
 
         for (String command : commands) {
@@ -137,7 +139,10 @@ class ReadOnlyIdentityTest {
         }
         String files = " --data " + dir.resolve("data") + " ";
         for (String command : List.of(
-                "backup" + files + dir.resolve("backup"), "restore --dry-run --keep " + dir.resolve("backup"))) {
+                "backup" + files + dir.resolve("backup"),
+                "restore --dry-run --keep " + dir.resolve("backup"),
+                "history /app --recursive" + files.stripTrailing(),
+                "undo /app/config" + files + "--dry-run")) {
             Invocation result = run(command);
             assertEquals(0, result.exitCode(), result::toString);
         }
