@@ -105,6 +105,7 @@ class TidyTest {
                             "KeyedQueueTrial.java",
                             // applications of users, whose work takes time
                             "ShopInstance.java",
+                            "OrderIdsMain.java",
                             "SigtermTest.java",
                             "InvoiceService.java",
                             "JobScheduler.java",

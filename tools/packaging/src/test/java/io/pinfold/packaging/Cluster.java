@@ -36,7 +36,13 @@ final class Cluster {
         return new Sandbox(
                 "exec tools/packaging/src/test/cluster/run '" + state + "'",
                 dir,
-                Map.of("HOME", state + "/home", "TMPDIR", state + "/tmp", "KUBECONFIG", state + "/home/kubeconfig"),
+                Map.of(
+                        "HOME",
+                        state.resolve("home").toString(),
+                        "TMPDIR",
+                        state.resolve("tmp").toString(),
+                        "KUBECONFIG",
+                        state.resolve("home/kubeconfig").toString()),
                 "catatonit",
                 "containerd",
                 "coredns",
