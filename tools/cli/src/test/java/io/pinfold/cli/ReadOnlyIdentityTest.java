@@ -141,11 +141,16 @@ class ReadOnlyIdentityTest {
         for (String command : List.of(
                 "backup" + files + dir.resolve("backup"),
                 "restore --dry-run --keep " + dir.resolve("backup"),
-                "history /app --recursive" + files.stripTrailing(),
-                "undo /app/config" + files + "--dry-run")) {
+                "history /app --recursive" + files.stripTrailing())) {
             Invocation result = run(command);
             assertEquals(0, result.exitCode(), result::toString);
         }
+        // A dry run also reports what the servers would refuse.
+        String undo = "undo /app/config/deleted" + files + "--dry-run";
+        assertEquals(
+                run(undo + owner).out().lines().limit(2).toList(),
+                run(undo).out().lines().toList());
+        assertTrue(run(undo).err().contains("the servers would reject"));
         assertEquals(run("status" + owner).exitCode(), run("status").exitCode());
 
         assertEquals(before, stats());
