@@ -61,13 +61,18 @@ class PrintedProceduresTest {
                 workAndBackUp(application, lost.connectString(), "lost");
                 await().until(() -> gateway.get().equals("production"));
                 gateway.onChange((before, after) -> gateways.add(after));
-                IntStream.range(0, 25).forEach(i -> ids.next());
+                // Less than half of the last block is used, so this process reserves none from the empty ensemble.
+                IntStream.range(0, 22).forEach(i -> ids.next());
             }
 
             try (PinfoldServer empty = start(port, "empty")) { // as pods do by themselves
                 await().ignoreExceptions()
                         .until(() -> application.exists("/config").isEmpty());
-                DistributedCounter.at(application, "/ids/orders").addAndGet(30);
+                try (PinfoldClient restarted = PinfoldClient.connect(empty.connectString())) {
+                    assertEquals(
+                            0,
+                            IdGenerator.blocksOf(30, restarted, "/ids/orders").next());
+                }
                 Invocation refused = Invocation.of("restore", backup(), "--connect", empty.connectString());
                 assertTrue(refused.err().matches("(?s).*--keep.*makes IDs repeat.*"), refused::toString);
             }
@@ -82,7 +87,7 @@ class PrintedProceduresTest {
                 assertEquals(port, usual.clientPort());
                 await().until(() -> config.freshness().live());
                 List<Long> next = Stream.generate(ids::next).limit(30).toList();
-                assertTrue(next.stream().allMatch(id -> id >= 35) && next.contains(2_000_000L), next::toString);
+                assertTrue(next.stream().allMatch(id -> id >= 32) && next.contains(2_000_000L), next::toString);
                 assertFalse(runsJob(application));
                 assertEquals("production", gateway.get());
                 assertFalse(gateways.contains("sandbox"), gateways::toString);
