@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.spring.Live;
 import io.pinfold.testing.junit.PinfoldTest;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -19,7 +23,9 @@ import org.springframework.boot.context.properties.bind.validation.BindValidatio
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
 
@@ -72,15 +78,9 @@ class FirstOverrideTest {
             return beans -> environment.getPropertySources().addLast(new PropertySource<>("directory") {
                 @Override
                 public @Nullable Object getProperty(String name) {
-                    return name.equals("pool.size") ? "3" : null;
+                    return null;
                 }
             });
-        }
-
-        @Bean
-        @ConfigurationProperties("pool")
-        Plain plain() {
-            return new Plain();
         }
     }
 
@@ -128,9 +128,36 @@ class FirstOverrideTest {
         }
     }
 
-    @Test
-    void sourceThatCannotListItsNamesIsStillBound(PinfoldClient client) {
-        try (var application = new LiveApplication(client, WithUnlistedNames.class)) {
+    static Stream<PropertySource<?>> sourcesThatDoNotListTheirNames() {
+        Map<String, Object> values = Map.of("pool.size", "3");
+        return Stream.of(
+                new PropertySource<>("cannot list") {
+                    @Override
+                    public @Nullable Object getProperty(String name) {
+                        return values.get(name);
+                    }
+                },
+                new MapPropertySource("lists nothing", values) {
+                    @Override
+                    public String[] getPropertyNames() {
+                        return new String[0];
+                    }
+                },
+                new SystemEnvironmentPropertySource("lists another spelling", Map.of("POOL_SIZE", "3")));
+    }
+
+    static class Pool {
+        @Bean
+        @ConfigurationProperties("pool")
+        Plain plain() {
+            return new Plain();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("sourcesThatDoNotListTheirNames")
+    void sourceThatDoesNotListANameIsStillBound(PropertySource<?> source, PinfoldClient client) {
+        try (var application = new LiveApplication(client, Pool.class, List.of(source))) {
             assertThat(application.bean(Plain.class).size).isEqualTo(3);
         }
     }

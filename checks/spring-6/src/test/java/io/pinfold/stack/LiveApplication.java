@@ -10,6 +10,7 @@ import io.pinfold.framework.Codec;
 import io.pinfold.spring.PinfoldAutoConfiguration;
 import io.pinfold.testing.junit.EnsembleExtension;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.springframework.boot.Banner;
@@ -19,6 +20,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.PropertySource;
 
 /** An application with live configuration, and its operator. Each change returns when the application has processed it. */
 final class LiveApplication implements AutoCloseable {
@@ -34,6 +36,11 @@ final class LiveApplication implements AutoCloseable {
 
     /** Starts it with a bean, and with the lines of its {@code application.properties}. */
     LiveApplication(PinfoldClient client, Class<?> bean, String... properties) {
+        this(client, bean, List.of(), properties);
+    }
+
+    /** Starts it with further property sources, which have the lowest priority. */
+    LiveApplication(PinfoldClient client, Class<?> bean, List<PropertySource<?>> sources, String... properties) {
         this.client = client;
         this.context = new SpringApplicationBuilder(Base.class, bean)
                 .web(WebApplicationType.NONE)
@@ -45,6 +52,8 @@ final class LiveApplication implements AutoCloseable {
                         "pinfold.config.root=" + root,
                         "pinfold.config.timeout=1m")
                 .properties(properties)
+                .initializers(
+                        created -> sources.forEach(created.getEnvironment().getPropertySources()::addLast))
                 .run();
     }
 
