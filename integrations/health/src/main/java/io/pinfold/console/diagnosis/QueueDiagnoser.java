@@ -18,17 +18,16 @@ record QueueDiagnoser(
     /** Asking for the leader's time would be a write, so the clock of this machine decides which items are delayed. */
     Diagnosis examine() {
         QueueZnodes queue = new QueueZnodes(client, path);
-        List<QueueZnodes.Entry> entries = queue.entries();
-        List<Item> items = entries.stream().map(QueueZnodes.Entry::item).toList();
+        List<Item> items = queue.items();
         List<Participant> claims = queue.claims();
         int deadLetters = queue.deadLetters().size();
         long nowMillis = System.currentTimeMillis();
-        long delayed = QueueZnodes.countDelayed(entries, nowMillis);
+        long delayed = QueueZnodes.countDelayed(items.stream(), nowMillis);
         seats.addAll(claims);
         facts.put("items", String.valueOf(items.size()));
         facts.put("delayed", String.valueOf(delayed));
         facts.put("dead letters", String.valueOf(deadLetters));
-        entries.stream()
+        items.stream()
                 .findFirst()
                 .flatMap(queue::putTime)
                 .ifPresent(oldest -> facts.put(Diagnosis.OLDEST_ITEM, String.valueOf(oldest)));

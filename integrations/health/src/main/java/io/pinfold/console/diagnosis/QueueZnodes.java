@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Reads the znodes of a work queue, or of its dead letters, for {@code pinfold queue} and {@code pinfold why}. It never writes, so
@@ -126,30 +127,43 @@ public record QueueZnodes(PinfoldClient client, String path) {
         }
     }
 
-    /** {@return all items, in the order of their arrival} Only their names are read. */
-    public List<Entry> entries() {
-        List<Integer> buckets = QueueNames.bucketNumbers(children(QueueNames.items(path)));
-        return readAll(buckets, this::readBucket).stream()
+    /**
+     * {@return the znodes of all items, in the order of their arrival} The stream lists one bucket at a time, so each has the
+     * whole operation timeout on a slow link, and the caller need not keep them.
+     */
+    public Stream<Entry> entries() {
+        return buckets().stream().flatMap(number -> {
+            String bucket = QueueNames.bucket(path, number);
+            return children(bucket).stream()
+                    .flatMap(name -> ItemNameParser.parse(number, name).stream()
+                            .map(item -> new Entry(ZnodePath.child(bucket, name), item)))
+                    .sorted(Comparator.comparing(Entry::item, Item.BY_ARRIVAL));
+        });
+    }
+
+    /** {@return all items, in the order of their arrival} It takes fewer round trips and less heap than all entries. */
+    List<Item> items() {
+        return readAll(buckets(), this::readBucket).stream()
                 .flatMap(List::stream)
-                .sorted(Comparator.comparing(Entry::item, Item.BY_ARRIVAL))
+                .sorted(Item.BY_ARRIVAL)
                 .toList();
     }
 
-    /** {@return how many of these items are not due at a time} */
-    public static long countDelayed(List<Entry> entries, long nowMillis) {
-        return entries.stream()
-                .filter(entry -> entry.item().isDelayedAt(nowMillis))
-                .count();
+    private List<Integer> buckets() {
+        return QueueNames.bucketNumbers(children(QueueNames.items(path)));
     }
 
-    private CompletableFuture<List<Entry>> readBucket(int number) {
-        String bucket = QueueNames.bucket(path, number);
+    private CompletableFuture<List<Item>> readBucket(int number) {
         return client.async()
-                .children(bucket)
+                .children(QueueNames.bucket(path, number))
                 .thenApply(children -> children.names().stream()
-                        .flatMap(name -> ItemNameParser.parse(number, name).stream()
-                                .map(item -> new Entry(ZnodePath.child(bucket, name), item)))
+                        .flatMap(name -> ItemNameParser.parse(number, name).stream())
                         .toList());
+    }
+
+    /** {@return how many of these items are not due at a time} */
+    public static long countDelayed(Stream<Item> items, long nowMillis) {
+        return items.filter(item -> item.isDelayedAt(nowMillis)).count();
     }
 
     /** {@return an item with its data, which may have a megabyte; empty if it has left the queue} */
@@ -163,7 +177,8 @@ public record QueueZnodes(PinfoldClient client, String path) {
     }
 
     /** {@return when an item was put; empty if it has left the queue} A large or protected item is dated by its znode. */
-    Optional<Instant> putTime(Entry entry) {
+    Optional<Instant> putTime(Item item) {
+        Entry entry = new Entry(ZnodePath.child(QueueNames.bucket(path, item.bucket()), item.name()), item);
         return client.exists(entry.path()).map(stat -> Instant.ofEpochMilli(putMillis(entry, stat)));
     }
 
