@@ -92,7 +92,13 @@ class IneffectiveSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"keep-alive=true, 1", "keepAlive=on, 1", "keep-alive=false, 0"})
+    @CsvSource({
+        "keep-alive=true, 1",
+        "keepAlive=on, 1",
+        "keep-alive=false, 0",
+        "keep-alive=${unknown:true}, 1",
+        "keep-alive=${unknown}, 0"
+    })
     void publishedKeepAliveKeepsTheApplicationRunningUntilItIsClosed(
             String setting, int threads, PinfoldClient client) {
         publish(client, "spring/main/" + setting);

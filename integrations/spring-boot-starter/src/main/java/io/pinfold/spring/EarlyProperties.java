@@ -61,13 +61,15 @@ final class EarlyProperties {
 
     /** {@return whether a property is true, and has that value from the live configuration} */
     static boolean isPublishedAsTrue(String property, Environment environment) {
+        ConfigurationPropertyName name = ConfigurationPropertyName.of(property);
         return environment instanceof ConfigurableEnvironment configurable
-                && firstWith(
-                                ConfigurationPropertyName.of(property),
-                                ConfigurationPropertySources.from(configurable.getPropertySources()))
+                && firstWith(name, ConfigurationPropertySources.from(configurable.getPropertySources()))
                         .filter(source -> source.getUnderlyingSource() instanceof ConfigProperties)
-                        .isPresent()
-                && TRUE.matcher(environment.getProperty(property, "")).matches();
+                        .map(source -> source.getConfigurationProperty(name))
+                        // Unlike getProperty, this method accepts a placeholder that it cannot resolve.
+                        .map(found -> environment.resolvePlaceholders(Objects.toString(found.getValue())))
+                        .filter(TRUE.asMatchPredicate())
+                        .isPresent();
     }
 
     private void check(List<String> properties) {
