@@ -30,6 +30,7 @@ class DeletedCopiesTest {
             for (String name : COPIES) {
                 byte[] before = disk.bytes(name).clone();
                 disk.remove(name);
+                assertFalse(storage.hasDeletedCopy());
                 assertTrue(storage.hasDeletedCopy());
 
                 run(storage, REWRITE);
@@ -61,9 +62,12 @@ class DeletedCopiesTest {
         }
     }
 
+    /** The command {@code rm *} deletes the identity before the log, and a check can fall between the two. */
     @Test
     void emptiedDirectoryStaysEmpty() throws IOException {
         try (Storage storage = Storage.open(disk, Entries.SMALL)) {
+            FileNames.IDENTITY_COPIES.forEach(disk::remove);
+            assertFalse(storage.hasDeletedCopy());
             disk.list().forEach(disk::remove);
 
             assertFalse(storage.hasDeletedCopy());
