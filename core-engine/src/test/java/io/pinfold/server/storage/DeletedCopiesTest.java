@@ -35,9 +35,10 @@ class DeletedCopiesTest {
 
                 run(storage, REWRITE);
 
-                assertFalse(storage.hasDeletedCopy());
                 assertArrayEquals(before, disk.afterCrash(new Random(1)).bytes(name), name);
             }
+            assertFalse(storage.hasDeletedCopy());
+            assertFalse(storage.hasDeletedCopy());
         }
     }
 
