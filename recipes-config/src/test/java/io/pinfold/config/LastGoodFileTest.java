@@ -7,6 +7,7 @@ import io.pinfold.framework.Freshness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +67,11 @@ class LastGoodFileTest {
             if (!Files.readSymbolicLink(open).startsWith(directory)) {
                 return Stream.empty();
             }
-            return Files.readAllLines(Path.of("/proc/self/fdinfo").resolve(open.getFileName())).stream()
+            List<String> info = Files.readAllLines(Path.of("/proc/self/fdinfo").resolve(open.getFileName()));
+            if (info.contains("pos:\t0")) {
+                return Stream.empty(); // The empty file is created with other flags.
+            }
+            return info.stream()
                     .filter(line -> line.startsWith("flags:"))
                     .map(line ->
                             Integer.parseInt(line.substring("flags:".length()).strip(), 8));
