@@ -109,8 +109,7 @@ record AsyncCalls(
     }
 
     @Override
-    @Deprecated(since = "0.1.0")
-    public CompletableFuture<Void> deleteForSure(String path) {
+    public CompletableFuture<Void> deleteGuaranteed(String path) {
         return checked(() -> new GuaranteedDelete(this, checkPath(path, false)).start());
     }
 

@@ -85,19 +85,7 @@ public interface AsyncClient {
      * @param path the znode; its name must never be used again for another znode
      * @return completes when the znode is known to be deleted, or when the session ends; never fails
      */
-    default CompletableFuture<Void> deleteGuaranteed(String path) {
-        return deleteForSure(path);
-    }
-
-    /**
-     * The earlier name of {@link #deleteGuaranteed}.
-     *
-     * @param path the znode
-     * @return as {@link #deleteGuaranteed}
-     * @deprecated use {@link #deleteGuaranteed}
-     */
-    @Deprecated(since = "0.1.0")
-    CompletableFuture<Void> deleteForSure(String path);
+    CompletableFuture<Void> deleteGuaranteed(String path);
 
     /**
      * Reads the metadata of a znode.

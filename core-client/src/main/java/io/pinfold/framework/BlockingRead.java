@@ -20,20 +20,8 @@ public final class BlockingRead {
      * @throws OperationTimeoutException also if the thread is interrupted; its flag is set again
      */
     public static <T> T await(Supplier<CompletableFuture<T>> read, String path) {
-        return await(Blocking.begin(path, read), path);
-    }
-
-    /**
-     * Waits for the reply to a read under way.
-     *
-     * @param read the read under way
-     * @param path the znode, for messages
-     * @param <T> the type of the reply
-     * @return the reply
-     * @deprecated an interrupted thread should send nothing; use {@link #await(Supplier, String)}
-     */
-    @Deprecated(since = "0.2.0")
-    public static <T> T await(CompletableFuture<T> read, String path) {
-        return Waiting.forAnswer(read, () -> new OperationTimeoutException(path, "Interrupted while reading " + path));
+        return Waiting.forAnswer(
+                Blocking.begin(path, read),
+                () -> new OperationTimeoutException(path, "Interrupted while reading " + path));
     }
 }

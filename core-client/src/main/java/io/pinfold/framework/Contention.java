@@ -117,19 +117,6 @@ public final class Contention {
     }
 
     /**
-     * The earlier name of {@link #toFuture}.
-     *
-     * @param wrap converts the answer
-     * @param <T> the type of the converted answer
-     * @return like {@link #toFuture}
-     * @deprecated use {@link #toFuture}
-     */
-    @Deprecated(since = "0.1.0")
-    public <T> CompletableFuture<T> answer(Function<Optional<Lease>, T> wrap) {
-        return toFuture(wrap);
-    }
-
-    /**
      * {@return the answer at the moment when it is decided, for recipes that combine several attempts}
      *
      * <p>It completes between the attempt's own steps: dependent stages must be fast and must not run users' code.
@@ -137,17 +124,6 @@ public final class Contention {
      */
     public CompletableFuture<Optional<Lease>> result() {
         return pending.result();
-    }
-
-    /**
-     * The earlier name of {@link #result}.
-     *
-     * @return like {@link #result}
-     * @deprecated use {@link #result}
-     */
-    @Deprecated(since = "0.1.0")
-    public CompletableFuture<Optional<Lease>> answered() {
-        return result();
     }
 
     /**
@@ -194,26 +170,5 @@ public final class Contention {
     /** {@return a future that completes when the server has no znode of this attempt or of its lease any more} */
     public CompletableFuture<Void> deleted() {
         return calls.gone().copy();
-    }
-
-    /**
-     * The earlier name of {@link #deleted}.
-     *
-     * @return like {@link #deleted}
-     * @deprecated use {@link #deleted}
-     */
-    @Deprecated(since = "0.1.0")
-    public CompletableFuture<Void> gone() {
-        return deleted();
-    }
-
-    /**
-     * Ends the wait after its timeout: at once if other contenders come first, otherwise when the server has answered.
-     * Does not block.
-     *
-     * @param timeout how long the caller waited; has no effect
-     */
-    public void expire(Duration timeout) {
-        pending.expire();
     }
 }

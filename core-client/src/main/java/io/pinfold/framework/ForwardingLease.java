@@ -48,9 +48,8 @@ public abstract class ForwardingLease implements Lease {
     }
 
     @Override
-    @Deprecated(since = "1.0.0")
-    public Op check() {
-        return lease.check();
+    public Op checkOp() {
+        return lease.checkOp();
     }
 
     @Override

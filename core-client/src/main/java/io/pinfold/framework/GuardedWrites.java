@@ -117,9 +117,7 @@ public final class GuardedWrites {
             return CompletableFuture.failedFuture(lost("is " + state));
         }
         List<Op> guarded = new ArrayList<>(ops.size() + 1);
-        @SuppressWarnings("deprecation") // an application's mock or proxy of a lease may know only this method
-        Op check = lease.check();
-        guarded.add(check);
+        guarded.add(lease.checkOp());
         guarded.addAll(ops);
         CompletableFuture<List<OpResult>> answer = new CompletableFuture<>();
         async.multi(guarded).whenComplete((results, failure) -> {

@@ -88,18 +88,7 @@ public interface Lease extends AutoCloseable {
      *
      * @since 1.0.0
      */
-    default Op checkOp() {
-        return check();
-    }
-
-    /**
-     * {@return the operation of {@link #checkOp()}} A class that implements this interface still provides it here.
-     *
-     * @deprecated Despite its name, this method checks nothing. Call {@link #ensureHeld()} to get an exception if the
-     *     lease is lost, or {@link #checkOp()} to guard a transaction.
-     */
-    @Deprecated(since = "1.0.0")
-    Op check();
+    Op checkOp();
 
     /**
      * Releases the lease. Does not block: the deletion of the znode is sent before this method returns, so later

@@ -66,35 +66,14 @@ public record PlaceTerms(
     }
 
     /**
-     * Creates options for a place that the client counts among its leases.
-     *
-     * @param directory path of the znode whose children are the queue
-     * @param names the names of the places
-     * @param ranking determines which places are held
-     * @param data the data of the contender's znode
-     * @param acl the access control list of the contender's znode
-     * @param onDataChanged called when another client changed the data of a lease's znode
-     * @param onPredecessorRead called with the data of the znode before the contender's own
-     */
-    public PlaceTerms(
-            String directory,
-            PlaceNames names,
-            Ranking ranking,
-            byte @Nullable [] data,
-            List<Acl> acl,
-            BiConsumer<Lease, byte[]> onDataChanged,
-            Consumer<byte[]> onPredecessorRead) {
-        this(directory, names, ranking, data, acl, onDataChanged, onPredecessorRead, true);
-    }
-
-    /**
      * {@return options for an exclusive place: the first contender in the queue holds it}
      *
      * @param directory path of the znode whose children are the queue
      * @param names the names of the places
      */
     public static PlaceTerms exclusive(String directory, PlaceNames names) {
-        return new PlaceTerms(directory, names, Ranking.first(names), null, Acl.OPEN, (lease, data) -> {}, data -> {});
+        return new PlaceTerms(
+                directory, names, Ranking.first(names), null, Acl.OPEN, (lease, data) -> {}, data -> {}, true);
     }
 
     /**

@@ -186,7 +186,7 @@ public final class Waiting {
      * @throws OutcomeUnknownException also if the thread is interrupted while it waits; its flag is set again
      */
     public static <T> T forChange(Supplier<CompletableFuture<T>> change, String path) {
-        return forChange(Blocking.begin(path, change), path);
+        return forSentChange(Blocking.begin(path, change), path);
     }
 
     /**
@@ -208,20 +208,10 @@ public final class Waiting {
                     path,
                     "Stopped waiting for the change of " + path + " after " + when + ": it may or may not take effect");
         }
-        return forChange(answer, path);
+        return forSentChange(answer, path);
     }
 
-    /**
-     * Waits for the answer to a change under way.
-     *
-     * @param change the change under way
-     * @param path the znode, for messages
-     * @param <T> the type of the answer
-     * @return the answer
-     * @deprecated an interrupted thread should send nothing; use {@link #forChange(Supplier, String)}
-     */
-    @Deprecated(since = "0.2.0")
-    public static <T> T forChange(CompletableFuture<T> change, String path) {
+    private static <T> T forSentChange(CompletableFuture<T> change, String path) {
         return forAnswer(change, () -> new OutcomeUnknownException(path, "Interrupted while changing " + path));
     }
 

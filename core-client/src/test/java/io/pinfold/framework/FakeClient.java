@@ -180,8 +180,7 @@ final class FakeClient implements RecipeClient, AsyncClient, PartialListingCalls
     }
 
     @Override
-    @Deprecated(since = "0.1.0")
-    public CompletableFuture<Void> deleteForSure(String path) {
+    public CompletableFuture<Void> deleteGuaranteed(String path) {
         return ask("delete " + path, () -> {
             remove(path);
             return null;

@@ -49,20 +49,6 @@ class HeldLeaseTest {
         assertEquals(Op.check("/q/_c_g-lock-0000000001"), lease.checkOp());
     }
 
-    @Test
-    void checkOpFollowsAnOverrideOfTheDeprecatedMethod() {
-        Lease older = new ForwardingLease(lease) {
-            @Override
-            @Deprecated(since = "1.0.0")
-            public Op check() {
-                return Op.check("/other");
-            }
-        };
-        lease.nodeDeleted();
-
-        assertEquals(Op.check("/other"), older.checkOp());
-    }
-
     @ParameterizedTest
     @EnumSource(names = {"SUSPENDED", "READ_ONLY"})
     void leaseIsUncertainWhileTheConnectionIsLost(SessionState state) {

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Calls that the tests of the framework do not need. Stateless. */
 abstract class UnsupportedCalls implements AsyncClient {
     @Override
-    @Deprecated(since = "0.1.0")
-    public CompletableFuture<Void> deleteForSure(String path) {
+    public CompletableFuture<Void> deleteGuaranteed(String path) {
         throw new UnsupportedOperationException();
     }
 

@@ -140,18 +140,6 @@ public final class ElectionBuilder {
     }
 
     /**
-     * The earlier name of {@link #startDelay}.
-     *
-     * @param delay the delay, which must not be negative
-     * @return this builder
-     * @deprecated use {@link #startDelay}
-     */
-    @Deprecated(since = "0.1.0")
-    public ElectionBuilder handicap(Duration delay) {
-        return startDelay(delay);
-    }
-
-    /**
      * Sets the listener for exceptions of a body, which are logged by default.
      *
      * @param listener called on the client's callback executor

@@ -34,18 +34,6 @@ public enum Strategy {
             ServiceInstance other = among.get(second < first ? second : second + 1);
             return load.applyAsInt(other) < load.applyAsInt(one) ? other : one;
         }
-    },
-    /**
-     * The first by id, so all callers use the same one, and all move when an instance with a lower id appears.
-     *
-     * @deprecated use {@link ServicePool.Builder#sticky()}, which spreads the callers over the instances
-     */
-    @Deprecated(since = "1.0.0")
-    STICKY {
-        @Override
-        ServiceInstance choose(List<ServiceInstance> among, AtomicInteger turn, ToIntFunction<ServiceInstance> load) {
-            return among.get(0);
-        }
     };
 
     abstract ServiceInstance choose(

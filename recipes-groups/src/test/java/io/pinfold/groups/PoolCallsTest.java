@@ -32,7 +32,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** Asynchronous requests and sticky choices of a {@link ServicePool}. */
-@SuppressWarnings("deprecation") // Strategy.STICKY must keep working
 @Isolated("reads the log")
 class PoolCallsTest {
     private final IOException refused = new IOException("refused");
@@ -75,7 +74,8 @@ class PoolCallsTest {
 
     @SimulatedTest
     void consecutiveFailuresEjectAndCancellationsDoNotCount(PinfoldClient client) throws Exception {
-        ServicePool pool = ready(poolOf(client, "a", "b").strategy(Strategy.STICKY));
+        ServicePool pool = ready(poolOf(client, "a", "b").sticky());
+        String first = pool.choose().orElseThrow().id();
         pending(pool).completeExceptionally(refused);
         pending(pool).complete("resets the count");
         assertSame(refused, failureOf(pool.callAsync(instance -> {
@@ -84,10 +84,10 @@ class PoolCallsTest {
         assertInstanceOf(NullPointerException.class, failureOf(pool.callAsync(instance -> null)));
         pending(pool).cancel(true);
         pending(pool).completeExceptionally(new CompletionException(new CancellationException()));
-        assertEquals(Set.of("a"), choices(pool));
+        assertEquals(Set.of(first), choices(pool));
 
         pending(pool).completeExceptionally(refused);
-        assertEquals(Set.of("b"), choices(pool));
+        assertEquals(Set.of(first.equals("a") ? "b" : "a"), choices(pool));
     }
 
     @SimulatedTest
@@ -168,8 +168,7 @@ class PoolCallsTest {
     void stickyPoolMovesOnlyWhenItsInstanceIsNoLongerACandidate(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {
         Registration first = register(client, "b");
-        ServicePool pool =
-                ready(poolOf(client).sticky().strategy(Strategy.STICKY).ejectAfter(1, Duration.ofSeconds(1)));
+        ServicePool pool = ready(poolOf(client).sticky().ejectAfter(1, Duration.ofSeconds(1)));
         assertEquals(Set.of("b"), choices(pool));
 
         ensemble.await(first.update(instance -> instance.withMeta("version", "2")));

@@ -210,8 +210,7 @@ class RegistryTest extends RecipeScene {
         get(empty.ready());
         assertThrows(NoSuchElementException.class, () -> empty.call(ServiceInstance::id));
         registry.register(instance("a"));
-        @SuppressWarnings("deprecation") // Strategy.STICKY must keep working
-        ServicePool pool = pool(ServiceRegistry.at(client, path).pool("web").strategy(Strategy.STICKY), 1);
+        ServicePool pool = pool(ServiceRegistry.at(client, path).pool("web"), 1);
 
         network.isolate();
         eventually(() -> !pool.freshness().live());

@@ -39,9 +39,7 @@ final class BorrowedLease extends ForwardingLease {
     }
 
     @Override
-    @Deprecated(since = "1.0.0")
-    @SuppressWarnings("InlineMeSuggester") // callers see only the interface
-    public Op check() {
+    public Op checkOp() {
         return Op.check(path());
     }
 

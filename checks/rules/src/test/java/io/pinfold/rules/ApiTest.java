@@ -27,7 +27,7 @@ import org.objectweb.asm.ClassReader;
 
 /**
  * The file {@code api.txt} of each module has the signatures that programs may use. A new one is added by
- * {@code mvn test -pl checks/rules -am -Dtest=ApiTest -Dpinfold.api.add=true -Dsurefire.failIfNoSpecifiedTests=false}; nothing removes one.
+ * {@code mvn test -pl checks/rules -am -Dtest=ApiTest -Dpinfold.api.add=true -Dsurefire.failIfNoSpecifiedTests=false}; a removed one is deleted by hand.
  */
 class ApiTest {
     /** It has no module descriptor, because Spring Boot has none. Its API is the public part of its top package. */
@@ -42,7 +42,8 @@ class ApiTest {
 
         SortedSet<String> removed = new TreeSet<>(known);
         removed.removeAll(present);
-        assertEquals("", String.join("\n", removed), "Programs may use these; deprecate them instead of removing them");
+        assertEquals(
+                "", String.join("\n", removed), "Removed from the API; if the manual shows them, add an upgrade step");
 
         SortedSet<String> added = new TreeSet<>(present);
         added.removeAll(known);

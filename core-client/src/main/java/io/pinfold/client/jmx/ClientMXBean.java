@@ -42,10 +42,5 @@ public interface ClientMXBean {
     long getGrants();
 
     /** {@return waits that ended without a lease} */
-    default long getFailedWaits() {
-        return getWaitsInVain();
-    }
-
-    /** {@return the same as {@link #getFailedWaits}, for dashboards that have the earlier name} */
-    long getWaitsInVain();
+    long getFailedWaits();
 }

@@ -188,7 +188,7 @@ public final class ManagedClient implements ClientObserver, ClientMXBean, AutoCl
     }
 
     @Override
-    public long getWaitsInVain() {
+    public long getFailedWaits() {
         return waitsInVain.sum();
     }
 }

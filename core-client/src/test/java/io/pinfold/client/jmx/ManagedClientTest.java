@@ -60,7 +60,6 @@ class ManagedClientTest {
             assertEquals(7, attribute("Watches"));
             assertEquals(1L, attribute("Grants"));
             assertEquals(1L, attribute("FailedWaits"));
-            assertEquals(1L, attribute("WaitsInVain"));
             assertEquals(1L, attribute("Leases"));
             assertEquals(1L, attribute("LostLeases"));
             assertEquals("SUSPENDED", attribute("State"));

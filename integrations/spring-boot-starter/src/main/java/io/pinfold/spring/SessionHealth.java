@@ -6,7 +6,6 @@ import io.pinfold.config.ConfigTree;
 import io.pinfold.evidence.Checklist;
 import io.pinfold.evidence.Verdict;
 import io.pinfold.framework.StalledWork;
-import io.pinfold.internal.core.RootGuard;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -64,7 +63,7 @@ record SessionHealth(Verdict.Result result, Map<String, String> details) {
         }
         if (config == null || config.freshness().live()) {
             all.good(CONFIG);
-        } else if (hasLostItsRoot(config)) { // not BAD, because all instances would go out of service together
+        } else if (config.isRootLost()) { // not BAD, because all instances would go out of service together
             String missing = "the servers do not have " + config.root() + ", so the last known settings stay in use";
             all.unknown(CONFIG, missing);
             details.put("config-root-missing", missing);
@@ -77,11 +76,6 @@ record SessionHealth(Verdict.Result result, Map<String, String> details) {
             details.put("root", RecipePaths.UNNAMED);
         }
         return new SessionHealth(all.verdict().result(), details);
-    }
-
-    private static boolean hasLostItsRoot(ConfigTree config) {
-        RootGuard guard = RootGuard.of(config);
-        return guard != null && guard.isLost();
     }
 
     /** A rejected setting is not {@code BAD}, because one typo would then take all instances out of service. */

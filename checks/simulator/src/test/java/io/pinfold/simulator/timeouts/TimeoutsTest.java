@@ -45,7 +45,6 @@ class TimeoutsTest {
     private static final Set<String> NO_TIMEOUT = Set.of(
             "Blocking.toNanos",
             "ClientRuntime.schedule",
-            "Contention.expire",
             "CreateOptions.withTtl",
             "Delivery.extend",
             "Delivery.nack",
@@ -53,7 +52,6 @@ class TimeoutsTest {
             "Freshness.stale",
             "Group.onSettled",
             "NodeLease.limit",
-            "PutOptions.delay",
             "PutOptions.withDelay",
             "RetryPolicy.exponential",
             "RetryPolicy.within",
