@@ -34,9 +34,6 @@ final class BootstrapState extends RoleState {
     /** Peers that lead a cluster, though they may have had no data when they were linked. */
     private final Set<Integer> leading = new TreeSet<>();
 
-    /** Leaders of earlier versions that sent a snapshot too early. They wait for an answer, and begin again over a new link. */
-    private final Set<Integer> unanswered = new TreeSet<>();
-
     /** A peer that had data. This member begins nothing new any more, even if that one is down by now. */
     private int dataSeenAt;
 
@@ -72,14 +69,8 @@ final class BootstrapState extends RoleState {
     }
 
     @Override
-    void left() {
-        unanswered.forEach(replica.effects::relink);
-    }
-
-    @Override
     void onPeerDown(int peer, boolean closed) {
         leading.remove(peer);
-        unanswered.remove(peer);
         joinOrFound();
     }
 
@@ -90,9 +81,6 @@ final class BootstrapState extends RoleState {
 
     /** A leader has a history, though it may have had none when it was linked with. */
     void onMessage(int from, Message message) {
-        if (message instanceof Message.SnapshotBlock) {
-            unanswered.add(from);
-        }
         PeerHello hello = replica.link(from);
         if (adopting || hello == null || !(message instanceof Message.Append)) {
             return;

@@ -165,20 +165,6 @@ final class LeaderState extends RoleState {
         return replica.membership().reachedByQuorum(reached, replica.eligibility::hasRecordedDirectory);
     }
 
-    /**
-     * {@return the last entry that a peer may have now} The new directory of one of two voters stays behind the other voter, whose
-     * election needs its vote. Only members of earlier versions depend on this, because they never stand without a vote.
-     */
-    private long lastSendable(int id) {
-        long last = replica.log.lastZxid();
-        for (int partner : replica.eligibility.partnersOfNewDirectory(id)) {
-            LogReplicator peer = peers.get(partner);
-            last = Math.min(
-                    last, partner == replica.self ? replica.durableZxid() : peer == null ? 0 : peer.durableZxid);
-        }
-        return last;
-    }
-
     /** {@return the last entry that every linked peer has from this leader} */
     long matchedByPeers() {
         long matched = Long.MAX_VALUE;
@@ -247,7 +233,7 @@ final class LeaderState extends RoleState {
     /** The disk has read something for a peer. */
     void onDisk(DiskResult result) {
         if (result instanceof DiskResult.LogRead read) {
-            peer(read.peer()).onLogRead(read.slice(), lastSendable(read.peer()));
+            peer(read.peer()).onLogRead(read.slice());
         } else if (result instanceof DiskResult.SnapshotRead read) {
             peer(read.peer()).onSnapshotRead(read);
         } else if (result instanceof DiskResult.SnapshotGone gone) {
@@ -396,7 +382,7 @@ final class LeaderState extends RoleState {
     void endOfTurn() {
         flushBatch();
         readIndexes.open();
-        peers.values().forEach(peer -> peer.feed(lastSendable(peer.id)));
+        peers.values().forEach(LogReplicator::feed);
         readIndexes.confirm();
         handover.endOfTurn();
         if (rolling) {

@@ -145,16 +145,16 @@ final class LogReplicator {
 
     // ---- sending ----
 
-    /** Sends what is due at the end of a turn, but no entries after {@code last}. */
-    void feed(long last) {
+    /** Sends what is due at the end of a turn. */
+    void feed() {
         if (mode == Mode.DOWN) {
             return;
         }
-        if (mode == Mode.STREAMING && stream(last)) {
+        if (mode == Mode.STREAMING && stream()) {
             keepInTouch();
             return;
         }
-        if (mode == Mode.PROBING && !answered && probedZxid == Long.MAX_VALUE && probeWithEntries(last)) {
+        if (mode == Mode.PROBING && !answered && probedZxid == Long.MAX_VALUE && probeWithEntries()) {
             return;
         }
         if (mode == Mode.SNAPSHOT) {
@@ -182,8 +182,8 @@ final class LogReplicator {
     }
 
     /** The first probe carries a new leader's barrier, which saves a round trip. {@return whether there are entries to send} */
-    private boolean probeWithEntries(long last) {
-        List<LogEntry> entries = sentZxid < last ? nextInMemory(last) : List.of();
+    private boolean probeWithEntries() {
+        List<LogEntry> entries = sentZxid < log.lastZxid() ? nextInMemory() : List.of();
         if (!entries.isEmpty()) {
             heartbeatNanos = replica.now;
             probed(sentZxid);
@@ -200,14 +200,14 @@ final class LogReplicator {
     }
 
     /** {@return whether any entries were sent} */
-    private boolean stream(long last) {
+    private boolean stream() {
         long from = sentZxid;
-        while (mode == Mode.STREAMING && sentZxid < last && hasRoom()) {
+        while (mode == Mode.STREAMING && sentZxid < log.lastZxid() && hasRoom()) {
             if (!readAhead.isEmpty()) {
-                sendReadAhead(last);
+                sendReadAhead();
                 continue;
             }
-            List<LogEntry> entries = nextInMemory(last);
+            List<LogEntry> entries = nextInMemory();
             if (entries.isEmpty()) {
                 read(); // does nothing while a read for an earlier link is under way
                 break;
@@ -218,8 +218,10 @@ final class LogReplicator {
     }
 
     /** {@return the next batch for the peer; none if it has to come from the disk} */
-    private List<LogEntry> nextInMemory(long last) {
-        return sentZxid < log.sendableZxid() ? List.of() : log.slice(sentZxid, last, replica.options.maxBatchBytes());
+    private List<LogEntry> nextInMemory() {
+        return sentZxid < log.sendableZxid()
+                ? List.of()
+                : log.slice(sentZxid, log.lastZxid(), replica.options.maxBatchBytes());
     }
 
     private boolean hasRoom() {
@@ -348,9 +350,8 @@ final class LogReplicator {
 
     /**
      * @param slice null if the log begins later
-     * @param last the last entry that may be sent
      */
-    void onLogRead(@Nullable LogSlice slice, long last) {
+    void onLogRead(@Nullable LogSlice slice) {
         reading = false;
         if (mode != Mode.READING) {
             return;
@@ -361,25 +362,23 @@ final class LogReplicator {
             return;
         }
         probed(slice.previousZxid());
-        List<LogEntry> entries = slice.entries().stream()
-                .takeWhile(entry -> entry.zxid() <= last)
-                .toList();
+        List<LogEntry> entries = slice.entries();
         if (continuesLog && !entries.isEmpty()) {
             mode = Mode.STREAMING;
             readAhead.addAll(entries);
             readAheadChain = slice.previousChain();
-            sendReadAhead(last);
+            sendReadAhead();
         } else { // entries that may not continue the peer's log are sent as a probe
             mode = Mode.PROBING;
             send(slice.previousZxid(), slice.previousChain(), entries);
         }
     }
 
-    private void sendReadAhead(long last) {
+    private void sendReadAhead() {
         long prevChain = readAheadChain;
         List<LogEntry> entries = new ArrayList<>();
         long bytes = 0;
-        for (LogEntry next = readAhead.peek(); next != null && next.zxid() <= last; next = readAhead.peek()) {
+        for (LogEntry next = readAhead.peek(); next != null; next = readAhead.peek()) {
             bytes += next.payload().length;
             if (!entries.isEmpty() && bytes > replica.options.maxBatchBytes()) {
                 break;

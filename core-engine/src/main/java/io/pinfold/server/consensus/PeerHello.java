@@ -23,7 +23,7 @@ public record PeerHello(
         boolean declaredNew,
         boolean ready,
         ClientAddresses clients) {
-    /** Creates the greeting of an earlier version, which lacks the last fields. */
+    /** Creates a greeting without configuration and addresses. */
     public PeerHello(UUID cluster, long incarnation, boolean joined, boolean history) {
         this(cluster, incarnation, joined, history, ConfiguredMembers.UNKNOWN, false, true, ClientAddresses.UNKNOWN);
     }

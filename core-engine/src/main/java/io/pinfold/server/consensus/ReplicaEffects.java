@@ -60,9 +60,6 @@ public interface ReplicaEffects {
     /** {@return whether more entries or snapshot blocks may be sent to a peer now, without delaying small messages for long} */
     boolean hasRoom(int peer);
 
-    /** {@return whether a peer has announced that it takes a snapshot block while its disk still stores earlier ones} */
-    boolean takesBlocksAhead(int peer);
-
     /**
      * Lets a voter, which may be this member, probe the peer addresses of another member.
      *

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a snapshot from the disk, and decides when each of its blocks is sent to one peer. The first block goes alone, because the peer
  * may refuse it. After that, the disk reads ahead and a window of blocks is in flight, so neither fsyncs nor round trips limit the
- * transfer. Peers of earlier versions take only one block at a time. Confined to its {@link LogReplicator}.
+ * transfer. Confined to its {@link LogReplicator}.
  */
 final class SnapshotSender {
     private final int peer;
@@ -128,9 +128,7 @@ final class SnapshotSender {
     }
 
     private boolean maySendAhead() {
-        return acknowledged > 0
-                && inFlightBytes < replica.catchUpWindowBytes()
-                && replica.effects.takesBlocksAhead(peer);
+        return acknowledged > 0 && inFlightBytes < replica.catchUpWindowBytes();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.pinfold.server.consensus;
 
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -91,17 +90,6 @@ final class VoterEligibility {
     /** {@return whether a member is linked whose data directory does not count} With such members alone, nothing can be decided. */
     boolean isPowerless(int id) {
         return currentIncarnation(id) != 0 && !voteCounts(id);
-    }
-
-    /** {@return the voters that may need the vote of a member whose directory no committed membership names} */
-    List<Integer> partnersOfNewDirectory(int id) {
-        long committed = memberships.committedIncarnation(id);
-        if (committed == currentIncarnation(id)
-                || committed != ClusterMember.NO_DIRECTORY && hasRecordedDirectory(id)) {
-            return List.of();
-        }
-        List<Integer> partners = memberships.current().partnersOf(id);
-        return partners.isEmpty() ? memberships.committed().partnersOf(id) : partners;
     }
 
     /** {@return the incarnation of a member, as it says; 0 while it is not linked} */

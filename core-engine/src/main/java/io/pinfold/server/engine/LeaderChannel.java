@@ -175,10 +175,6 @@ final class LeaderChannel {
     /** Sends everything again that an earlier leader did not decide for good. */
     void open() {
         state = State.OPEN;
-        if (leaderEndpoint != null) {
-            // A leader of an earlier version takes a session for alive that its predecessor has half ended.
-            tree.sessions().ending().forEach(leaderEndpoint::expireSession);
-        }
         List<PendingRequest> undecided = commits.takeUndone();
         undecided.addAll(sent.values());
         undecided.addAll(held);

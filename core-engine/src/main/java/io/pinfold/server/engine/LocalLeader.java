@@ -265,7 +265,7 @@ final class LocalLeader implements LeaderEndpoint {
                 && sessions.beginStepwiseClose(forwarded.sessionId(), forwarded.xid())) {
             return null;
         }
-        preparer.dataLimit(limits.dataLimit(replica.membership()), limits.doAllShareAcls(replica.membership()));
+        preparer.dataLimit(limits.dataLimit(replica.membership()));
         PrepareResult result;
         try {
             result = preparer.prepare(

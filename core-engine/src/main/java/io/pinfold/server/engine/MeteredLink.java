@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * {@link #hasRoom}. It allows a fixed minimum in flight, plus what the link has recently delivered in two round trips and a quarter of a
  * second. This fills a link of any bandwidth, and keeps the rest of the data with its sender, where small frames can overtake it.
  *
- * <p>Peers of earlier versions get no probes. Their links always have room, and their times are unknown.
+ * <p>A ZooKeeper leader gets no probes. Its link always has room, and its times are unknown.
  */
 final class MeteredLink {
     private static final long MILLI = 1_000_000;

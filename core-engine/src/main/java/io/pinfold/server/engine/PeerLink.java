@@ -11,12 +11,12 @@ public interface PeerLink {
     /** Transmits the frames of this turn now, instead of after the replies to clients. */
     default void flush() {}
 
-    /** {@return whether the peer has announced that it answers probes of the link, and takes several snapshot blocks at a time} */
+    /** {@return whether the peer answers probes of the link, which a ZooKeeper leader does not} */
     default boolean hasFlowControl() {
         return false;
     }
 
-    /** {@return whether the peer has announced that it reads the reports of what this member has lent to its clients} */
+    /** {@return whether the peer reads the reports of what this member has lent to its clients} */
     default boolean readsLoans() {
         return false;
     }
@@ -25,7 +25,7 @@ public interface PeerLink {
      * Probes the peer addresses of a member: from here if that member is the peer, and otherwise from the peer.
      *
      * @param onResult is called once, unless this link breaks first
-     * @return false if that end cannot probe, as a peer of an earlier release cannot
+     * @return false if that end cannot probe
      */
     default boolean probeAddress(int member, Consumer<ProbeResult> onResult) {
         return false;

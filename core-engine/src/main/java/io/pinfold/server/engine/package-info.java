@@ -30,8 +30,7 @@
  * <p>An entry deletes at most 2000 ephemeral znodes of a session. If there are more, the session is over with the first
  * of these entries, which has the {@code cxid} {@code Integer.MIN_VALUE}. From then on no member knows the session, and
  * the leader deletes the other znodes ({@code StepwiseSessionCloser}). In a snapshot, such a session has the timeout
- * {@code Integer.MIN_VALUE} ms. Leaders of earlier versions do not know that a session is over. So each member asks its
- * leader to end these sessions, and such a leader lets one with this timeout expire at once.
+ * {@code Integer.MIN_VALUE} ms.
  *
  * <p>The clocks of the members may differ. So each member records how those of successive leaders do ({@code Ages}),
  * for times to live and containers. If it has seen no other clock since it started, a new leader of an ensemble gives

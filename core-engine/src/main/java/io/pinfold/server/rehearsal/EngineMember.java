@@ -83,7 +83,7 @@ public abstract class EngineMember extends InMemoryEffects implements InMemoryEn
 
             @Override
             public boolean readsLoans() {
-                return peer.readsLoans();
+                return true;
             }
 
             @Override
@@ -93,11 +93,6 @@ public abstract class EngineMember extends InMemoryEffects implements InMemoryEn
         };
         links.put(peer.id, link);
         turn(() -> engine().onPeerUp(peer.id, hello, peer.engine().sessionKey(), link));
-    }
-
-    /** {@return whether this member announces that it reads the loans of its peers, as those of earlier versions do not} */
-    protected boolean readsLoans() {
-        return true;
     }
 
     private void receive(int peer, byte[] frame) {

@@ -17,9 +17,9 @@ import java.util.stream.IntStream;
  * however, the room of that znode never returns to the reserve. A client prevents that with a <em>room check</em>: it checks the ephemeral
  * znode twice, immediately before it deletes it. Whatever its growth is, such a transaction may use only five eighths of the reserve, so
  * that even a session with many ephemeral znodes can still claim an item. The repetition has no other use, so no ordinary transaction is
- * mistaken for a room check, and it has no effect on Apache ZooKeeper or on servers older than 1.1.0.
+ * mistaken for a room check, and it has no effect on Apache ZooKeeper.
  *
- * <p>Equal access control lists share their memory, but snapshots repeat them, and so do the heaps of members older than 0.4.0. The repetitions
+ * <p>Equal access control lists share their memory, but snapshots repeat them. The repetitions
  * therefore count too, once they exceed an allowance.
  */
 final class DataBudget {
@@ -35,19 +35,16 @@ final class DataBudget {
     /** Where the reserve begins: at the limit, or at the size of data that was stored under a higher limit. */
     private long reserveStart;
 
-    private boolean areAclsShared = true;
-
     DataBudget(DataTree tree, PendingTree pending) {
         this.tree = tree;
         this.pending = pending;
     }
 
-    void setLimit(long bytes, boolean doAllShareAcls) {
-        if (bytes > limit && doAllShareAcls == areAclsShared) {
+    void setLimit(long bytes) {
+        if (bytes > limit) {
             limit = bytes; // grants no further reserve, because it happens whenever clients return memory
-        } else if (bytes != limit || doAllShareAcls != areAclsShared) {
+        } else if (bytes != limit) {
             limit = bytes;
-            areAclsShared = doAllShareAcls;
             long size = tree.dataSize() + surcharge();
             reserveStart = size - limit > reserve(8) ? size : limit;
         }
@@ -56,9 +53,6 @@ final class DataBudget {
     /** {@return the bytes of repeated access control lists that count} Pending ones do not, because few fit into the requests in flight. */
     private long surcharge() {
         long repeated = tree.acls().repeatedBytes();
-        if (!areAclsShared) {
-            return repeated;
-        }
         return repeated / REPEATED_ACLS > limit ? repeated - REPEATED_ACLS * limit : 0;
     }
 

@@ -65,12 +65,7 @@ public final class TxnPreparer {
 
     /** Sets the logical size above which writes that grow the data are rejected, except those that may use the reserve. */
     public void dataLimit(long bytes) {
-        dataLimit(bytes, true);
-    }
-
-    /** As {@link #dataLimit(long)}, for an ensemble in which a member may keep a copy of an access control list for each znode. */
-    public void dataLimit(long bytes, boolean doAllShareAcls) {
-        budget.setLimit(bytes, doAllShareAcls);
+        budget.setLimit(bytes);
     }
 
     /** {@return whether so many changes wait for the disks that the server should not add deletions of its own} */

@@ -44,28 +44,20 @@ final class Admission {
     private PeerAdmission.Result decide(Admission peer, int dialled) {
         int id = peer.own.id();
         KnownMembers.Peer sender = asPeer(peer.own);
-        if (own.isReleased()) { // the oldest release admits only the members that it knows, whatever their logs are
-            sender = new KnownMembers.Peer(id, peer.own.hello(), 0);
-        }
         return PeerAdmission.decide(
                 new PeerAdmission.Local(
                         known,
                         new KnownMembers.Peer(own.id(), own.hello(), own.lastZxid()),
                         own.leader(),
                         false,
-                        (dials(id) || own.isReleased()) ? PROCESS : 0,
+                        dials(id) ? PROCESS : 0,
                         null),
-                new PeerAdmission.Greeting(
-                        sender,
-                        own.id(),
-                        PROCESS,
-                        peer.own.isReleased() ? PeerAddresses.UNKNOWN : PeerAddresses.of(peer.known)),
+                new PeerAdmission.Greeting(sender, own.id(), PROCESS, PeerAddresses.of(peer.known)),
                 dialled,
                 null);
     }
 
     private static KnownMembers.Peer asPeer(MemberView member) {
-        return new KnownMembers.Peer(
-                member.id(), member.hello(), member.isReleased() ? KnownMembers.UNKNOWN_ZXID : member.lastZxid());
+        return new KnownMembers.Peer(member.id(), member.hello(), member.lastZxid());
     }
 }

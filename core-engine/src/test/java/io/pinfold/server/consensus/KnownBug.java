@@ -18,10 +18,9 @@ import java.util.stream.Collectors;
 /**
  * A bug that edits of the sources bring back. The file {@code known-bugs.txt} lists them, and describes its format.
  *
- * @param isOfRelease whether the edits apply to the last release, because the current code has no such place
  * @param hasScript whether it only causes a delay, which the script with its name has to notice
  */
-record KnownBug(String name, boolean isOfRelease, boolean hasScript, List<String> edits) {
+record KnownBug(String name, boolean hasScript, List<String> edits) {
     private static final Path FILE = Path.of("src/test/resources/io/pinfold/server/consensus/known-bugs.txt");
     private static final Pattern EDIT = Pattern.compile(" +(\\w+): (.+?) ==>(.*)");
     private static final Pattern TOKEN = Pattern.compile("\\w+|\\S");
@@ -33,8 +32,7 @@ record KnownBug(String name, boolean isOfRelease, boolean hasScript, List<String
                 bugs.get(bugs.size() - 1).edits.add(line);
             } else if (!line.isEmpty() && !line.startsWith("#")) {
                 List<String> words = Script.words(line);
-                bugs.add(new KnownBug(
-                        words.get(0), words.contains("(release)"), words.contains("(script)"), new ArrayList<>()));
+                bugs.add(new KnownBug(words.get(0), words.contains("(script)"), new ArrayList<>()));
             }
         }
         return bugs;
@@ -42,7 +40,7 @@ record KnownBug(String name, boolean isOfRelease, boolean hasScript, List<String
 
     /** {@return the edited sources, by file name} */
     Map<String, String> sources() {
-        Map<String, String> sources = new TreeMap<>(isOfRelease ? ReplicaBuilds.releasedSources() : Map.of());
+        Map<String, String> sources = new TreeMap<>();
         for (String edit : edits) {
             Matcher parts = EDIT.matcher(edit);
             assertTrue(parts.matches(), () -> name + " has a malformed edit: " + edit);

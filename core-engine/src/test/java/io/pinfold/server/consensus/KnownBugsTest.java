@@ -24,9 +24,7 @@ class KnownBugsTest {
 
     @Test
     void editsMatchTheCurrentSources() {
-        KnownBug.all().stream()
-                .filter(bug -> !bug.isOfRelease())
-                .forEach(bug -> assertFalse(bug.sources().isEmpty(), bug.name()));
+        KnownBug.all().forEach(bug -> assertFalse(bug.sources().isEmpty(), bug.name()));
     }
 
     @Test
@@ -106,8 +104,7 @@ class KnownBugsTest {
     /** {@return how the bug was found, or null} A counterexample counts only if the code without the edits passes it. */
     private static @Nullable String find(KnownBug bug) {
         Supplier<SmallCluster> faulty = SmallCluster.silent(ReplicaBuilds.compile(bug.sources()));
-        Supplier<SmallCluster> control =
-                SmallCluster.silent(bug.isOfRelease() ? ReplicaBuilds.released() : ReplicaVersion.current());
+        Supplier<SmallCluster> control = SmallCluster.silent(ReplicaVersion.current());
         NoveltySearch search = new NoveltySearch(faulty, false, 1);
         while (search.histories() < HISTORIES) {
             Counterexample found = search.run(100);

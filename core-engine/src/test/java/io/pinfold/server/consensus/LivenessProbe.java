@@ -121,41 +121,7 @@ final class LivenessProbe {
             }
             cluster.passForAll(TICK_MILLIS);
         }
-        List<Integer> defective = cluster.running().stream()
-                .filter(id -> hasKnownDefect(cluster.member(id)))
-                .toList();
-        if (defective.isEmpty()) {
-            throw new Violation(Property.LIVENESS, "the members do not " + goal + ":" + states());
-        }
-        for (int id : defective) {
-            cluster.tell(id + " is upgraded");
-            cluster.released.remove(id);
-            cluster.crash(id);
-            cluster.start(id);
-        }
-        await(goal, isReached);
-    }
-
-    /**
-     * {@return whether a member of the last release is in one of the states in which that release blocks its own ensembles, too} It is a
-     * learner that a change makes a voter, or a founder that was late, or it does not know a voter. Or it is a leader that another
-     * member knows only as removed, because its greeting does not show that its log is newer. The remedy is to upgrade it.
-     */
-    private boolean hasKnownDefect(SmallMember member) {
-        if (!member.setup.isReleased()) {
-            return false;
-        }
-        List<ClusterMembership> inForce = cluster.oracle.inForce();
-        boolean isJoining =
-                !member.membership.isVoter(member.id) && inForce.stream().anyMatch(one -> one.isVoter(member.id));
-        boolean isLateFounder = !member.disk.admitted && cluster.isFirstDirectory(member.disk);
-        boolean lacksVoter = inForce.stream()
-                .flatMap(one -> one.voters().stream())
-                .anyMatch(voter -> member.membership.find(voter) == null);
-        boolean isTakenForRemoved = member.ledEpoch != 0
-                && cluster.running().stream()
-                        .anyMatch(id -> cluster.member(id).membership.removed().contains(member.id));
-        return isJoining || isLateFounder || lacksVoter || isTakenForRemoved;
+        throw new Violation(Property.LIVENESS, "the members do not " + goal + ":" + states());
     }
 
     private boolean hasCaughtUp(List<Integer> ids) {

@@ -146,11 +146,6 @@ class LostLogTailTest {
         }
 
         @Override
-        public boolean takesBlocksAhead(int peer) {
-            return true;
-        }
-
-        @Override
         public boolean mayApply() {
             return true;
         }

@@ -7,10 +7,4 @@ package io.pinfold.server.consensus;
  * @param membership the latest membership in its log
  */
 record MemberView(
-        int id,
-        PeerHello hello,
-        ClusterMembership file,
-        ClusterMembership membership,
-        int leader,
-        long lastZxid,
-        boolean isReleased) {}
+        int id, PeerHello hello, ClusterMembership file, ClusterMembership membership, int leader, long lastZxid) {}

@@ -97,7 +97,7 @@ final class RuleMonitor {
                     () -> "member " + from.id + " answers a round that the leader of its epoch has not begun");
         } else if (message instanceof Message.SnapshotBlock) {
             require(
-                    answered.contains(link) || from.setup.isReleased(),
+                    answered.contains(link),
                     () -> "member " + from.id + " sends a snapshot to a member that may still ignore it");
         }
     }
@@ -133,11 +133,10 @@ final class RuleMonitor {
                 new Term(candidate, epoch), first -> new HashMap<>(Map.of(candidate.id, candidate.disk.incarnation)));
     }
 
-    /** Released members, and all members before the first membership, count votes of directories that are not recorded. */
+    /** Before the first membership, members count votes of directories that are not recorded. */
     private static void onElected(SmallMember leader, Map<Integer, Long> votes) {
         ClusterMembership membership = leader.membership;
-        boolean countsAll = leader.setup.isReleased()
-                || membership.members().stream().allMatch(member -> member.incarnation() == 0);
+        boolean countsAll = membership.members().stream().allMatch(member -> member.incarnation() == 0);
         require(
                 FaultModel.isQuorum(
                         membership,

@@ -8,8 +8,6 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the {@link NoveltySearch}. {@code -Dsearch.minutes=60} goes on for longer, and {@code -Dsearch.seed=N} picks other histories. */
 class SearchTest {
@@ -46,14 +44,13 @@ class SearchTest {
         search(SmallCluster.silent(ReplicaVersion.current()), false, SEED, 2 * HISTORIES, DURATION);
     }
 
-    @ParameterizedTest
-    @MethodSource("io.pinfold.server.consensus.ReplicaBuilds#releasesToTest")
+    @Test
     @Tag("long")
     @Tag("safety")
     @Tag("tunable")
-    void releasedAndCurrentMembersWorkTogether(String release) {
+    void releasedAndCurrentMembersWorkTogether() {
         ReplicaVersion current = ReplicaVersion.current();
-        ReplicaVersion released = ReplicaBuilds.released(release);
+        ReplicaVersion released = ReplicaBuilds.released();
         search(() -> new SmallCluster(current, () -> released, false), true, SEED, HISTORIES, DURATION);
     }
 

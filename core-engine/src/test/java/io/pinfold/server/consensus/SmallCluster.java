@@ -161,11 +161,10 @@ final class SmallCluster extends FaultyEnsemble<SmallMember> implements SmallMem
                 () -> random == null ? 0 : random.nextLong());
         return new SmallMember.Setup(
                 released.contains(id) ? releasedVersion.get() : version,
-                released.contains(id),
                 options,
                 file,
                 followsFiles ? file : listed,
-                followsFiles && !released.contains(id),
+                followsFiles,
                 wallMillis.getOrDefault(id, 0L),
                 hasTransportRules ? recentBytes : Long.MAX_VALUE,
                 snapshotBlocks);

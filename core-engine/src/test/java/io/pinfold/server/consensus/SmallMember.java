@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
@@ -52,7 +51,6 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
      */
     record Setup(
             ReplicaVersion version,
-            boolean isReleased,
             ReplicaOptions options,
             ClusterMembership file,
             ClusterMembership listed,
@@ -120,8 +118,6 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     private final Object replica;
     private final SmallDisk diskAtStart;
     private final List<Consumer<SmallMember>> inputs = new ArrayList<>();
-    /** The peers of a released version, which take one snapshot block at a time. */
-    private final TreeSet<Integer> withoutFlowControl = new TreeSet<>();
 
     private ClusterMembership applied;
     private long electedZxid;
@@ -159,8 +155,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
 
     /** {@return a hash of everything that determines the future of this process} */
     long fingerprint() {
-        return Fingerprint.at(
-                now, id, replica, disk, diskWork, setup.file, applied, rotten, isChangeRequested, withoutFlowControl);
+        return Fingerprint.at(now, id, replica, disk, diskWork, setup.file, applied, rotten, isChangeRequested);
     }
 
     /** {@return the replica, which must be of the current version} */
@@ -169,7 +164,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     }
 
     MemberView view() {
-        return new MemberView(id, hello(), setup.file, membership, api.leader(), api.lastZxid(), setup.isReleased);
+        return new MemberView(id, hello(), setup.file, membership, api.leader(), api.lastZxid());
     }
 
     /** {@return the chain values of the base of the log and of its entries} */
@@ -213,17 +208,7 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
     public void onPeerUp(SmallMember peer, PeerHello hello, Queue<Runnable> wire) {
         links.put(peer.id, new Link(peer, wire));
         int peerId = peer.id;
-        boolean isCurrent = !peer.setup.isReleased;
-        input(member -> member.onAnnounced(peerId, isCurrent));
         onPeerUp(peerId, hello);
-    }
-
-    private void onAnnounced(int peer, boolean hasFlowControl) {
-        if (hasFlowControl) {
-            withoutFlowControl.remove(peer);
-        } else {
-            withoutFlowControl.add(peer);
-        }
     }
 
     void onPeerUp(int peer, PeerHello hello) {
@@ -502,9 +487,9 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
         return true;
     }
 
-    @Override
-    public boolean takesBlocksAhead(int peer) {
-        return !withoutFlowControl.contains(peer);
+    /** Only the code of 1.2.0 asks this. */
+    boolean takesBlocksAhead(int peer) {
+        return true;
     }
 
     @Override

@@ -98,12 +98,8 @@ final class Trial {
             return false;
         }
         return switch (verb) {
-            case "wipe" -> faults().mayWipe(id) && !hasReleasedDefect();
-            case "remount" ->
-                mayReturn(cluster.formerDirectory(id))
-                        && faults().mayDamage(id)
-                        && !isChangeRequested()
-                        && !hasReleasedDefect();
+            case "wipe" -> faults().mayWipe(id);
+            case "remount" -> mayReturn(cluster.formerDirectory(id)) && faults().mayDamage(id) && !isChangeRequested();
             case "replace" -> isCalmWithout(List.of(id)) && faults().mayWipe(id) && cluster.meetsEnsemble(id);
             case "damage" -> faults().mayDamage(id) && !isChangeRequested();
             case "restore" ->
@@ -134,18 +130,15 @@ final class Trial {
     }
 
     /**
-     * A copy in which a member is the only voter leads at once, unless its file lists a voter of which the copy knows nothing. A released
-     * member may refuse that voter's link, and then leads anyway.
+     * A copy in which a member is the only voter leads at once, unless its file lists a voter of which the copy knows nothing.
      */
     private boolean needsOthers(int id, @Nullable SmallDisk copy) {
         ClusterMembership known = copy == null ? null : copy.lastMembership();
         if (known == null || !known.voters().equals(List.of(id))) {
             return known != null;
         }
-        return !cluster.released.contains(id)
-                && cluster.oracle.agreed().voters().stream()
-                        .anyMatch(voter ->
-                                !known.isMember(voter) && !known.removed().contains(voter));
+        return cluster.oracle.agreed().voters().stream()
+                .anyMatch(voter -> !known.isMember(voter) && !known.removed().contains(voter));
     }
 
     private boolean isChangeRequested() {
@@ -174,19 +167,5 @@ final class Trial {
                                 && cluster.member(id).api.epoch() == last >>> 32
                                 && cluster.member(id).api.lastZxid() == last
                                 && cluster.disk(id).lastZxid() == last);
-    }
-
-    /** Released members can lose a write when the disk of a voter is replaced whose directory was never recorded. */
-    private boolean hasReleasedDefect() {
-        return hasReleasedMembers()
-                && cluster.oracle.inForce().stream()
-                        .anyMatch(one -> one.members().stream()
-                                .anyMatch(member -> one.isVoter(member.id()) && member.incarnation() == 0));
-    }
-
-    private boolean hasReleasedMembers() {
-        return !cluster.released.isEmpty()
-                || cluster.running().stream()
-                        .anyMatch(id -> cluster.member(id).setup.isReleased());
     }
 }

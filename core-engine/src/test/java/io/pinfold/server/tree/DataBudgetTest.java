@@ -20,7 +20,6 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class DataBudgetTest {
@@ -72,17 +71,16 @@ class DataBudgetTest {
         assertTrue(tree.dataSize() <= LIMIT && tree.dataSize() > LIMIT - 1200, () -> tree.dataSize() + " bytes");
     }
 
-    @ParameterizedTest
-    @CsvSource({"false, 1", "true, 9"})
-    void repeatedAclsCountForOlderMembersAndBeyondAnAllowance(boolean doAllShareAcls, int multipleOfLimit) {
-        preparer.dataLimit(LIMIT, doAllShareAcls);
+    @Test
+    void repeatedAclsCountBeyondAnAllowance() {
+        preparer.dataLimit(LIMIT);
         List<Acl> acl = List.of(new Acl(Acl.ALL, "sasl", "x".repeat(20_000)));
         int accepted = 0;
         while (write(new Request.Create(OpCode.CREATE, "/data/" + accepted, null, acl, 0, -1))) {
             accepted++;
         }
 
-        assertEquals(multipleOfLimit, accepted * 20_000.0 / LIMIT, 0.2);
+        assertEquals(9, accepted * 20_000.0 / LIMIT, 0.2);
         assertEquals(
                 ErrorCode.NO_ROOM,
                 prepare(new Request.SetAcl("/queue/item", acl, -1)).refusal());

@@ -69,7 +69,7 @@ public final class KerberosMembers implements AutoCloseable {
 
     /**
      * {@return the authentication of an outgoing connection; null for none} If it is not required, every second attempt still uses it,
-     * because members of earlier versions require it whatever their settings say.
+     * because the other member may require it already.
      */
     public @Nullable MemberProof calling(InetSocketAddress to) {
         if (!options.learnerRequires && !triedWithout.remove(to)) {

@@ -356,7 +356,6 @@ public final class PeerConnectionManager implements AutoCloseable {
         LOG.info("peer-linked peer={} address={}", peer, link.remote());
         audit(Integer.toString(peer), "", AuditLine.Result.SUCCESS);
         node.input(engine -> engine.limits().setDataLimit(peer, hello.view().dataLimit()));
-        node.input(engine -> engine.limits().setSharesAcls(peer, hello.hasFlowControl())); // both came with 0.4.0
         node.input(engine -> engine.onPeerUp(peer, hello.state(), key, link));
         link.sendMembers(known.told());
     }

@@ -117,7 +117,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
 
     /** {@return the other end, if it is still heard although another process says that it is this peer} */
     PeerAdmission.@Nullable Rival asRivalOf(PeerHandshakeFrame.Hello other) {
-        if (!isUp() || greeting == null || !greeting.isOfOther(other) || silentTicks > HEARD_TICKS) {
+        if (!isUp() || greeting == null || greeting.process() == other.process() || silentTicks > HEARD_TICKS) {
             return null;
         }
         boolean isYounger = begunNanos > node.nowNanos() - other.ageNanos();
@@ -134,9 +134,9 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
         return probe;
     }
 
-    /** {@return the process that the other end names when it is probed; 0 if its version names none} */
+    /** {@return the process that the other end names when it is probed} */
     long probedProcess() {
-        return greeting != null && greeting.probesAddresses() ? greeting.process() : 0;
+        return greeting == null ? 0 : greeting.process();
     }
 
     /** {@return why the link broke} */
@@ -274,18 +274,15 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
         }
     }
 
-    /** Tells the other end who the members are, if its version reads that. */
+    /** Tells the other end who the members are. */
     void sendMembers(ClusterMembership members) {
-        if (greeting != null && greeting.readsMembers() && isUp()) {
+        if (isUp()) {
             send(MEMBERS, members.toPayload());
         }
     }
 
-    /** {@return what the other end says about its health; nothing if its version does not. Never completes if the link breaks} */
+    /** {@return what the other end says about its health} Never completes if the link breaks. */
     CompletableFuture<String> askHealth() {
-        if (greeting == null || !greeting.reportsHealth()) {
-            return CompletableFuture.completedFuture("");
-        }
         CompletableFuture<String> answer = new CompletableFuture<>();
         questions.add(answer);
         send(HEALTH_QUESTION, new byte[0]);
@@ -344,17 +341,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
         PeerHello state = node.turn().hello().withClients(connections.clients());
         said = state;
         say(new PeerHandshakeFrame.Hello(
-                connections.memberId(),
-                to,
-                state,
-                true,
-                connections.process(),
-                node.nowNanos(),
-                true,
-                connections.view(),
-                true,
-                true,
-                true));
+                connections.memberId(), to, state, connections.process(), node.nowNanos(), connections.view()));
     }
 
     private void say(PeerHandshakeFrame words) {
@@ -367,7 +354,7 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
     private void greeted(byte[] bytes, int offset, int length) {
         try {
             PeerHandshakeFrame words = PeerHandshakeFrame.read(new JuteReader().reset(bytes, offset, offset + length));
-            if (words.equals(ProbeHandler.GREETING) && peer() == 0) {
+            if (words instanceof PeerHandshakeFrame.Probe && peer() == 0) {
                 probe = true;
                 refuse(ProbeHandler.answer(connections.memberId(), connections.process()));
             } else if (words instanceof PeerHandshakeFrame.Hello hello && greeting == null) {
@@ -456,22 +443,20 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
 
     @Override
     public boolean hasFlowControl() {
-        return greeting != null && greeting.hasFlowControl();
+        return true;
     }
 
     @Override
     public boolean readsLoans() {
-        return greeting != null && greeting.readsLoans();
+        return true;
     }
 
     @Override
     public boolean probeAddress(int member, Consumer<ProbeResult> onResult) {
         if (member == peer()) {
             connections.probe(member, onResult);
-        } else if (greeting != null && greeting.probesAddresses()) {
-            probes.ask(member, onResult);
         } else {
-            return false;
+            probes.ask(member, onResult);
         }
         return true;
     }

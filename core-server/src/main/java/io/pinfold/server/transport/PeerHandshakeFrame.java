@@ -29,33 +29,12 @@ sealed interface PeerHandshakeFrame {
      * @param from the member that speaks
      * @param to the member that it means to speak with
      * @param state what it is
-     * @param readsMembers whether it understands a frame with the members, which earlier versions do not
-     * @param process a random number of its process; 0 in earlier versions
+     * @param process a random number of its process
      * @param ageNanos for how long that process has run
-     * @param reportsHealth whether it answers the question for its health, which earlier versions do not
      * @param view what it knows about its ensemble
-     * @param hasFlowControl whether it answers probes and takes several snapshot blocks at a time, which earlier versions do not
-     * @param readsLoans whether it understands a frame with the memory that is lent to clients, which earlier versions do not
-     * @param probesAddresses whether it understands {@link ProbeRequests} and names its process to a probe, which earlier versions do not
      */
-    record Hello(
-            int from,
-            int to,
-            PeerHello state,
-            boolean readsMembers,
-            long process,
-            long ageNanos,
-            boolean reportsHealth,
-            PeerView view,
-            boolean hasFlowControl,
-            boolean readsLoans,
-            boolean probesAddresses)
+    record Hello(int from, int to, PeerHello state, long process, long ageNanos, PeerView view)
             implements PeerHandshakeFrame {
-
-        /** Creates the greeting of an earlier version. */
-        Hello(int from, int to, PeerHello state, boolean readsMembers) {
-            this(from, to, state, readsMembers, 0, 0, false, PeerView.UNKNOWN, false, false, false);
-        }
 
         /** {@return what the rules of admission need of it} */
         PeerAdmission.Greeting greeting() {
@@ -63,43 +42,29 @@ sealed interface PeerHandshakeFrame {
                     new KnownMembers.Peer(from, state, view.lastZxid()), to, process, view.addresses());
         }
 
-        /** {@return whether another process than this one said the other greeting, as far as is known} */
-        boolean isOfOther(Hello other) {
-            return process != 0 && other.process != 0 && process != other.process;
-        }
-
         @Override
         public void write(JuteWriter out) {
-            out.writeByte(1);
-            out.writeInt(MAGIC);
-            out.writeInt(VERSION);
-            out.writeInt(from);
-            out.writeInt(to);
-            out.writeLong(state.cluster().getMostSignificantBits());
-            out.writeLong(state.cluster().getLeastSignificantBits());
-            out.writeLong(state.incarnation());
-            out.writeBool(state.joined());
-            out.writeBool(state.history());
-            // Earlier versions read no further.
-            writeIds(out, state.configured().voters());
-            writeIds(out, state.configured().observers());
-            out.writeBool(state.declaredNew());
-            out.writeBool(state.ready());
-            out.writeBool(readsMembers);
-            if (process != 0) {
-                out.writeLong(process);
-                out.writeLong(ageNanos);
-                out.writeString(state.clients().plain());
-                out.writeString(state.clients().secure());
-                if (reportsHealth) {
-                    out.writeBool(true);
-                    view.write(out);
-                    out.writeBool(hasFlowControl);
-                    out.writeBool(readsLoans);
-                    writeLines(out, state.configured().lines());
-                    out.writeBool(probesAddresses);
-                }
-            }
+            writeHead(out, from, to, state);
+            out.writeBool(true); // the five constants announce features that 1.2.0 still asks about
+            out.writeLong(process);
+            out.writeLong(ageNanos);
+            out.writeString(state.clients().plain());
+            out.writeString(state.clients().secure());
+            out.writeBool(true);
+            view.write(out);
+            out.writeBool(true);
+            out.writeBool(true);
+            writeLines(out, state.configured().lines());
+            out.writeBool(true);
+        }
+    }
+
+    /** Asks who answers. It begins like a {@link Hello} from and to member 0, and 1.2.0 accepts only exactly these bytes. */
+    record Probe() implements PeerHandshakeFrame {
+        @Override
+        public void write(JuteWriter out) {
+            writeHead(out, 0, 0, new PeerHello(new UUID(0, 0), 0, false, false));
+            out.writeBool(false);
         }
     }
 
@@ -107,8 +72,8 @@ sealed interface PeerHandshakeFrame {
      * Why the link is not wanted.
      *
      * @param reason one sentence for the operator of the other member
-     * @param copied whether another process has the same data directory; never in earlier versions
-     * @param unknown whether the one who refuses belongs to an ensemble that does not know the other; never in earlier versions
+     * @param copied whether another process has the same data directory
+     * @param unknown whether the one who refuses belongs to an ensemble that does not know the other
      * @param process the process that refuses, if the addresses of the two disagree or the greeting was a probe; otherwise 0
      */
     record Refusal(String reason, boolean copied, boolean unknown, long process) implements PeerHandshakeFrame {
@@ -116,11 +81,9 @@ sealed interface PeerHandshakeFrame {
         public void write(JuteWriter out) {
             out.writeByte(2);
             out.writeString(reason);
-            if (copied || unknown || process != 0) { // earlier versions read no further
-                out.writeBool(copied);
-                out.writeBool(unknown);
-                out.writeLong(process);
-            }
+            out.writeBool(copied);
+            out.writeBool(unknown);
+            out.writeLong(process);
         }
     }
 
@@ -153,9 +116,9 @@ sealed interface PeerHandshakeFrame {
         }
         if (kind == 2) {
             String reason = in.readText();
-            boolean copied = in.remaining() > 0 && in.readBool();
-            boolean unknown = in.remaining() > 0 && in.readBool();
-            return new Refusal(reason, copied, unknown, in.remaining() > 0 ? in.readLong() : 0);
+            return in.remaining() == 0 // 1.2.0 leaves out the rest if it is all zero
+                    ? new Refusal(reason, false, false, 0)
+                    : new Refusal(reason, in.readBool(), in.readBool(), in.readLong());
         }
         if (kind == 3) {
             byte[] key = in.readBuffer();
@@ -167,7 +130,7 @@ sealed interface PeerHandshakeFrame {
         throw new MalformedFrameException("a greeting of unknown kind " + kind);
     }
 
-    private static Hello readHello(JuteReader in) throws MalformedFrameException {
+    private static PeerHandshakeFrame readHello(JuteReader in) throws MalformedFrameException {
         if (in.readInt() != MAGIC) {
             throw new MalformedFrameException("whoever connected is no Pinfold server");
         }
@@ -178,36 +141,37 @@ sealed interface PeerHandshakeFrame {
         }
         int from = in.readInt();
         int to = in.readInt();
-        UUID cluster = new UUID(in.readLong(), in.readLong());
-        PeerHello state = new PeerHello(cluster, in.readLong(), in.readBool(), in.readBool());
-        PeerHello whole = in.remaining() == 0 ? state : readConfigured(state, in);
-        boolean readsMembers = in.remaining() > 0 && in.readBool();
-        if (in.remaining() < 2 * Long.BYTES) {
-            return new Hello(from, to, whole, readsMembers);
+        if (from == 0 && to == 0) {
+            return new Probe();
         }
+        UUID cluster = new UUID(in.readLong(), in.readLong());
+        PeerHello state = readConfigured(new PeerHello(cluster, in.readLong(), in.readBool(), in.readBool()), in);
+        in.readBool();
         long process = in.readLong();
         long ageNanos = in.readLong();
-        PeerHello reachable =
-                in.remaining() == 0 ? whole : whole.withClients(new ClientAddresses(in.readText(), in.readText()));
-        boolean reportsHealth = in.remaining() > 0 && in.readBool();
-        PeerView view = in.remaining() > 0 ? PeerView.read(in) : PeerView.UNKNOWN;
-        boolean hasFlowControl = in.remaining() > 0 && in.readBool();
-        boolean readsLoans = in.remaining() > 0 && in.readBool();
-        PeerHello withLines =
-                in.remaining() == 0 ? reachable : reachable.withConfigured(readLines(reachable.configured(), in));
-        boolean probesAddresses = in.remaining() > 0 && in.readBool();
-        return new Hello(
-                from,
-                to,
-                withLines,
-                readsMembers,
-                process,
-                ageNanos,
-                reportsHealth,
-                view,
-                hasFlowControl,
-                readsLoans,
-                probesAddresses);
+        state = state.withClients(new ClientAddresses(in.readText(), in.readText()));
+        in.readBool();
+        PeerView view = PeerView.read(in);
+        in.readBool();
+        in.readBool();
+        return new Hello(from, to, state.withConfigured(readLines(state.configured(), in)), process, ageNanos, view);
+    }
+
+    private static void writeHead(JuteWriter out, int from, int to, PeerHello state) {
+        out.writeByte(1);
+        out.writeInt(MAGIC);
+        out.writeInt(VERSION);
+        out.writeInt(from);
+        out.writeInt(to);
+        out.writeLong(state.cluster().getMostSignificantBits());
+        out.writeLong(state.cluster().getLeastSignificantBits());
+        out.writeLong(state.incarnation());
+        out.writeBool(state.joined());
+        out.writeBool(state.history());
+        writeIds(out, state.configured().voters());
+        writeIds(out, state.configured().observers());
+        out.writeBool(state.declaredNew());
+        out.writeBool(state.ready());
     }
 
     private static void writeLines(JuteWriter out, List<ConfiguredMembers.Line> lines) {

@@ -3,7 +3,6 @@ package io.pinfold.server.transport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.engine.Limits;
 import io.pinfold.server.engine.members.KnownMembers;
 import io.pinfold.server.engine.members.PeerAddresses;
 import io.pinfold.server.engine.members.PeerAddresses.Address;
@@ -26,10 +25,6 @@ import java.util.List;
  * @param dataLimit the data limit of the sender in bytes, less what it has lent to its clients
  */
 record PeerView(long lastZxid, PeerAddresses addresses, String host, String signature, long dataLimit) {
-    /** The view of an earlier version, which sends none. */
-    static final PeerView UNKNOWN =
-            new PeerView(KnownMembers.UNKNOWN_ZXID, PeerAddresses.UNKNOWN, "", "", Limits.UNLIMITED);
-
     /** {@return the view of this member} */
     static PeerView of(int self, long lastZxid, KnownMembers known, byte[] clusterKey, long dataLimit) {
         String host = known.addresses(self).stream()
@@ -61,7 +56,7 @@ record PeerView(long lastZxid, PeerAddresses addresses, String host, String sign
         }
         out.writeString(host);
         out.writeString(signature);
-        out.writeLong(dataLimit); // earlier versions read no further
+        out.writeLong(dataLimit);
     }
 
     static PeerView read(JuteReader in) throws MalformedFrameException {
@@ -71,10 +66,6 @@ record PeerView(long lastZxid, PeerAddresses addresses, String host, String sign
             addresses.add(new Address(in.readByte() & 0xff, in.readInt()));
         }
         return new PeerView(
-                lastZxid,
-                new PeerAddresses(List.copyOf(addresses)),
-                in.readText(),
-                in.readText(),
-                in.remaining() > 0 ? in.readLong() : Limits.UNLIMITED);
+                lastZxid, new PeerAddresses(List.copyOf(addresses)), in.readText(), in.readText(), in.readLong());
     }
 }

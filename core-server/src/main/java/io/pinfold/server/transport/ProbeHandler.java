@@ -6,28 +6,23 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.pinfold.server.consensus.ClusterMember;
-import io.pinfold.server.consensus.PeerHello;
-import io.pinfold.server.transport.PeerHandshakeFrame.Hello;
 import io.pinfold.server.transport.PeerHandshakeFrame.Refusal;
 import io.pinfold.wire.FrameDecoder;
 import io.pinfold.wire.FrameLimits;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.JuteWriter;
 import io.pinfold.wire.MalformedFrameException;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
 /**
  * Asks who answers on one connection, after the security handshake. An ordinary greeting could displace the working link, so this one is
- * from and to member 0. Every release refuses it, names its server ID, and keeps its links. Confined to the node loop.
+ * from and to member 0. A member refuses it, names its server ID, and keeps its links. Confined to the node loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // each failure ends the connection, and handlerRemoved reports that
 final class ProbeHandler extends SimpleChannelInboundHandler<ByteBuf> {
-    static final Hello GREETING = new Hello(0, 0, new PeerHello(new UUID(0, 0), 0, false, false), false);
-
-    /** Release 0.7.0 answers with these words and its server ID, so they must not change. */
+    /** Members compare these words, so they must not change. */
     private static final String ANSWER = "it looks for member 0, but this is member ";
 
     private static final String NO_MEMBER = "what answers there is not the peer port of a running member";
@@ -50,7 +45,7 @@ final class ProbeHandler extends SimpleChannelInboundHandler<ByteBuf> {
         this.error = error;
     }
 
-    /** {@return what a member answers to the {@link #GREETING}} */
+    /** {@return what a member answers to a probe} */
     static Refusal answer(int member, long process) {
         return new Refusal(ANSWER + member, false, false, process);
     }
@@ -71,7 +66,7 @@ final class ProbeHandler extends SimpleChannelInboundHandler<ByteBuf> {
         Runnable timeout = () -> finish(ctx, "there is no answer within " + TIMEOUT_SECONDS + " s");
         ctx.executor().schedule(timeout, TIMEOUT_SECONDS, TimeUnit.SECONDS);
         JuteWriter out = new JuteWriter(64);
-        GREETING.write(out);
+        new PeerHandshakeFrame.Probe().write(out);
         CRC32C checksum = new CRC32C();
         checksum.update(out.array(), 0, out.size());
         ctx.writeAndFlush(Unpooled.buffer()

@@ -25,8 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeerHandshakeFrameTest {
-    private static final PeerHandshakeFrame.Hello HELLO =
-            new PeerHandshakeFrame.Hello(3, 1, new PeerHello(new UUID(1, 2), 7, true, false), false);
+    private static final PeerView VIEW =
+            new PeerView(9, new PeerAddresses(List.of(new PeerAddresses.Address(254, -1))), "h", "0a", 1 << 20);
+    private static final Hello HELLO = new Hello(3, 1, new PeerHello(new UUID(1, 2), 7, true, false), 5, 6, VIEW);
 
     private static byte[] bytes(PeerHandshakeFrame handshake) {
         JuteWriter out = new JuteWriter(64);
@@ -38,63 +39,26 @@ class PeerHandshakeFrameTest {
         return PeerHandshakeFrame.read(new JuteReader().reset(bytes, 0, bytes.length));
     }
 
-    private static final String FORMER =
-            "01504e4644000000020000000300000001000000000000000100000000000000020000000000000007" + "0100";
-
+    /** The bytes are those that 1.2.0 writes. */
     @Test
-    void aHelloHasAlwaysTheSameBytes() {
-        PeerHello state = HELLO.state();
-        PeerHello more = new PeerHello(
-                state.cluster(),
-                7,
-                true,
-                false,
-                new ConfiguredMembers(List.of(1, 2, 254), List.of(9)),
-                true,
-                false,
-                ClientAddresses.UNKNOWN);
+    void framesHaveAlwaysTheSameBytes() throws MalformedFrameException {
         assertEquals(
-                FORMER + "030102fe" + "0109" + "0100" + "01",
-                HexFormat.of().formatHex(bytes(new Hello(3, 1, more, true))));
-        PeerHello reachable = more.withClients(new ClientAddresses("1", ""));
+                "01504e4644000000020000000300000001000000000000000100000000000000020000000000000007010000"
+                        + "0000010100000000000000050000000000000006000000000000000001000000000000000901feffffffff00"
+                        + "00000168000000023061000000000010000001010001",
+                HexFormat.of().formatHex(bytes(HELLO)));
         assertEquals(
-                FORMER + "030102fe" + "0109" + "0100" + "01" + "0000000000000005" + "0000000000000006" + "0000000131"
-                        + "00000000",
-                HexFormat.of()
-                        .formatHex(bytes(
-                                new Hello(3, 1, reachable, true, 5, 6, false, PeerView.UNKNOWN, false, false, false))));
-    }
-
-    @Test
-    void helloOfAFormerVersionIsUnderstood() throws MalformedFrameException {
-        assertEquals(HELLO, read(HexFormat.of().parseHex(FORMER)));
-        assertEquals(HELLO, read(HexFormat.of().parseHex(FORMER + "0000" + "0001")));
-        String withHealth = FORMER + "0000" + "0001" + "01" + "0000000000000005" + "0000000000000006" + "00000000"
-                + "00000000" + "01";
+                "01504e4644000000020000000000000000000000000000000000000000000000000000000000000000000000" + "00000100",
+                HexFormat.of().formatHex(bytes(new PeerHandshakeFrame.Probe())));
         assertEquals(
-                new Hello(3, 1, HELLO.state(), true, 5, 6, true, PeerView.UNKNOWN, false, false, false),
-                read(HexFormat.of().parseHex(withHealth)));
-        assertEquals(
-                new PeerHandshakeFrame.Refusal("a", false, true, 0),
-                read(HexFormat.of().parseHex("02" + "0000000161" + "0001")));
+                new PeerHandshakeFrame.Refusal("a", false, false, 0),
+                read(HexFormat.of().parseHex("020000000161")));
     }
 
     @Test
     void whatIsSaidIsUnderstood() throws MalformedFrameException {
         assertEquals(HELLO, read(bytes(HELLO)));
-        PeerHello reachable = HELLO.state().withClients(new ClientAddresses("[::1]:2181", "2281"));
-        Hello whole = new Hello(3, 1, reachable, true, 5, 6, false, PeerView.UNKNOWN, false, false, false);
-        assertEquals(whole, read(bytes(whole)));
-        PeerView view =
-                new PeerView(9, new PeerAddresses(List.of(new PeerAddresses.Address(254, -1))), "host", "0a", 1 << 20);
-        Hello withAlarms = new Hello(3, 1, reachable, true, 5, 6, true, view, true, true, true);
-        assertEquals(withAlarms, read(bytes(withAlarms)));
-        byte[] released = Arrays.copyOf(bytes(withAlarms), bytes(withAlarms).length - 4);
-        assertEquals(new Hello(3, 1, reachable, true, 5, 6, true, view, false, false, false), read(released));
-        byte[] withoutLoans = Arrays.copyOf(bytes(withAlarms), bytes(withAlarms).length - 3);
-        assertEquals(new Hello(3, 1, reachable, true, 5, 6, true, view, true, false, false), read(withoutLoans));
-        byte[] withoutProbes = Arrays.copyOf(bytes(withAlarms), bytes(withAlarms).length - 2);
-        assertEquals(new Hello(3, 1, reachable, true, 5, 6, true, view, true, true, false), read(withoutProbes));
+        assertEquals(new PeerHandshakeFrame.Probe(), read(bytes(new PeerHandshakeFrame.Probe())));
         PeerHandshakeFrame.Refusal refusal = new PeerHandshakeFrame.Refusal("why", true, true, 5);
         assertEquals(refusal, read(bytes(refusal)));
         PeerHandshakeFrame.Key key =
@@ -113,8 +77,7 @@ class PeerHandshakeFrameTest {
                 .withConfigured(new ConfiguredMembers(ids.subList(0, 7), ids.subList(7, 254), lines))
                 .withClients(new ClientAddresses(host + ":65535", host + ":65535"));
         PeerAddresses addresses = new PeerAddresses(Collections.nCopies(255, new PeerAddresses.Address(1, 1)));
-        Hello hello = new Hello(
-                3, 1, state, true, 5, 6, true, new PeerView(9, addresses, host, "0".repeat(64), 1), true, true, true);
+        Hello hello = new Hello(3, 1, state, 5, 6, new PeerView(9, addresses, host, "0".repeat(64), 1));
 
         assertEquals(hello, read(bytes(hello)));
         assertTrue(bytes(hello).length <= FrameLimits.MAX_HANDSHAKE, bytes(hello).length + " bytes");
@@ -125,7 +88,7 @@ class PeerHandshakeFrameTest {
         PeerHello state = HELLO.state()
                 .withConfigured(new ConfiguredMembers(
                         List.of(1, 3), List.of(), List.of(new ConfiguredMembers.Line(1, (short) 2))));
-        byte[] hello = bytes(new Hello(3, 1, state, true, 5, 6, true, PeerView.UNKNOWN, true, true, true));
+        byte[] hello = bytes(new Hello(3, 1, state, 5, 6, VIEW));
 
         assertThrows(MalformedFrameException.class, () -> read(hello));
     }

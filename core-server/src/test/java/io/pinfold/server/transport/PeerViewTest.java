@@ -54,14 +54,6 @@ class PeerViewTest {
     }
 
     @Test
-    void onlyANewMemberCallsAnEarlierVersionBack() {
-        PeerView own = view(2, KEY, "a", "b", "c");
-
-        assertTrue(own.addresses().doubts(hello(PeerView.UNKNOWN).greeting(), false));
-        assertFalse(own.addresses().doubts(hello(PeerView.UNKNOWN).greeting(), true));
-    }
-
-    @Test
     void signatureBindsServerIdAndHostToTheClusterKey() {
         PeerView view = view(1, KEY, "a");
 
@@ -89,7 +81,7 @@ class PeerViewTest {
 
     private static PeerHandshakeFrame.Hello hello(PeerView view, boolean hasData) {
         PeerHello state = new PeerHello(new UUID(1, 1), 1, hasData, hasData);
-        return new PeerHandshakeFrame.Hello(1, 2, state, true, 1, 0, true, view, true, true, true);
+        return new PeerHandshakeFrame.Hello(1, 2, state, 1, 0, view);
     }
 
     private static PeerView view(int self, byte[] key, String... hosts) {

@@ -18,9 +18,6 @@ import java.util.stream.Stream;
  * that lacks a committed change is always behind those that have it.
  */
 public final class KnownMembers {
-    /** The last zxid of a peer of an earlier version, which does not send it. */
-    public static final long UNKNOWN_ZXID = -1;
-
     /** One end of a link, at the time of the handshake. */
     public record Peer(int id, PeerHello state, long lastZxid) {}
 
@@ -106,10 +103,8 @@ public final class KnownMembers {
 
     /** {@return whether a caller may have a change of the membership that this member lacks and no leader is going to send} */
     public boolean mayKnowMore(Peer caller, Peer own, int leader) {
-        boolean isAhead =
-                caller.lastZxid() == UNKNOWN_ZXID ? !wasRemoved(caller.id()) : caller.lastZxid() > own.lastZxid();
         return leader == 0
-                && isAhead
+                && caller.lastZxid() > own.lastZxid()
                 && caller.state().history()
                 && own.state().joined()
                 && own.state().cluster().equals(caller.state().cluster());

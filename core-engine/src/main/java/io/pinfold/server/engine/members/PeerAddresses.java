@@ -13,9 +13,6 @@ import java.util.zip.CRC32C;
  * belong to the same ensemble. Immutable.
  */
 public record PeerAddresses(List<Address> all) {
-    /** The addresses of an earlier version, which sends none. */
-    public static final PeerAddresses UNKNOWN = new PeerAddresses(List.of());
-
     /** Keeps the handshake below the frame limit of all versions. */
     private static final int MAX_ADDRESSES = 255;
 

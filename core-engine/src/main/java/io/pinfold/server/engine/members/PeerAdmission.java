@@ -52,7 +52,7 @@ public final class PeerAdmission {
      * What the peer says.
      *
      * @param to the member that it means to speak with
-     * @param process a random number of its process; 0 in earlier versions
+     * @param process a random number of its process
      */
     public record Greeting(KnownMembers.Peer sender, int to, long process, PeerAddresses addresses) {}
 

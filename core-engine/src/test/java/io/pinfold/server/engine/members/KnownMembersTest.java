@@ -83,14 +83,6 @@ class KnownMembersTest {
         assertTrue(known.admits(withLog(3, 11), OWN, NO_LEADER));
     }
 
-    @Test
-    void memberOfAnEarlierVersionCountsAsAheadUnlessItWasRemoved() {
-        known.agree(new ClusterMembership(members(1, 2).members(), List.of(1, 2), List.of(), List.of(3)));
-
-        assertTrue(known.admits(withLog(4, KnownMembers.UNKNOWN_ZXID), OWN, NO_LEADER));
-        assertFalse(known.admits(withLog(3, KnownMembers.UNKNOWN_ZXID), OWN, NO_LEADER));
-    }
-
     private static Peer withLog(int id, long lastZxid) {
         return new Peer(id, new PeerHello(CLUSTER, id, true, true), lastZxid);
     }
