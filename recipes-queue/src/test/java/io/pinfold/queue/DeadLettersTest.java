@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.BadArgumentsException;
 import io.pinfold.ClientClosedException;
 import io.pinfold.ConnectionLostException;
+import io.pinfold.QuotaExceededException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.testing.OpType;
@@ -157,31 +158,16 @@ class DeadLettersTest {
     }
 
     @SimulatedTest(members = 1)
-    void retryReportsAFullDiskLikeAnOutage(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+    void retryReportsAFullDisk(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         WorkQueue<String> queue = builder(client).build();
         List<String> items = reject(queue, 3, PutOptions.DEFAULT);
         ensemble.faults().setDiskFull(1, true);
 
-        Exception failure = assertThrows(ConnectionLostException.class, queue::retryDeadLetters);
+        Exception failure = assertThrows(QuotaExceededException.class, queue::retryDeadLetters);
         assertTrue(failure.getMessage().contains("disk is full"), failure.getMessage());
 
         ensemble.faults().setDiskFull(1, false);
         ensemble.advance(Duration.ofMinutes(1));
-        assertEquals(3, queue.retryDeadLetters());
-        assertEquals(items, QueueContract.drain(queue));
-    }
-
-    @SimulatedTest(members = 1)
-    void retryContinuesIfTheDiskHasRoomAgainInTime(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
-        WorkQueue<String> queue = builder(client).build();
-        List<String> items = reject(queue, 3, PutOptions.DEFAULT);
-        ensemble.faults().setDiskFull(1, true);
-        ensemble.advance(Duration.ofSeconds(15));
-        ensemble.start("operator", () -> {
-            ensemble.advance(Duration.ofSeconds(3));
-            ensemble.faults().setDiskFull(1, false);
-        });
-
         assertEquals(3, queue.retryDeadLetters());
         assertEquals(items, QueueContract.drain(queue));
     }

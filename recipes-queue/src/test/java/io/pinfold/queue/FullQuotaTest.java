@@ -10,7 +10,6 @@ import io.pinfold.ErrorCode;
 import io.pinfold.Op;
 import io.pinfold.PinfoldException;
 import io.pinfold.QuotaExceededException;
-import io.pinfold.TransactionFailedException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
@@ -362,7 +361,7 @@ class FullQuotaTest {
     }
 
     @Test
-    void retryReportsAFailedTransactionIfTheQuotaIsExceeded() throws Exception {
+    void retryReportsAnExceededQuota() throws Exception {
         start(false);
         try (PinfoldClient client = PinfoldClient.connect(address)) {
             WorkQueue<String> application = WorkQueue.at(client, "/app/queue", Codec.TEXT);
@@ -371,10 +370,7 @@ class FullQuotaTest {
             setQuota(client);
             WorkQueue<String> queue = WorkQueue.at(client, "/app/queue", Codec.TEXT);
 
-            assertEquals(
-                    ErrorCode.QUOTA_EXCEEDED,
-                    assertThrows(TransactionFailedException.class, queue::retryDeadLetters)
-                            .code());
+            assertThrows(QuotaExceededException.class, queue::retryDeadLetters);
         }
     }
 

@@ -86,7 +86,7 @@ final class StatusCommand implements Callable<Integer> {
                             + "); set admin.serverPort in the configuration of the server",
                     e);
         } catch (FileNotFoundException e) {
-            throw new IOException(address + " has no /status; it is an older version, or not a Pinfold server", e);
+            throw new IOException(address + " has no /status; it is not a Pinfold server", e);
         } finally {
             request.disconnect();
         }

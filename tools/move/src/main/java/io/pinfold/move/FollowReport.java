@@ -49,10 +49,9 @@ record FollowReport(Map<String, List<String>> fields) {
 
     /** {@return whether the copy is proven to be identical now, and nothing has to be changed before clients can move} */
     boolean isReady() {
-        return text("ready").equals("true") && !isBehind() || !text("tookOver").isEmpty();
+        return text("ready").equals("true") || !text("tookOver").isEmpty();
     }
 
-    /** Earlier versions call a copy ready that is behind. */
     private boolean isBehind() {
         return text("behindMillis").isEmpty() || Long.parseLong(text("behindMillis")) > MOST_BEHIND_MILLIS;
     }

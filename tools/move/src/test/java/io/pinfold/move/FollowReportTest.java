@@ -26,13 +26,12 @@ class FollowReportTest {
                 """, report.toText());
     }
 
-    /** Earlier servers call it ready. */
     @Test
     void copyThatIsBehindIsNotReady() throws IOException {
-        String status = "{\"ready\":true,\"obstacle\":\"\",\"identical\":1,\"since\":\"\",\"behindMillis\":%d}";
+        String status = "{\"ready\":%b,\"obstacle\":\"\",\"identical\":1,\"since\":\"\",\"behindMillis\":%d}";
 
-        assertTrue(FollowReport.of(status.formatted(1_000)).isReady());
-        FollowReport late = FollowReport.of(status.formatted(60_000));
+        assertTrue(FollowReport.of(status.formatted(true, 1_000)).isReady());
+        FollowReport late = FollowReport.of(status.formatted(false, 60_000));
         assertFalse(late.isReady());
         assertTrue(late.toText().contains("behind     changes wait"), late.toText());
     }
