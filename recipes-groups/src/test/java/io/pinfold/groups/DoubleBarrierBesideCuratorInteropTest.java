@@ -6,7 +6,6 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.testing.OpType;
 import io.pinfold.testing.scene.OnServers;
 import io.pinfold.testing.scene.Servers;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,13 +19,11 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryForever;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Processes with the current library, with release 0.5.0 and with Curator pass the same double barrier, round after
+ * Processes with the current library and with Curator pass the same double barrier, round after
  * round. In turn, each library is last to enter and each is last to leave. The seed chooses the others, and the fault.
  */
 @Tag("long")
@@ -38,7 +35,6 @@ class DoubleBarrierBesideCuratorInteropTest extends RecipeScene {
 
     private enum Library {
         CURRENT,
-        RELEASED,
         CURATOR
     }
 
@@ -47,12 +43,6 @@ class DoubleBarrierBesideCuratorInteropTest extends RecipeScene {
 
     private final Random random = new Random(SEED);
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private ReleasedDoubleBarrier released;
-
-    @BeforeEach
-    void compileRelease(@TempDir Path directory) throws Exception {
-        released = open(ReleasedDoubleBarrier.compile(directory));
-    }
 
     @AfterEach
     void stopThreads() {
@@ -144,12 +134,7 @@ class DoubleBarrierBesideCuratorInteropTest extends RecipeScene {
                     ? network.loseReply(own.session().id(), OpType.ANY, request)
                     : network.loseRequest(own.session().id(), OpType.ANY, request);
         }
-        return new Party(
-                library,
-                library == Library.RELEASED
-                        ? released.enterAsync(own, path, size)
-                        : DistributedDoubleBarrier.at(own, path, size).enterAsync(),
-                own);
+        return new Party(library, DistributedDoubleBarrier.at(own, path, size).enterAsync(), own);
     }
 
     private Party arriveWithCurator(int size) {

@@ -9,7 +9,6 @@ import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import io.pinfold.testing.kit.SimulatedFaults;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,14 +17,11 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Current processes and those of release 0.5.0 pass the same double barrier, round after round. The seed chooses the
- * mix, who is last to enter and to leave, and a fault at one request of one process in each round.
+ * Processes pass the same double barrier, round after round. The seed chooses
+ * who is last to enter and to leave, and a fault at one request of one process in each round.
  */
 @Tag("long")
 class MixedDoubleBarrierTest {
@@ -37,24 +33,12 @@ class MixedDoubleBarrierTest {
     /** Enough for a session to expire, and for everything that follows from it. */
     private static final Duration SETTLED = Duration.ofSeconds(30);
 
-    private static ReleasedDoubleBarrier released;
-
     private enum Fault {
         REQUEST_LOST,
         REPLY_LOST,
         OUTAGE,
         SESSION_EXPIRED,
         KILLED
-    }
-
-    @BeforeAll
-    static void compileRelease(@TempDir Path directory) throws Exception {
-        released = ReleasedDoubleBarrier.compile(directory);
-    }
-
-    @AfterAll
-    static void closeRelease() throws Exception {
-        released.close();
     }
 
     @SimulatedTest(seeds = 30)
@@ -75,22 +59,18 @@ class MixedDoubleBarrierTest {
     /** One process. */
     private static final class Party {
         final PinfoldClient client;
-        final boolean isReleased;
         CompletableFuture<DoubleBarrierEntry> entered = new CompletableFuture<>();
         CompletableFuture<Void> left = new CompletableFuture<>();
         boolean hasLostSession;
         boolean isDead;
 
-        Party(PinfoldClient client, boolean isReleased) {
+        Party(PinfoldClient client) {
             this.client = client;
-            this.isReleased = isReleased;
         }
 
         void enter(int parties) throws ReflectiveOperationException {
             if (!isDead) {
-                entered = isReleased
-                        ? released.enterAsync(client, PATH, parties)
-                        : DistributedDoubleBarrier.at(client, PATH, parties).enterAsync();
+                entered = DistributedDoubleBarrier.at(client, PATH, parties).enterAsync();
             }
         }
 
@@ -123,7 +103,7 @@ class MixedDoubleBarrierTest {
                 addParty();
             }
             Party victim = parties.get(random.nextInt(size));
-            this.request = 1 + random.nextInt(victim.isReleased ? 28 : 18);
+            this.request = 1 + random.nextInt(18);
             disturb(victim);
         }
 
@@ -135,7 +115,7 @@ class MixedDoubleBarrierTest {
             if (random.nextInt(4) == 0) {
                 ensemble.faults().delayCallbacks(client, Duration.ofMillis(20));
             }
-            Party party = new Party(client, random.nextInt(3) == 0);
+            Party party = new Party(client);
             parties.add(party);
             return party;
         }

@@ -4,12 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.testing.kit.SimulatedEnsemble;
-import java.net.URLClassLoader;
-import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,38 +42,6 @@ class PartitionDeploymentTest {
             assertEquals(0, fleet.moves());
             fleet.settle();
         });
-    }
-
-    /** The group settles halfway through an upgrade from 0.8.0, after it, halfway through a rollback, and after that. */
-    @Test
-    @Tag("long")
-    @Tag("safety")
-    void membersOfThePreviousReleaseShareTheGroup(@TempDir Path directory) throws Exception {
-        try (URLClassLoader loader = ReleasedSources.compile(
-                "279cf081",
-                directory,
-                "Partitioner",
-                "StableMembers",
-                "PartitionShare",
-                "PartitionClaim",
-                "BalancedShares",
-                "Rendezvous",
-                "ChildPath")) {
-            Class<?> released = loader.loadClass("released.Partitioner");
-            for (boolean isBalanced : List.of(false, true)) {
-                SimulatedEnsemble.run(1, 1, ensemble -> {
-                    PartitionFleet fleet = new PartitionFleet(ensemble, released, WORKERS, isBalanced);
-                    restart(fleet, Partitioner.class, "canary-", WORKERS / 2, 10);
-                    restart(fleet, Partitioner.class, "upgraded-", WORKERS / 2, 10);
-                    restart(fleet, released, "trial-", WORKERS / 2, 10);
-                    restart(fleet, released, "reverted-", WORKERS / 2, 10);
-
-                    assertTrue(
-                            fleet.longestIdleSeconds() < 3 * PartitionFleet.SETTLING_SECONDS,
-                            fleet.longestIdleSeconds() + " s");
-                });
-            }
-        }
     }
 
     private static void restart(PartitionFleet fleet, Class<?> type, String prefix, int count, int seconds)

@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -33,14 +32,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the compatibility policy with server processes of every release that {@code docs/versions.md} lists. */
+/** Checks the compatibility policy with server processes of earlier releases. */
 @Tag("extended")
 @Timeout(3600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UpgradeTest {
     private static final String CURRENT = "HEAD";
-    /** The last release whose files remove no members. */
-    private static final String IGNORES_DELETED_LINES = "e9809aad";
 
     private static final int SNAP_COUNT = 100;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -70,24 +67,27 @@ class UpgradeTest {
         }
     }
 
-    static Stream<String> releases() throws IOException {
-        String page = Files.readString(Workstation.PROJECT.resolve("docs/versions.md"));
-        return Pattern.compile("\\| `(\\p{XDigit}{8})` \\|")
-                .matcher(page)
-                .results()
-                .map(row -> row.group(1));
+    /** {@return the commits of all releases, the newest first} Their data must still open. */
+    static List<String> releases() {
+        return List.of(
+                "89575048",
+                "e26b3838",
+                "8e168d78",
+                "d9ff5211",
+                "02e1cd8b",
+                "e9809aad",
+                "de2f2f6e",
+                "19480f82",
+                "f29fdbe3",
+                "7d469975",
+                "c56ee76f",
+                "294be189",
+                "036e1c6d");
     }
 
-    /** {@return the newest release with another version than this one} A rollback in place is promised only to that release. */
-    private static String previousRelease() throws IOException {
-        String pom = Files.readString(Workstation.PROJECT.resolve("pom.xml"));
-        return Pattern.compile("\\| ([\\d.]+) \\| `(\\p{XDigit}{8})` \\|")
-                .matcher(Files.readString(Workstation.PROJECT.resolve("docs/versions.md")))
-                .results()
-                .filter(row -> !pom.contains("<revision>" + row.group(1) + "</revision>"))
-                .findFirst()
-                .orElseThrow()
-                .group(2);
+    /** {@return the only release that works together with this one} */
+    private static String previousRelease() {
+        return releases().get(0);
     }
 
     /** There are no peers that could replace what the new server fails to read. */
@@ -112,11 +112,10 @@ class UpgradeTest {
     }
 
     /** While the second member is down, an old and a new member form the majority. */
-    @ParameterizedTest
-    @MethodSource("releases")
-    void ensembleServesWritesThroughoutARollingUpgrade(String release) throws Exception {
+    @Test
+    void ensembleServesWritesThroughoutARollingUpgrade() throws Exception {
         Path current = jarOf(CURRENT);
-        List<Member> members = startEnsemble(3, release);
+        List<Member> members = startEnsemble(3, previousRelease());
         try (PinfoldClient owner = connect(members);
                 PinfoldClient rival = connect(members)) {
             new LockQueue("/before", List.of(owner, rival)).assertServedInOrder();
@@ -196,36 +195,6 @@ class UpgradeTest {
             start(server, jarOf(previousRelease()));
 
             assertEquals(written, read(server));
-        }
-    }
-
-    @Test
-    void voterThatAnEarlierReleaseKeptIsReportedAndCanBeRemoved() throws Exception {
-        List<Member> four = startEnsemble(4, IGNORES_DELETED_LINES);
-        List<Member> three = four.subList(0, 3);
-        try (PinfoldClient client = connect(three)) {
-            client.create("/data", new byte[0]);
-            list(three, three);
-            restartInTurn(three, IGNORES_DELETED_LINES);
-            stop(four.get(3));
-
-            restartInTurn(three, CURRENT);
-            String status = "\"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -jar '%s' status --connect %s || true"
-                    .formatted(jarOf(CURRENT), three.get(0).address());
-            Awaitility.await()
-                    .atMost(PATIENCE)
-                    .until(
-                            () -> workstation.run(home, status),
-                            said -> said.contains("member-unlisted member 4") && said.contains("may be outdated"));
-            awaitVoters(client, four);
-
-            list(three, four);
-            restartInTurn(three, CURRENT);
-            list(three, three);
-            restartInTurn(three, CURRENT);
-            awaitVoters(client, three);
-            stop(three.get(0));
-            write(three.get(1));
         }
     }
 

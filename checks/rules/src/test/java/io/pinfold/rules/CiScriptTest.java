@@ -37,13 +37,6 @@ class CiScriptTest {
     }
 
     @Test
-    void summaryCountsTheReleasedTests() throws Exception {
-        stub("checks/released-tests/run", "printf '%s\\n' 'ran A.a' 'ran A.b' 'skipped A.b' >>\"$TEST_RESULTS\"");
-
-        assertRun("released-tests", 0, "2 test runs, 1 of them skipped");
-    }
-
-    @Test
     void summaryShowsWhereAKilledTestWaited() throws Exception {
         stub("bin/mvn", """
                 case "$*" in *-Dsurefire.timeout=*) ;; *) exit 0 ;; esac

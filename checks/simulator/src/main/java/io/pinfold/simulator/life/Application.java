@@ -53,9 +53,6 @@ public interface Application {
         /** {@return its code, with one version of the library} */
         Application application();
 
-        /** {@return whether it uses a released version of the library} */
-        boolean isReleased();
-
         ClientNetwork network();
 
         LifeEnvironment environment();

@@ -96,7 +96,7 @@ public final class Life {
         }
         for (int number = 0; number < Application.PROCESSES; number++) {
             Instance process = processes.get(number);
-            boolean isRestarted = world.oneIn("restart", 3) || process.isReleased(); // what it kept ends with it
+            boolean isRestarted = world.oneIn("restart", 3);
             if (isRestarted) {
                 process.closeClient(); // before what uses it
                 processes.set(number, start(number, versions.get(world.below("version", versions.size()))));

@@ -43,7 +43,7 @@ public record Lives(int days, boolean keepsGoing, @Nullable Consumer<String> sto
 
     private List<BrokenPromise> live(long seed) {
         try {
-            ReleasedLibrary released = seed % 2 == 0 ? ReleasedLibrary.load(seed / 2) : null;
+            ReleasedLibrary released = seed % 2 == 0 ? ReleasedLibrary.load() : null;
             return Life.live(seed, days, released, story == null ? line -> {} : story);
         } catch (Exception | AssertionError e) { // whatever the failure is, it is the result of this seed
             return List.of(new BrokenPromise("The simulation ends", LifeWorld.trace(e)));

@@ -76,24 +76,12 @@ final class Troubles {
         while (world.nowNanos() < end && !kinds.isEmpty()) {
             Kind kind = kinds.get(world.below("trouble", kinds.size()));
             Instance victim = processes.get(world.below("trouble.victim", processes.size()));
-            if (!isKnownToHarm(kind, victim, processes)) {
-                begin(kind, victim);
-            }
+            begin(kind, victim);
             world.pauseUpTo("trouble.pause", Duration.ofSeconds(25));
         }
         world.eventually(Duration.ofMinutes(5), () -> underWay == 0);
         processes.forEach(Instance::heal);
         world.faults().setDiskSpaceLow(SERVER, false);
-    }
-
-    private static boolean isKnownToHarm(Kind kind, Instance victim, List<Instance> processes) {
-        return switch (kind) {
-            // The released version kept a place that it did not know of, and all others waited for it.
-            case REFUSED, CLOCK_SET -> victim.isReleased();
-            // It took the copy for a place, and waited for it, with all others behind it.
-            case COPY_RESTORED -> processes.stream().anyMatch(Instance::isReleased);
-            default -> false;
-        };
     }
 
     private void begin(Kind kind, Instance victim) {
@@ -165,9 +153,6 @@ final class Troubles {
             Map.Entry<String, CommittedZnode> place = any(places);
             String path = place.getKey();
             world.say("an operator deletes " + path);
-            if (path.startsWith(Application.QUEUE) && place.getValue().data().contains(Application.RELEASED)) {
-                world.outage(); // the released version counted its item as delivered
-            }
             world.intervened(recipe(path));
             operator.delete(path);
             world.intervened(recipe(path));

@@ -36,17 +36,14 @@ class LifeTest {
     @Tag("tunable")
     void promisesAreKeptWhileSomeProcessesUseTheReleasedLibrary() throws Exception {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-            assertEquals(List.of(), Life.live(seed, DAYS, released(seed), line -> {}), "seed " + seed);
+            assertEquals(List.of(), Life.live(seed, DAYS, released(), line -> {}), "seed " + seed);
         }
     }
 
-    /**
-     * The first seed gets the newest release, and the others continue with the oldest. A clone without the history of the project
-     * cannot build them.
-     */
-    private static ReleasedLibrary released(long seed) {
+    /** A clone without the history of the project cannot build it. */
+    private static ReleasedLibrary released() {
         try {
-            return ReleasedLibrary.load(seed - FIRST_SEED - 1);
+            return ReleasedLibrary.load();
         } catch (IOException e) {
             return Assumptions.abort("The released library cannot be built: " + e.getMessage());
         }

@@ -78,7 +78,7 @@ final class ConfigHabit implements Habit {
         } catch (PinfoldException refused) {
             uncertain.decrementAndGet();
         }
-        if (Promises.IS_RELEASED || world.oneIn("count.closed", 3)) { // closing is optional since the released version
+        if (world.oneIn("count.closed", 3)) {
             hits.close();
         }
     }

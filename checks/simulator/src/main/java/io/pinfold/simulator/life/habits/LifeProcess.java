@@ -76,20 +76,15 @@ final class LifeProcess implements Application.Instance {
     }
 
     @Override
-    public boolean isReleased() {
-        return Promises.IS_RELEASED;
-    }
-
-    @Override
     public void begin() throws InterruptedException {
         for (Habit habit : application.habits()) {
             habit.begin(this);
         }
     }
 
-    /** {@return whether each recipe has its own view of the client; the released version needed a single one} */
+    /** {@return whether each recipe has its own view of the client} */
     boolean usesNamespaces() {
-        return !Promises.IS_RELEASED && world.isPeculiar("namespaces", 2);
+        return world.isPeculiar("namespaces", 2);
     }
 
     PinfoldClient client() {

@@ -54,7 +54,7 @@ final class PartitionHabit implements Habit {
                 "onAssigned gets no partition that is lost already",
                 !shard.lease().isOver(),
                 shard::toString);
-        if (!Promises.IS_RELEASED && world.oneIn("shard.fails", 6)) { // the released version did not try again
+        if (world.oneIn("shard.fails", 6)) {
             throw new IllegalStateException("the shard cannot be opened");
         }
         Exclusive owner = Exclusive.of(world, "A partition has one owner at a time", PATH, shard.resource());

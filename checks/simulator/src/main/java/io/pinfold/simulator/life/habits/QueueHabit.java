@@ -96,7 +96,7 @@ final class QueueHabit implements Habit {
             for (int i = world.below("queue.time", 6); i > 0; i--) {
                 world.pause(Duration.ofSeconds(1));
                 stay.look();
-                if (!Promises.IS_RELEASED && delivery.isOver()) {
+                if (delivery.isOver()) {
                     return; // the item is not finished, so it has to be delivered again
                 }
             }
@@ -120,12 +120,10 @@ final class QueueHabit implements Habit {
             buryAll(letters);
             return items.left().isEmpty();
         });
-        boolean isKept = queue.inspect().claims().stream()
-                .anyMatch(claim -> claim.consumer().endsWith(Application.RELEASED));
         Promises.require(
                 world,
                 "Each item is handled, or among the dead letters",
-                all || isKept, // the released version may keep an item that it does not handle
+                all,
                 () -> items.left() + ", " + queue.inspect());
         items.end(MOST_DELIVERIES);
         queue.close();

@@ -19,9 +19,6 @@ final class Refused {
 
     /** Makes the call, which must throw an exception; what else it did must show later. */
     static void by(String call, LifeWorld world, Call wrong) throws InterruptedException {
-        if (Promises.IS_RELEASED) {
-            return; // it began an attempt before it looked at the arguments, and nobody ended that
-        }
         try {
             Object result = wrong.make();
             Promises.broken(world, "A wrong argument is refused: " + call, result);

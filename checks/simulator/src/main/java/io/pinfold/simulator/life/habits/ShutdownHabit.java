@@ -41,16 +41,14 @@ final class ShutdownHabit implements Habit {
 
     @Override
     public void begin(LifeProcess process) {
-        if (!Promises.IS_RELEASED) { // the released version did not wait
-            AtomicInteger visitsLeft = new AtomicInteger(VISITS_PER_DAY);
-            process.repeat("shutdown", () -> {
-                if (visitsLeft.getAndDecrement() > 0) {
-                    visit(process.name() + "-visitor" + ++visitors);
-                } else {
-                    world.pause(Duration.ofMinutes(1));
-                }
-            });
-        }
+        AtomicInteger visitsLeft = new AtomicInteger(VISITS_PER_DAY);
+        process.repeat("shutdown", () -> {
+            if (visitsLeft.getAndDecrement() > 0) {
+                visit(process.name() + "-visitor" + ++visitors);
+            } else {
+                world.pause(Duration.ofMinutes(1));
+            }
+        });
     }
 
     private void visit(String name) throws InterruptedException {
