@@ -1,8 +1,5 @@
 package io.pinfold.kerberos;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -26,7 +23,6 @@ public final class JaasSection {
     public static final String FILE = "java.security.auth.login.config";
 
     private static final String USER = "user_";
-    private static final byte UTF_8_MARK = (byte) 0xef;
 
     private final String name;
     private final Configuration configuration;
@@ -68,21 +64,13 @@ public final class JaasSection {
         if (!Files.isReadable(path)) {
             throw new IOException("there is no such file, or this user cannot read it");
         }
-        // The JDK's parser reads only files, and only UTF-8 without a byte-order mark. Temporary files are private.
-        Path copy = isMarked(file) ? Files.createTempFile("pinfold-jaas", ".conf") : null;
+        if (isMarked(file)) { // the JDK would take the mark for a part of the first section's name
+            throw new IOException("it begins with a byte-order mark; save it as UTF-8 without one");
+        }
         try {
-            if (copy != null) {
-                byte[] bytes = Files.readAllBytes(path);
-                String text = new String(bytes, bytes[0] == UTF_8_MARK ? UTF_8 : UTF_16);
-                path = Files.writeString(copy, text.replace("\uFEFF", ""));
-            }
             return find(Configuration.getInstance("JavaLoginConfig", new URIParameter(path.toUri())), name);
         } catch (GeneralSecurityException | SecurityException e) {
             throw new IOException(KerberosTickets.reason(e), e);
-        } finally {
-            if (copy != null) {
-                Files.delete(copy);
-            }
         }
     }
 

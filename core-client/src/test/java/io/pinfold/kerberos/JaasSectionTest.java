@@ -1,14 +1,12 @@
 package io.pinfold.kerberos;
 
-import static java.util.Objects.requireNonNull;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import javax.security.auth.login.Configuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +30,7 @@ class JaasSectionTest {
     /** The JDK takes the mark for a part of the first section's name, or for a syntax error if a comment follows it. */
     @ParameterizedTest
     @CsvSource({"UTF-8, ''", "UTF-8, /* users */", "UTF-16LE, ''", "UTF-16BE, ''"})
-    void fileWithByteOrderMarkAndTrailingSpacesIsRead(String encoding, String comment) throws IOException {
+    void byteOrderMarkIsNamed(String encoding, String comment) throws IOException {
         String text =
                 "\uFEFF" + comment + "Server { \r\n a.DigestLoginModule required user_bob=\"sch\u00f6n\"; \r\n}; \r\n";
         String file = Files.writeString(directory.resolve("jaas.conf"), text, Charset.forName(encoding))
@@ -40,9 +38,8 @@ class JaasSectionTest {
         System.setProperty(JaasSection.FILE, file);
         Configuration.setConfiguration(null);
 
-        Map<String, String> users = Map.of("bob", "sch\u00f6n");
-        assertEquals(users, requireNonNull(JaasSection.find(file, "Server")).users());
-        assertEquals(users, requireNonNull(JaasSection.find("Server")).users());
-        assertNull(JaasSection.find("Client"));
+        String message = assertThrows(IOException.class, () -> JaasSection.find("Server"))
+                .getMessage();
+        assertTrue(message.contains("byte-order mark"), message);
     }
 }

@@ -37,7 +37,7 @@ final class PemFile {
     private PemFile(Path file, byte[] content) {
         this.file = file;
         String text = new String(content, StandardCharsets.ISO_8859_1);
-        Matcher found = BLOCK.matcher(text.replace("\0", "")); // some editors save two bytes for each character
+        Matcher found = BLOCK.matcher(text);
         while (found.find()) {
             blocks.add(new Block(found.group(1), found.group(2)));
         }
@@ -96,7 +96,8 @@ final class PemFile {
                 .filter(block -> block.label.isEmpty() || block.label.matches(labels))
                 .toList();
         if (found.isEmpty()) {
-            throw new GeneralSecurityException("there is no " + what + " in " + file);
+            throw new GeneralSecurityException(
+                    "there is no " + what + " in " + file + "; it must be DER, or PEM in UTF-8");
         }
         return found;
     }

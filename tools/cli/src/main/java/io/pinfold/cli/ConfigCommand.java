@@ -57,11 +57,11 @@ final class ConfigCommand implements Runnable {
             mixinStandardHelpOptions = true,
             footer = {
                 "",
-                "The file can be UTF-8, UTF-16 or Latin-1. Quotes around a value and a comment after it are"
+                "The file must be UTF-8, apart from comment lines. Quotes around a value and a comment after it are"
                         + " ignored, except in passwords. Write flags as true or false, but skipACL and forceSync"
                         + " as yes or no. Values that ZooKeeper reads differently than they appear cause a warning.",
                 "",
-                "A byte-order mark and trailing spaces are ignored in jaas.conf and in the files with users, identities or"
+                "A byte-order mark and trailing spaces are ignored in the files with users, identities or"
                         + " the super user's password. Trailing spaces count in the password file of a key store and in the"
                         + " members' shared secret."
             })

@@ -183,7 +183,7 @@ class MigrationCommandsTest {
                 dir.resolve("zoo.cfg"),
                 ("\uFEFFdataDir=\"" + dir.resolve("größe")
                                 + "\" # ours\r\nclientPort=2181\r\nssl.keyStore.password=geheim\r\n")
-                        .getBytes(StandardCharsets.UTF_16LE));
+                        .getBytes(StandardCharsets.UTF_8));
 
         Invocation check = Invocation.of("config check " + config);
 

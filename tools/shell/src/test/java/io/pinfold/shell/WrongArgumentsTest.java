@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -123,10 +122,9 @@ class WrongArgumentsTest extends ShellScene {
         assertEquals(0, run("create", "/a/b", "world:anyone:r", "--file", file).exitCode());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "ISO-8859-1", "UTF-16", "UTF-16LE"})
-    void reconfigNamesTheMistypedLineOfAFile(Charset encoding, @TempDir Path directory) throws IOException {
-        Path file = Files.writeString(directory.resolve("members"), "server.1=a:1:2 # café\nsever.2=b:1:2", encoding);
+    @Test
+    void reconfigNamesTheMistypedLineOfAFile(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("members"), "server.1=a:1:2 # café\nsever.2=b:1:2");
         Run run = run("shell", "reconfig", "-file", file.toString());
         assertEquals(1, run.exitCode());
         assertTrue(run.err().contains(file + ": line 2 "), run.err());
