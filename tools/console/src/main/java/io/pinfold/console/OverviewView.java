@@ -45,7 +45,7 @@ final class OverviewView implements View {
     /** On the node loop. */
     private Members members(EngineView view) {
         int self = info.memberId();
-        if (info.followed() != null) {
+        if (view.followsZooKeeper()) {
             return new Members(List.of(new Member(self, "copy of a ZooKeeper ensemble", true)), view.upToDate());
         }
         int leader = view.status().leader();

@@ -93,7 +93,7 @@ public final class HistoryRecorder implements AutoCloseable {
         }
         Point point = last == null ? new Point() : reading.since(last);
         last = reading;
-        if (info.followed() == null) { // otherwise the leader and the members are those of ZooKeeper
+        if (!reading.isCopy()) { // otherwise the leader and the members are those of ZooKeeper
             recordEnsemble(reading, runningNanos < STARTING_NANOS, point);
         }
         Health health = Health.of(info);

@@ -12,6 +12,7 @@ import java.util.List;
  *
  * @param nanos the time on the engine's clock
  * @param millis the same by the clock of the machine
+ * @param isCopy whether it follows a ZooKeeper ensemble, and has not taken over
  * @param linked the members that this one is connected to
  * @param dataPercent the share of the data limit that is in use
  * @param transactions how many were applied since the start
@@ -22,6 +23,7 @@ record Reading(
         long nanos,
         long millis,
         boolean isUpToDate,
+        boolean isCopy,
         int leader,
         List<LeaderPeriod> leaderships,
         List<ClusterMember> members,
@@ -38,6 +40,7 @@ record Reading(
                 nowNanos,
                 System.currentTimeMillis(),
                 view.upToDate(),
+                view.followsZooKeeper(),
                 view.status().leader(),
                 view.leaderships(),
                 members,

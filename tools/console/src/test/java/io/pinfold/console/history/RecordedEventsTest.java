@@ -128,7 +128,7 @@ class RecordedEventsTest {
         List<ClusterMember> all = Arrays.stream(members)
                 .mapToObj(id -> new ClusterMember(id, 0, false, "host-" + id, 1, 2, ""))
                 .toList();
-        return new Reading(0, 0, true, 1, List.of(), all, linked, 0, 0, 0, 0, new Histogram(1));
+        return new Reading(0, 0, true, false, 1, List.of(), all, linked, 0, 0, 0, 0, new Histogram(1));
     }
 
     @Test
