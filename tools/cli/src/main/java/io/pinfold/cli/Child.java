@@ -39,6 +39,10 @@ final class Child {
         return new Child(UserLocale.start(builder));
     }
 
+    long pid() {
+        return root.pid();
+    }
+
     /** {@return the exit code, when the command has ended; 128 and more for a signal} */
     CompletableFuture<Integer> ended() {
         return root.onExit().thenApply(Process::exitValue);

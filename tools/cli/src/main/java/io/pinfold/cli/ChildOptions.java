@@ -26,8 +26,8 @@ final class ChildOptions {
     static final String SIGNALS =
             "Signals: pinfold forwards SIGTERM, SIGINT and SIGHUP to COMMAND as SIGTERM. When COMMAND has exited, pinfold"
                     + " terminates the processes that it left behind and releases the lease. If pinfold itself receives"
-                    + " SIGKILL, COMMAND keeps running, and after the session timeout only the fencing token protects your"
-                    + " data. Windows has no SIGTERM, so processes are killed immediately there.";
+                    + " SIGKILL, a helper in /bin/sh ends COMMAND as if the lease were lost. Windows has neither that shell"
+                    + " nor SIGTERM, so COMMAND outlives a killed pinfold there, and is otherwise killed immediately.";
 
     /** What to do when the connection is lost, and whoever holds may lose soon. */
     enum Uncertain {

@@ -49,10 +49,12 @@ final class LeasedCommandRunner {
         CompletableFuture<String> over = new CompletableFuture<>();
         lease.lost().thenAccept(lost -> over.complete(sentence(lost.reason())));
         Subscription news = client.addSessionListener((session, state) -> stopIfUncertain(lease, over));
-        try {
+        try (OrphanGuard guard = new OrphanGuard(grace())) {
             stopIfUncertain(lease, over); // what happened before is not news
             tell("holding " + path + ", token " + lease.fencingToken());
-            return run(Child.start(options.command(), environment(path, lease, more)), lease, over);
+            Child child = Child.start(options.command(), environment(path, lease, more));
+            guard.guard(child);
+            return run(child, lease, over);
         } catch (IOException e) {
             err.println("pinfold: " + e.getMessage());
             String reason = String.valueOf(e.getMessage());

@@ -251,26 +251,25 @@ class LockCommandTest extends CommandScene {
     }
 
     @Test
+    void commandAndItsDescendantsEndWhenPinfoldIsKilled() throws Exception {
+        String worker = "trap '' TERM; " + loop();
+        Process pinfold =
+                startProcess("/locks/killed", "--grace", "1s", "--", "sh", "-c", "sh -c \"$0\" & wait", worker);
+        ProcessHandle grandchild = child(pinfold.onExit());
+        ProcessHandle child = grandchild.parent().orElseThrow();
+        try {
+            pinfold.destroyForcibly();
+
+            Awaitility.await().until(() -> !Child.runs(child) && !Child.runs(grandchild));
+        } finally {
+            grandchild.destroyForcibly();
+        }
+    }
+
+    @Test
     void passesASignalOnAndLeavesTheOutputAlone() throws Exception {
         String script = "trap 'echo ending; exit 5' TERM; printf 'a b'; " + loop();
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process pinfold = new ProcessBuilder(
-                        java,
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Main.class.getName(),
-                        "lock",
-                        "-s",
-                        server.connectString(),
-                        "/locks/signal",
-                        "--",
-                        "sh",
-                        "-c",
-                        script)
-                .redirectOutput(file("out").toFile())
-                .redirectError(file("err").toFile())
-                .start();
+        Process pinfold = startProcess("/locks/signal", "--", "sh", "-c", script);
         child(pinfold.onExit());
 
         pinfold.destroy();
@@ -280,6 +279,23 @@ class LockCommandTest extends CommandScene {
         assertEquals("a bending\n", Files.readString(file("out")));
         assertEquals("", Files.readString(file("err")));
         assertTrue(lockAt("/locks/signal").inspect().isFree());
+    }
+
+    private Process startProcess(String... args) throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Stream<String> launcher = Stream.of(
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "lock",
+                "-s",
+                server.connectString());
+        return new ProcessBuilder(Stream.concat(launcher, Stream.of(args)).toList())
+                .redirectOutput(file("out").toFile())
+                .redirectError(file("err").toFile())
+                .start();
     }
 
     private static DistributedLock lockAt(String path) {
