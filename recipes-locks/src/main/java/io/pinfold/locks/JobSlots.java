@@ -15,6 +15,11 @@ interface JobSlots {
     /** {@return the beginning of a slot} */
     Instant beginOf(long slot);
 
+    /** {@return whether a new job has to wait for slot 0 at this time} */
+    default boolean isBeforeStart(Instant time) {
+        return false;
+    }
+
     /**
      * Slots of a fixed length.
      *
@@ -83,6 +88,11 @@ interface JobSlots {
             return first.plus(length.multipliedBy(Math.toIntExact(slot)))
                     .withEarlierOffsetAtOverlap() // the end of daylight saving time repeats an hour
                     .toInstant();
+        }
+
+        @Override
+        public boolean isBeforeStart(Instant time) {
+            return time.isBefore(beginOf(0));
         }
 
         @Override

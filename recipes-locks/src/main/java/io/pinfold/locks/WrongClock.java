@@ -1,10 +1,6 @@
 package io.pinfold.locks;
 
-import io.pinfold.client.ClientRuntime;
-import io.pinfold.mistakes.MistakeLog;
 import java.time.Instant;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Why the record of a job is more than a period ahead of this process's clock. */
 enum WrongClock {
@@ -22,11 +18,6 @@ enum WrongClock {
             + " then. Either its clock is behind: set it. Or the clocks were ahead at that run: clear the data of the"
             + " job's znode if the job may run again");
 
-    private static final MistakeLog LOG = new MistakeLog(JobGuard.class);
-
-    /** The warnings that a client has logged. Thread-safe. */
-    private record Reported(Set<String> warnings) {}
-
     /** A format for the time of this process and the time of the record. */
     private final String reason;
 
@@ -38,11 +29,7 @@ enum WrongClock {
         return this == WRITER_WAS_AHEAD || this == BOTH_WERE_AHEAD;
     }
 
-    /** Logs this cause once for each job of a client. */
-    void report(ClientRuntime runtime, String path, JobRecord record, Instant now) {
-        Reported reported = runtime.shared(Reported.class, () -> new Reported(ConcurrentHashMap.newKeySet()));
-        if (reported.warnings().add(this + path)) {
-            LOG.warn("job-clock-wrong path={} reason={}", path, reason.formatted(now, record.written()));
-        }
+    String reason(JobRecord record, Instant now) {
+        return reason.formatted(now, record.written());
     }
 }

@@ -11,6 +11,10 @@ import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.Period;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -116,6 +120,34 @@ class JobClockTest {
         ensemble.advance(Duration.ofSeconds(1));
         ensemble.faults().setWallClockForward(1, ERROR.negated());
         now = now.minus(ERROR);
+    }
+
+    @SimulatedTest(members = 1)
+    void calendarJobWithoutARecordWaitsForItsFirstPeriod(PinfoldClient client) throws Exception {
+        ZonedDateTime first = leaderTime(client).atZone(ZoneOffset.UTC).plusDays(30);
+        JobGuard job =
+                job(client, "/job").period(Period.ofDays(1), first).catchUp(3).build();
+        List<Long> slots = new ArrayList<>();
+
+        now = first.toInstant().minusMillis(1);
+        assertFalse(job.runIfDue(run -> slots.add(run.slot())));
+        now = first.toInstant();
+        assertTrue(job.runIfDue(run -> slots.add(run.slot())));
+        assertFalse(job.runIfDue(run -> slots.add(run.slot())));
+
+        assertEquals(List.of(0L), slots);
+    }
+
+    @SimulatedTest(members = 1)
+    void calendarJobWithARecordContinuesBeforeItsFirstPeriod(PinfoldClient client) throws Exception {
+        now = leaderTime(client);
+        assertTrue(job(client, "/job").build().runIfDue(run -> {}));
+        ZonedDateTime first = now.atZone(ZoneOffset.UTC).plusDays(30);
+        JobGuard job = job(client, "/job").period(Period.ofDays(1), first).build();
+
+        now = now.plus(Duration.ofDays(1));
+
+        assertTrue(job.runIfDue(run -> assertEquals(-29, run.slot())));
     }
 
     private JobGuard.Builder job(PinfoldClient client, String path) {
