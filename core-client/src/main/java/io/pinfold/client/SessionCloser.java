@@ -35,7 +35,8 @@ final class SessionCloser implements Shutdown.Client {
 
     @Override
     public boolean isCutOff() {
-        return core.currentSession().remaining().isZero();
+        Session session = core.currentSession();
+        return session.id() != 0 && session.remaining().isZero(); // a new client may still get its first session
     }
 
     @Override

@@ -28,8 +28,8 @@ final class DroppedPutLog {
                 .sum();
         if (items > 0 && cause instanceof ClientClosedException) {
             throttle.log((suppressed, isLast) -> LOG.warn(
-                    "queue-puts-dropped path={} items={} reason=the queue or its client was closed before they were"
-                            + " sent; wait for the futures of putAsync and putAllAsync before you close them",
+                    "queue-puts-dropped path={} items={} reason=the queue or its client was closed, and they could not"
+                            + " be sent: the queue was full, no server answered in time, or they came too late",
                     queue,
                     items));
         }

@@ -22,9 +22,9 @@ class DroppedPutLogTest {
     final LogLines log = new LogLines(DroppedPutLog.class);
 
     @SimulatedTest(members = 1)
-    void closingTheQueueWarnsOnceWithTheNumberOfItems(SimulatedEnsemble ensemble, PinfoldClient client)
+    void closingAFullQueueWarnsOnceWithTheNumberOfItems(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {
-        WorkQueue<String> queue = open(client);
+        WorkQueue<String> queue = openSmall(client);
         var unused = putMany(queue);
         var unusedGroup = queue.putAllAsync(List.of("a", "b"));
 
@@ -37,7 +37,7 @@ class DroppedPutLogTest {
     @SimulatedTest(members = 1)
     void closingOnlyTheClientWarnsToo(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         PinfoldClient producer = ensemble.client("producer");
-        WorkQueue<String> queue = open(producer);
+        WorkQueue<String> queue = openSmall(producer);
         queue.put("first");
         var unused = putMany(queue);
 
@@ -68,6 +68,10 @@ class DroppedPutLogTest {
     private static CompletableFuture<Void> putMany(WorkQueue<String> queue) {
         return CompletableFuture.allOf(
                 IntStream.range(0, 200).mapToObj(i -> queue.putAsync("item")).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static WorkQueue<String> openSmall(PinfoldClient client) {
+        return WorkQueue.builder(client, "/queue", Codec.TEXT).maxItems(5).build();
     }
 
     private static WorkQueue<String> open(PinfoldClient client) {

@@ -1,0 +1,71 @@
+package io.pinfold.queue;
+
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.internal.shutdown.Phase;
+import io.pinfold.internal.shutdown.Shutdown;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a closing client wait for the asynchronous puts of one producer. They share a registration, because there may be
+ * 100,000 of them. Thread-safe.
+ */
+final class AcceptedPuts {
+    /** The puts that have overlapped since the producer last had none. It takes no further put once all have ended. */
+    private record Burst(ActiveWork.Entry requests, AtomicInteger unfinished) {
+        boolean join() {
+            return unfinished.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+        }
+    }
+
+    private final QueueContext context;
+    private final Shutdown shutdown;
+    private final AtomicReference<@Nullable Burst> latest = new AtomicReference<>();
+
+    AcceptedPuts(QueueContext context) {
+        this.context = context;
+        this.shutdown = LeaseRunner.shutdown(context.runtime());
+    }
+
+    /** Registers a put that the calling thread is about to submit. */
+    void add(PendingPut put) {
+        if (isClientWaiting() && shutdown.work().current().isEmpty()) {
+            return; // A thread that never stops putting must not keep the client open.
+        }
+        Burst burst = join();
+        var unused = put.done.whenComplete((receipt, failure) -> {
+            if (burst.unfinished().decrementAndGet() == 0) {
+                context.step(burst.requests()::remove); // A closed producer deletes its znode in the current step.
+            }
+        });
+    }
+
+    private Burst join() {
+        while (true) {
+            Burst current = latest.get();
+            if (current != null && current.join()) {
+                return current;
+            }
+            Burst next = new Burst(
+                    shutdown.work().addBackgroundRequests(context.layout().root()), new AtomicInteger(1));
+            if (latest.compareAndSet(current, next)) {
+                return next;
+            }
+            next.requests().remove();
+        }
+    }
+
+    /** A closing client does not wait for room, because its process may soon be killed while its session is open. */
+    void queueIsFull() {
+        Burst burst = isClientWaiting() ? latest.getAndSet(null) : null;
+        if (burst != null) {
+            burst.requests().remove();
+        }
+    }
+
+    private boolean isClientWaiting() {
+        return shutdown.phase() == Phase.ENDING_TERMS;
+    }
+}
