@@ -20,13 +20,18 @@ record QueueOptions<T>(
         Duration redeliveryPause,
         Duration maxRedeliveryPause,
         @Nullable Duration handlingTimeout,
-        boolean interruptOnLoss,
+        @Nullable Boolean interruptOnLoss,
         String consumer,
         boolean isDeadLetters) {
 
     /** {@return whether an item may have a delivery with this number} */
     boolean allowsDelivery(int number) {
         return maxDeliveries <= 0 || number <= maxDeliveries;
+    }
+
+    /** {@return whether the handler of a delivery is interrupted when its claim is lost} */
+    boolean interrupts(Delivery<?> delivery) {
+        return interruptOnLoss == null ? delivery.key().isPresent() : interruptOnLoss;
     }
 
     /** {@return the same options without a capacity} */

@@ -119,7 +119,9 @@ class ReplaceInSimulationTest {
     @SimulatedTest(members = 1)
     void handlerOfAClosedQueueWaitsTenSecondsForAConnection(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {
-        WorkQueue<String> queue = open(client);
+        WorkQueue<String> queue = WorkQueue.builder(client, "/queue", Codec.TEXT)
+                .interruptOnLoss(false)
+                .build();
         queue.replace("first", KEY);
         CompletableFuture<Duration> waited = new CompletableFuture<>();
         List<Duration> begun = new ArrayList<>();

@@ -10,6 +10,8 @@ import io.pinfold.election.LeaderElection;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.locks.JobGuard;
 import java.time.Duration;
+import java.time.Period;
+import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -89,6 +91,47 @@ class RecipeRunnerTest extends RunnerContractTest {
         loseLeases();
 
         assertThat(checked).succeedsWithin(LIMIT);
+    }
+
+    /** Nobody would repeat the run, so an interrupt would leave it half done. */
+    @Test
+    void jobThatRunsAtMostOnceIsNotInterrupted() {
+        JobGuard job = JobGuard.builder(client, "/payroll")
+                .period(RunnerUser.FOREVER)
+                .atMostOnce()
+                .build();
+        CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+
+        var unused = inThread(() -> job.runIfDue(run -> {
+            process.pause();
+            process.fireTimers();
+            run.lease().lost().join();
+            interrupted.complete(Thread.interrupted());
+        }));
+
+        assertThat(interrupted).succeedsWithin(LIMIT).isEqualTo(false);
+    }
+
+    @Test
+    void logOfAnInterruptedHandlerNamesTheOptionThatDeclinesTheInterrupt() throws Exception {
+        Run run = begin(RecipeUser.KEYED_HANDLER, mayReturn::await);
+
+        loseLeases();
+
+        await().untilAsserted(() -> assertThat(log.events("queue-handler-failed", run.root))
+                .anyMatch(event -> event.getFormattedMessage().contains("interruptOnLoss(false)")));
+    }
+
+    @Test
+    void jobBeforeItsFirstPeriodIsLoggedOnce() throws Exception {
+        JobGuard.Builder job = JobGuard.builder(client, "/next-century")
+                .period(Period.ofDays(1), ZonedDateTime.parse("2200-01-01T00:00Z"));
+
+        assertThat(job.build().runIfDue(run -> {})).isFalse();
+        assertThat(job.build().runIfDue(run -> {})).isFalse();
+
+        assertThat(log.events("job-not-yet-due", "path=/next-century first=2200-01-01T00:00:00Z"))
+                .hasSize(1);
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.JobGuard;
 import io.pinfold.locks.LockSet;
+import io.pinfold.queue.PutOptions;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.queue.WorkQueueBuilder;
 import java.time.Duration;
@@ -31,15 +32,17 @@ enum RecipeUser implements RunnerUser {
     DOWNGRADED(true),
     SEMAPHORE(true),
     LOCK_SET(true),
-    JOB(false),
-    INTERRUPTIBLE_JOB(true),
+    JOB(true),
+    UNINTERRUPTED_JOB(false),
     HANDLER(false),
+    KEYED_HANDLER(true),
+    UNINTERRUPTED_KEYED_HANDLER(false),
     INTERRUPTIBLE_HANDLER(true),
     LEADER_BODY(true),
     LEADER_TASK(false),
     ELECTED(false),
-    ASSIGNED(false),
-    INTERRUPTIBLE_ASSIGNED(true),
+    ASSIGNED(true),
+    UNINTERRUPTED_ASSIGNED(false),
     STOP_REVOKED(false),
     STOP_REVOKING(false);
 
@@ -58,28 +61,29 @@ enum RecipeUser implements RunnerUser {
     public void start(PinfoldClient client, PinfoldClient operator, String root, Code code, Started started)
             throws Exception {
         switch (this) {
-            case JOB, INTERRUPTIBLE_JOB -> {
+            case JOB, UNINTERRUPTED_JOB -> {
                 JobGuard.Builder job = JobGuard.builder(client, root).period(FOREVER);
                 started.recorded = () -> RunnerUser.hasRun(operator, root);
                 inThread(
                         started,
-                        () -> (interrupts ? job.interruptOnLoss() : job)
+                        () -> (interrupts ? job : job.interruptOnLoss(false))
                                 .build()
                                 .runIfDue(run -> started.run(run.lease(), code)));
             }
-            case HANDLER, INTERRUPTIBLE_HANDLER -> {
+            case HANDLER, KEYED_HANDLER, UNINTERRUPTED_KEYED_HANDLER, INTERRUPTIBLE_HANDLER -> {
                 WorkQueue<String> outside = WorkQueue.at(operator, root, Codec.TEXT);
-                outside.put("item");
+                outside.put("item", name().contains("KEYED") ? PutOptions.DEFAULT.withKey("key") : PutOptions.DEFAULT);
                 outside.close();
                 started.recorded = () -> outside.inspect().size() == 0;
                 WorkQueueBuilder<String> queue = WorkQueue.builder(client, root, Codec.TEXT);
-                started.closer.complete((interrupts ? queue.interruptOnLoss() : queue)
-                        .build()
-                        .consume(1, item -> started.run(item, code))::close);
+                if (name().contains("INTERRUPT")) {
+                    queue.interruptOnLoss(interrupts);
+                }
+                started.closer.complete(queue.build().consume(1, item -> started.run(item, code))::close);
             }
             case LEADER_BODY, LEADER_TASK, ELECTED, STOP_REVOKED ->
                 elect(LeaderElection.at(client, root), code, started);
-            case ASSIGNED, INTERRUPTIBLE_ASSIGNED, STOP_REVOKING -> {
+            case ASSIGNED, UNINTERRUPTED_ASSIGNED, STOP_REVOKING -> {
                 Partitioner.Builder member = Partitioner.builder(client, root)
                         .resources(List.of("shard"))
                         .settleFor(Duration.ZERO);
@@ -88,7 +92,8 @@ enum RecipeUser implements RunnerUser {
                 } else {
                     member.onAssigned(shard -> code.run());
                 }
-                started.closer.complete((interrupts ? member.interruptOnLoss() : member).join("member")::close);
+                started.closer.complete((this == UNINTERRUPTED_ASSIGNED ? member.interruptOnLoss(false) : member)
+                        .join("member")::close);
             }
             default -> lock(client, root, code, started);
         }

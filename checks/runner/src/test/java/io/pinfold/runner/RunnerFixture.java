@@ -23,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A client whose leases a test can end in several ways, and the code that runs under them. */
 @PinfoldTest
@@ -32,6 +33,9 @@ public abstract class RunnerFixture {
     static final Duration SHORTEST_TIMEOUT = Duration.ofSeconds(10);
     /** How long a test watches that something does not happen. */
     static final Duration A_WHILE = Duration.ofMillis(150);
+
+    @RegisterExtension
+    final RecordedLog log = new RecordedLog();
 
     final PausableEnvironment process = new PausableEnvironment();
     final CountDownLatch mayReturn = new CountDownLatch(1);
@@ -55,6 +59,7 @@ public abstract class RunnerFixture {
 
     /** One user of the runner. Its code runs once; repetitions wait for the end of the test. */
     protected final class Run extends Started {
+        final String root = "/" + UUID.randomUUID();
         final CompletableFuture<Void> began = new CompletableFuture<>();
         final CompletableFuture<Void> returned = new CompletableFuture<>();
 
@@ -74,7 +79,7 @@ public abstract class RunnerFixture {
                     returned.complete(null);
                 }
             };
-            user.start(view, operator, "/" + UUID.randomUUID(), once, this);
+            user.start(view, operator, root, once, this);
         }
 
         public void closeRecipe() throws Exception {

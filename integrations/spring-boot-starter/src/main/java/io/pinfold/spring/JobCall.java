@@ -60,7 +60,7 @@ final class JobCall {
     }
 
     /** Runs the method if it is due. Its work is not done before the transaction commits, so the run is recorded then. */
-    void runInCallersTransaction() throws Exception {
+    void runInCallersTransaction(boolean interruptOnLoss) throws Exception {
         JobRun run = null;
         try {
             run = despitePause(guard::tryBegin).orElse(null);
@@ -71,7 +71,7 @@ final class JobCall {
             }
         }
         if (run != null) {
-            runUntilCompletion(run);
+            runUntilCompletion(run, interruptOnLoss);
         }
     }
 
@@ -92,8 +92,8 @@ final class JobCall {
         }
     }
 
-    private void runUntilCompletion(JobRun run) throws Exception {
-        LeasedWork work = runner.interruptOnLoss(true).begin(run.lease());
+    private void runUntilCompletion(JobRun run, boolean interruptOnLoss) throws Exception {
+        LeasedWork work = runner.interruptOnLoss(interruptOnLoss).begin(run.lease());
         LeaseScope.open(run.lease(), work).closeAfterTransaction(committed -> finish(run, work, committed && !failed));
         work.call(() -> {
             method.run(run);

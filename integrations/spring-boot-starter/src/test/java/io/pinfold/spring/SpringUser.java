@@ -20,6 +20,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 /** Every way in which the starter runs code under a lease. */
 enum SpringUser implements RunnerUser {
     SPRING_ONCE_PER(true),
+    SPRING_AT_MOST_ONCE(false),
     SPRING_LEADER_METHOD(true),
     SPRING_LEADER_BEAN(true),
     SPRING_SHEDLOCK(true),
@@ -47,7 +48,7 @@ enum SpringUser implements RunnerUser {
                 .addFirst(new MapPropertySource("test", Map.of("pinfold.servers", "unused", "pinfold.root", root)));
         context.registerBean(PinfoldClient.class, () -> client);
         switch (this) {
-            case SPRING_ONCE_PER -> context.registerBean(Job.class, Job::new);
+            case SPRING_ONCE_PER, SPRING_AT_MOST_ONCE -> context.registerBean(Job.class, Job::new);
             case SPRING_LEADER_METHOD -> context.registerBean(LeaderMethod.class, LeaderMethod::new);
             case SPRING_LEADER_BEAN -> context.registerBean(LeaderBean.class, () -> new LeaderBean(code, () -> {}));
             case STOP_SPRING_LEADER_BEAN ->
@@ -61,6 +62,8 @@ enum SpringUser implements RunnerUser {
                 started.recorded = () -> RunnerUser.hasRun(operator, root + "/jobs/job");
                 inThread(started, () -> context.getBean(Job.class).run(code));
             }
+            case SPRING_AT_MOST_ONCE ->
+                inThread(started, () -> context.getBean(Job.class).runAtMostOnce(code));
             case SPRING_LEADER_METHOD ->
                 inThread(new Started(), () -> {
                     Leaders leaders = context.getBean(Leaders.class);
@@ -94,6 +97,11 @@ enum SpringUser implements RunnerUser {
     static class Job {
         @OncePer(value = "PT8760000H", name = "job")
         void run(Code code) throws Exception {
+            code.run();
+        }
+
+        @OncePer(value = "PT8760000H", name = "payroll", atMostOnce = true)
+        void runAtMostOnce(Code code) throws Exception {
             code.run();
         }
     }
