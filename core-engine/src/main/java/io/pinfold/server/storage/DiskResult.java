@@ -39,6 +39,9 @@ public sealed interface DiskResult {
     /** A part of the log or of a snapshot is unreadable. The tree in memory is complete, so a new snapshot can replace it. */
     record Unreadable() implements DiskResult {}
 
+    /** The files were written again. A start also needs a snapshot that begins after this result. */
+    record FilesRewritten() implements DiskResult {}
+
     /**
      * A block of a snapshot was read.
      *

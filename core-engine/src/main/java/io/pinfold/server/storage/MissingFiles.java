@@ -11,7 +11,8 @@ import java.util.Set;
  * Finds the files that the next start needs, but that were deleted while the server runs. Changes nothing, and opens no file. Any thread
  * may scan, but only one at a time.
  *
- * <p>The server creates and deletes files during a scan, so a file counts as missing only if two scans in a row lack it.
+ * <p>The server creates and deletes files during a scan, so a file counts as missing only if two scans in a row lack it. Once
+ * files are missing, a single scan is enough, so that an empty result always means that the directory is complete again.
  */
 public final class MissingFiles {
     private final Disk disk;
@@ -25,6 +26,7 @@ public final class MissingFiles {
     private final Set<String> lostLogFiles = new HashSet<>();
 
     private List<String> lackedByLastScan = List.of();
+    private boolean isReporting;
 
     MissingFiles(Disk disk, WriteAheadLog log, List<String> otherFiles) {
         this.disk = disk;
@@ -58,10 +60,12 @@ public final class MissingFiles {
         }
         lacking.addAll(disk.missingMarkers());
 
-        List<String> missing =
+        List<String> confirmed =
                 lacking.stream().filter(lackedByLastScan::contains).toList();
+        List<String> missing = confirmed.isEmpty() && isReporting ? List.copyOf(lacking) : confirmed;
         lackedByLastScan = lacking;
-        lostLogFiles.addAll(missing);
+        isReporting = !missing.isEmpty();
+        lostLogFiles.addAll(confirmed);
         lostLogFiles.retainAll(headers.stream().map(MissingFiles::nameOf).toList());
         return missing;
     }
@@ -69,7 +73,8 @@ public final class MissingFiles {
     /** A start needs the log files that the snapshot does not cover, and refuses a gap between any others. */
     private List<String> missingLogFiles(List<SegmentHeader> headers, long snapshotZxid) throws IOException {
         List<String> missing = new ArrayList<>();
-        boolean hasOlderFile = false;
+        // The server forgets an old file before it deletes it.
+        boolean hasOlderFile = disk.exists(FileNames.log(headers.get(0).sequence() - 1));
         for (int i = 0; i < headers.size(); i++) {
             String name = nameOf(headers.get(i));
             boolean exists = disk.exists(name);

@@ -43,6 +43,11 @@ final class SnapshotStore {
     }
 
     void publish(long zxid) throws IOException {
+        // A failed rename stops the server, which may have the last copy of the data if its files are being deleted.
+        if (!directory.disk.exists(FileNames.snapshot(zxid) + FileNames.STAGED)) {
+            throw new StorageException("the file of snapshot " + FileNames.snapshot(zxid) + " in "
+                    + directory.location() + " was deleted while it was being written");
+        }
         writeFailure.guard("publish a snapshot", () -> directory.publish(FileNames.snapshot(zxid)));
         readable.put(zxid, true);
     }

@@ -16,7 +16,7 @@
  * </pre>
  *
  * <p>{@code LogRecovery} explains how damage differs from a crash, {@code SegmentWriter} how writing stays fast, and {@code WriteFailureLatch} what follows a failed write.
- * {@code DeletedCopies} and {@code MissingFiles} deal with files that another program deletes while the server runs.
+ * {@code MissingFiles}, {@code DeletedCopies} and {@code FileRepair} deal with files that another program deletes while the server runs.
  *
  * <h2>Format 1</h2>
  *

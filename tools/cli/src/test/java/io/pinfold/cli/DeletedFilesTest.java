@@ -1,6 +1,7 @@
 package io.pinfold.cli;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -10,16 +11,13 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.server.Ensemble;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
-import io.pinfold.testing.ServerProcess;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Another program deletes the files of running servers, and the operator follows {@code deleted-files.md}. */
+/** Another program deletes the files of running servers, as {@code deleted-files.md} describes. */
 @Tag("long")
 @Tag("safety")
 @Timeout(300)
@@ -41,91 +39,88 @@ class DeletedFilesTest {
     private Path dir;
 
     @ParameterizedTest
-    @CsvSource({"data, log-*", "data, *", "log, log-*"})
-    void printedCommandsSaveAllDataOfASingleServer(String logDirectory, String deleted) throws Exception {
-        try (ServerProcess server = startServer("dataLogDir=" + dir.resolve(logDirectory))) {
+    @CsvSource(delimiter = '|', textBlock = """
+            data | data | log-*
+            data | data | {lock,log-*,metadata-?,identity-a}
+            log  | log  | *
+            log  | data | {id-of-log,log-*}
+            """)
+    void orderlyStopKeepsAllDataOfASingleServer(String logDirectory, String cleaned, String deleted) throws Exception {
+        ServerConfig config = single(logDirectory);
+        try (PinfoldServer server = PinfoldServer.start(config)) {
             create(server.connectString(), "/before");
-            delete(dir.resolve(logDirectory), deleted);
+            delete(dir.resolve(cleaned), deleted);
             create(server.connectString(), "/after");
 
             String status = awaitAlarm(server.connectString(), 1);
             assertTrue(status.contains("Do not stop this server"), status);
             assertTrue(status.contains("\"Files were deleted\" in docs/operations/deleted-files.md"), status);
-            Invocation direct = Invocation.of("backup " + dir.resolve("direct") + " --data " + dir.resolve("data"));
-            assertEquals(1, direct.exitCode(), direct::toString);
+            assertEquals(
+                    0,
+                    Invocation.of("status --connect " + server.connectString()).exitCode());
+        }
 
-            assertEquals(Set.of("before", "after", "zookeeper"), restore(rescue(server, 0)));
+        try (PinfoldServer restarted = PinfoldServer.start(config)) {
+            assertEquals(Set.of("before", "after", "zookeeper"), znodes(restarted.connectString()));
         }
     }
 
     @Test
-    void printedCommandsNeedTheNextSnapshotIfAClosedLogFileIsGone() throws Exception {
-        try (ServerProcess server = startServer("snapCount=50");
-                PinfoldClient client = PinfoldClient.connect(server.connectString())) {
-            client.create("/large", new byte[700_000]);
-            client.set("/large", new byte[700_000]); // The first log file has 1 MiB.
-            client.create("/before", new byte[0]);
-            delete(dir.resolve("data"), "log-*");
-            assertFalse(Files.exists(rescue(server, 1)));
-
-            while (!server.output().contains("snapshot-done")) {
-                client.set("/before", new byte[0]);
-            }
-            client.create("/after", new byte[0]);
-
-            assertEquals(Set.of("large", "before", "after", "zookeeper"), restore(rescue(server, 0)));
+    void directoryThatIsEmptiedBeforeTheStopStaysEmpty() throws Exception {
+        try (PinfoldServer server = PinfoldServer.start(single("data"))) {
+            create(server.connectString(), "/before");
+            delete(dir.resolve("data"), "*");
         }
+
+        assertArrayEquals(new String[0], dir.resolve("data").toFile().list());
     }
 
-    private ServerProcess startServer(String setting) throws IOException {
-        Path config = Files.writeString(
-                dir.resolve("zoo.cfg"), "dataDir=%s\nclientPort=0\n%s\n".formatted(dir.resolve("data"), setting));
-        return ServerProcess.start(Main.class.getName(), "server", config.toString());
-    }
-
-    /** {@return the backup that the printed commands write} */
-    private Path rescue(ServerProcess server, int exitCode) throws IOException, InterruptedException {
-        Path backups = Files.createTempDirectory(dir, "backups");
-        String commands = PrintedCommands.block("deleted-files.md", "On a single server")
-                .replace("/backup/", backups + "/")
-                .replace("/var/lib/pinfold", dir.resolve("data").toString());
-        Invocation rescue = new PrintedCommands(dir).run(commands, server.pid());
-        assertEquals(exitCode, rescue.exitCode(), rescue::toString);
-        return backups.resolve("rescued.backup");
-    }
-
-    private static Set<String> restore(Path backup) throws IOException {
-        try (PinfoldServer empty = PinfoldServer.start(ServerConfig.standalone().withClientPort(0))) {
-            Invocation restore = Invocation.of("restore " + backup + " --connect " + empty.connectString());
-            assertEquals(0, restore.exitCode(), restore::toString);
-            return znodes(empty.connectString());
+    @Test
+    void stopWritesNothingAmongTheFilesOfACopy() throws Exception {
+        try (PinfoldServer server = PinfoldServer.start(single("data"))) {
+            create(server.connectString(), "/before");
+            Path copy = Files.copy(dir.resolve("data/identity-b"), dir.resolve("identity-a"));
+            delete(dir.resolve("data"), "*");
+            Files.move(copy, dir.resolve("data/identity-a"));
         }
+
+        assertArrayEquals(
+                new String[] {"identity-a"}, dir.resolve("data").toFile().list());
     }
 
-    @ParameterizedTest
-    @CsvSource({"log-*", "*"})
-    void ensembleThatLostItsFilesEverywhereIsReplacedMemberByMember(String deleted) throws Exception {
+    @Test
+    void stopDoesNotCreateADirectoryThatWasMoved() throws Exception {
+        try (PinfoldServer server = PinfoldServer.start(single("data"))) {
+            create(server.connectString(), "/before");
+            Files.move(dir.resolve("data"), dir.resolve("moved"));
+        }
+
+        assertFalse(Files.exists(dir.resolve("data")));
+    }
+
+    private ServerConfig single(String logDirectory) throws IOException {
+        return ServerConfig.load(Files.writeString(
+                dir.resolve("zoo.cfg"),
+                "dataDir=%s\ndataLogDir=%s\nclientPort=0\n".formatted(dir.resolve("data"), dir.resolve(logDirectory))));
+    }
+
+    /** The leader must repair its files before it hands over, because it cannot store a vote without them. */
+    @Test
+    void leaderWithoutItsLogAndMetadataStopsAndStartsAgain() throws Exception {
         try (Ensemble ensemble = startEnsemble()) {
             int leader = ensemble.awaitLeader(SOON);
             create(ensemble.connectString(), "/before");
-            for (int member = 1; member <= 3; member++) {
-                delete(dir.resolve("member-" + member), deleted);
-            }
-            create(ensemble.connectString(), "/after");
+            delete(dir.resolve("member-" + leader), "{log-*,metadata-?}");
             String status = awaitAlarm(ensemble.connectString(), leader);
-            assertTrue(status.contains("Replace one member at a time, the leader last"), status);
+            assertTrue(status.contains("Do not stop this server"), status);
 
-            for (int member : Stream.of(1, 2, 3)
-                    .sorted(Comparator.comparing(id -> id == leader))
-                    .toList()) {
-                ensemble.stop(member);
-                delete(dir.resolve("member-" + member), "*");
-                ensemble.restart(member);
-                assertTrue(ensemble.server(member).awaitReady(SOON));
-            }
+            ensemble.stop(leader);
+            ensemble.restart(leader);
 
-            assertEquals(Set.of("before", "after", "zookeeper"), znodes(ensemble.connectString()));
-            await().until(() -> !status(ensemble.connectString()).contains("files-missing"));
+            assertTrue(ensemble.server(leader).awaitReady(SOON));
+            assertEquals(
+                    Set.of("before", "zookeeper"),
+                    znodes(ensemble.server(leader).connectString()));
         }
     }
 

@@ -26,7 +26,6 @@ final class PrintedCommands {
                         .formatted(System.getProperty("java.home"), Main.class.getName()));
         script("systemctl", """
                 case "$*" in
-                  'show --property MainPID --value pinfold') echo "$SERVER_PID" ;;
                   'stop pinfold') kill "$SERVER_PID"; while kill -0 "$SERVER_PID" 2>/dev/null; do sleep 0.1; done ;;
                   *) echo "systemctl $* is not imitated" >&2; exit 1 ;;
                 esac
