@@ -28,6 +28,8 @@ final class PutGate {
     /** When a check last found less capacity than the waiting puts need; null if none has. */
     private volatile @Nullable Long fullNanos;
 
+    private boolean isFull;
+
     PutGate(QueueContext context, QueueOptions<?> options, Buckets buckets, WaitingPuts waiting) {
         this.context = context;
         this.buckets = buckets;
@@ -94,10 +96,16 @@ final class PutGate {
             fullNanos = now;
         }
         boolean hasRoom = waiting.first().stream().allMatch(first -> allowance.isFor(need.applyAsInt(first), now));
+        isFull = !hasRoom;
         if (hasRoom) {
             pollDelays.reset();
         }
         return hasRoom;
+    }
+
+    /** {@return whether the latest check found no room even for the first put} */
+    boolean isFull() {
+        return isFull;
     }
 
     /** {@return how long to wait before the next check of a full queue} */
