@@ -57,6 +57,19 @@ class ZnodeCommandsTest extends ShellScene {
     }
 
     @Test
+    void deletionOfManySubtreesNamesTheProtectedZnode() {
+        for (String path : List.of("/many", "/many/a", "/many/a/key", "/many/b", "/many/b/key")) {
+            client.create(path, null);
+        }
+        client.setAcl("/many/a", Acl.READ_ONLY);
+
+        Run delete = run("delete", "-r", "/many");
+
+        assertEquals(1, delete.exitCode());
+        assertTrue(delete.err().contains("/many/a/key"), delete.err());
+    }
+
+    @Test
     void jsonTellsTextFromBytes() {
         client.create("/json", "\"a\"".getBytes(UTF_8));
         assertTrue(

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 
 /** {@link PinfoldClient#deleteRecursively} on a simulated ensemble. */
@@ -52,6 +53,40 @@ class RecursiveDeleteTest {
 
         client.deleteRecursively("/app");
 
+        assertEquals(Optional.empty(), client.exists("/app"));
+    }
+
+    private static void createTenants(PinfoldClient client) {
+        create(client, "/app");
+        create(
+                client,
+                IntStream.range(0, 200)
+                        .boxed()
+                        .flatMap(i -> Stream.of("/app/" + i, "/app/" + i + "/cart", "/app/" + i + "/cart/limit"))
+                        .toArray(String[]::new));
+    }
+
+    @SimulatedTest
+    void smallSubtreesShareOneTransaction(SimulatedEnsemble ensemble, PinfoldClient client) {
+        createTenants(client);
+        CompletableFuture<?> secondTransaction = ensemble.faults().onRequest(client, OpType.MULTI, 2);
+        CompletableFuture<?> separateDeletion = ensemble.faults().onRequest(client, OpType.DELETE, 202);
+
+        client.deleteRecursively("/app");
+
+        assertFalse(secondTransaction.isDone() || separateDeletion.isDone());
+        assertEquals(Optional.empty(), client.exists("/app"));
+    }
+
+    @SimulatedTest
+    void survivesALostTransaction(SimulatedEnsemble ensemble, PinfoldClient client) {
+        createTenants(client);
+        CompletableFuture<Void> dropped =
+                ensemble.faults().dropRequestOf(client, OpType.MULTI).once();
+
+        client.deleteRecursively("/app");
+
+        assertTrue(dropped.isDone());
         assertEquals(Optional.empty(), client.exists("/app"));
     }
 
