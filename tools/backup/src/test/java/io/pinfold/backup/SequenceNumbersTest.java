@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.pinfold.Acl;
 import io.pinfold.CreateMode;
 import io.pinfold.Op;
+import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
 import io.pinfold.server.tree.Txn;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +90,27 @@ class SequenceNumbersTest extends BackupScene {
     @Test
     void producerGetsNoNumberTwiceWhenALongQueueComesBack() throws IOException {
         assertNoNumberCanBeGivenTwice(ITEMS);
+    }
+
+    @Test
+    void countersOfManyJobsAreRestoredInOneTransaction() {
+        List<String> jobs = IntStream.range(0, 100).mapToObj(i -> "/jobs/" + i).toList();
+        List<Op> ops = new ArrayList<>(List.of(Op.create("/jobs", new byte[0])));
+        for (String job : jobs) {
+            ops.add(Op.create(job, new byte[0]));
+            ops.addAll(SequenceCounter.jump(job, job.endsWith("0") ? 5_000 : 365));
+        }
+        client.multi(ops);
+        client.deleteRecursively("/jobs");
+
+        Run undo = run("undo", "/jobs", "--data", data().toString());
+
+        assertEquals(0, undo.exitCode(), undo.err());
+        for (String job : jobs) {
+            Stat stat = client.get(job).stat();
+            assertEquals(client.get("/jobs").stat().czxid(), stat.czxid(), job);
+            assertTrue(SequenceCounter.of(stat) >= (job.endsWith("0") ? 5_000 : 365), job);
+        }
     }
 
     @Test
