@@ -71,6 +71,11 @@ final class FindCommand extends ZnodeCommand {
                     }
 
                     @Override
+                    public int readAheadDepth() {
+                        return Integer.MAX_VALUE;
+                    }
+
+                    @Override
                     public boolean isWanted() {
                         return !workspace().isOutputClosed();
                     }

@@ -61,6 +61,11 @@ final class ListCommand extends WatchingCommand {
             }
 
             @Override
+            public int readAheadDepth() {
+                return Integer.MAX_VALUE;
+            }
+
+            @Override
             public boolean isWanted() {
                 return !workspace().isOutputClosed();
             }

@@ -4,18 +4,17 @@ import io.pinfold.NoAuthException;
 import io.pinfold.NoNodeException;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
-import io.pinfold.client.Blocking;
 import io.pinfold.client.PinfoldClient;
-import io.pinfold.framework.Failures;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +43,11 @@ final class SubtreeWalk {
         /** A znode comes after all that is below it. */
         default void leave(String path) throws InterruptedException {}
 
+        /** {@return down to which depth znodes may be read before their parents are entered} The visitor must enter all above it. */
+        default int readAheadDepth() {
+            return 0;
+        }
+
         /** {@return whether to go on at all; asked now and then} */
         default boolean isWanted() {
             return true;
@@ -54,11 +58,13 @@ final class SubtreeWalk {
 
     private final PinfoldClient client;
     private final Visitor visitor;
+    private final ReadAhead reads;
     private final Deque<Siblings> way = new ArrayDeque<>();
 
     SubtreeWalk(PinfoldClient client, Visitor visitor) {
         this.client = client;
         this.visitor = visitor;
+        this.reads = new ReadAhead(client);
     }
 
     /**
@@ -110,8 +116,13 @@ final class SubtreeWalk {
         }
     }
 
-    private Siblings list(String parent) throws IOException {
-        String[] names = client.children(parent).toArray(String[]::new);
+    private Siblings list(String parent) throws IOException, InterruptedException {
+        Siblings siblings = way.peek();
+        int levels = visitor.readAheadDepth() - way.size();
+        if (siblings != null && levels > 0 && !reads.hasChildrenOf(parent)) {
+            reads.readBelow(siblings.restOfPage(), levels);
+        }
+        String[] names = reads.takeChildren(parent).toArray(String[]::new);
         Arrays.sort(names);
         for (String name : names) {
             visitor.found(ZnodePath.child(parent, name));
@@ -143,20 +154,26 @@ final class SubtreeWalk {
             return ZnodePath.child(parent, names[next - 1]);
         }
 
+        /** {@return the metadata of the current child and of those after it on its page, by path} */
+        Map<String, CompletableFuture<Optional<Stat>>> restOfPage() {
+            Map<String, CompletableFuture<Optional<Stat>>> rest = new LinkedHashMap<>();
+            int start = (next - 1) / PAGE * PAGE;
+            for (int i = next - 1; i < start + page.size(); i++) {
+                rest.put(ZnodePath.child(parent, names[i]), page.get(i - start));
+            }
+            return rest;
+        }
+
         /** {@return the metadata of the next, or null if it was deleted meanwhile} */
         @Nullable
         Stat next() throws InterruptedException {
             if (isPageOver()) {
                 page.clear();
                 for (int i = next; i < Math.min(next + PAGE, names.length); i++) {
-                    page.add(client.async().exists(ZnodePath.child(parent, names[i]), null));
+                    page.add(reads.takeStat(ZnodePath.child(parent, names[i])));
                 }
             }
-            try {
-                return Blocking.get(page.get(next++ % PAGE)).orElse(null);
-            } catch (ExecutionException e) {
-                throw Failures.rethrown(e);
-            }
+            return ReadAhead.await(page.get(next++ % PAGE)).orElse(null);
         }
     }
 }

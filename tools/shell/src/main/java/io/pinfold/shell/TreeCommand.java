@@ -59,6 +59,11 @@ final class TreeCommand extends ZnodeCommand {
         }
 
         @Override
+        public int readAheadDepth() {
+            return depth.get();
+        }
+
+        @Override
         public boolean isWanted() {
             return !workspace().isOutputClosed();
         }
