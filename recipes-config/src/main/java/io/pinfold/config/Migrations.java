@@ -11,6 +11,7 @@ import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.CreateOptions;
+import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.IdempotentWrite;
@@ -19,6 +20,7 @@ import io.pinfold.framework.Waiting;
 import io.pinfold.internal.RefusalText;
 import io.pinfold.internal.SyncedRead;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,16 +108,10 @@ public final class Migrations {
     public CompletableFuture<List<String>> runAsync() {
         Map<String, List<Op>> all = new LinkedHashMap<>(steps);
         AsyncClient async = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
-        CompletableFuture<Void> ready = prepare(async).thenCompose(there -> requireOrder(async, all.keySet()));
         List<String> made = new ArrayList<>();
-        for (Map.Entry<String, List<Op>> step : all.entrySet()) {
-            ready = ready.thenCompose(before -> make(async, step.getKey(), step.getValue())
-                    .thenAccept(byUs -> {
-                        if (byUs) {
-                            made.add(step.getKey());
-                        }
-                    }));
-        }
+        CompletableFuture<Void> ready = prepare(async)
+                .thenCompose(there -> requireOrder(async, all.keySet()))
+                .thenCompose(finished -> makeInOrder(async, all, finished, made));
         return Failures.unwrapped(ready.thenApply(done -> List.copyOf(made)));
     }
 
@@ -131,11 +127,33 @@ public final class Migrations {
         return Failures.ifRefused(made, ErrorCode.NODE_EXISTS, null);
     }
 
-    /** Steps are made in order, so the first ones exist, unless the program's order has changed. */
-    private CompletableFuture<Void> requireOrder(AsyncClient async, Set<String> names) {
-        return SyncedRead.children(async, path).thenAccept(made -> {
+    /** Reads the markers of all finished steps at once, and adds the name of each step that this call makes to {@code made}. */
+    private CompletableFuture<Void> makeInOrder(
+            AsyncClient async, Map<String, List<Op>> all, Set<String> finished, List<String> made) {
+        CompletableFuture<Void> ready = CompletableFuture.completedFuture(null);
+        for (Map.Entry<String, List<Op>> step : all.entrySet()) {
+            String name = step.getKey();
+            if (finished.contains(name)) {
+                CompletableFuture<Node> marker = async.get(ZnodePath.child(path, name), null);
+                ready = ready.thenCompose(before -> marker)
+                        .thenAccept(node -> requireSame(name, Fingerprint.of(step.getValue()), node));
+            } else {
+                ready = ready.thenCompose(before -> make(async, name, step.getValue()))
+                        .thenAccept(byUs -> {
+                            if (byUs) {
+                                made.add(name);
+                            }
+                        });
+            }
+        }
+        return ready;
+    }
+
+    /** {@return the finished steps} Steps are made in order, so the first ones exist, unless the program's order has changed. */
+    private CompletableFuture<Set<String>> requireOrder(AsyncClient async, Set<String> names) {
+        return SyncedRead.children(async, path).thenApply(made -> {
             Set<String> later = new TreeSet<>(names);
-            later.retainAll(made.names());
+            later.retainAll(new HashSet<>(made.names()));
             String missing = null;
             for (String name : names) {
                 if (later.contains(name) && missing != null) {
@@ -144,6 +162,7 @@ public final class Migrations {
                 }
                 missing = later.contains(name) ? null : missing == null ? name : missing;
             }
+            return later;
         });
     }
 
@@ -159,16 +178,20 @@ public final class Migrations {
             if (sent) {
                 return CompletableFuture.completedFuture(true);
             }
-            return SyncedRead.get(async, marker).thenApply(node -> {
-                String found = node.data() == null ? "" : new String(node.data(), UTF_8);
-                if (!found.startsWith(print)) {
-                    throw new IllegalStateException(
-                            "The changes of the step " + name + " differ from those that were applied, according to "
-                                    + marker + ". Put new changes into a new step");
-                }
-                return found.equals(mine);
-            });
+            return SyncedRead.get(async, marker)
+                    .thenApply(node -> requireSame(name, print, node).equals(mine));
         });
+    }
+
+    /** {@return the text of a step's marker, which must begin with the fingerprint of its changes} */
+    private String requireSame(String name, String print, Node marker) {
+        String found = marker.data() == null ? "" : new String(marker.data(), UTF_8);
+        if (!found.startsWith(print)) {
+            throw new IllegalStateException("The changes of the step " + name
+                    + " differ from those that were applied, according to " + ZnodePath.child(path, name)
+                    + ". Put new changes into a new step");
+        }
+        return found;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.pinfold.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -35,6 +36,16 @@ class MigrationsTest extends RecipeScene {
 
         assertEquals(3, other.get(path + "-data").version());
         assertEquals("3", new String(other.get(path + "-data").data(), UTF_8));
+    }
+
+    @Test
+    void finishedStepsNeedNoTransaction() {
+        migrations(other, 3).run();
+        CompletableFuture<Void> sent = network.loseRequest(MULTI, 1);
+
+        assertEquals(List.of(), migrations(client, 3).run());
+
+        assertFalse(sent.isDone());
     }
 
     /** See also {@code ConfigInSimulationTest}, {@code RolloutTest}. */
