@@ -46,6 +46,8 @@ final class ConfigCheck {
         } catch (IOException e) {
             throw new ConfigException(String.valueOf(e.getMessage()), e);
         }
+        checkTrust(config.security().clients());
+        checkTrust(config.security().onPlainPort());
     }
 
     /** {@return the settings that contradict each other} A file with one is refused; a configuration in code gets a warning. */
@@ -151,6 +153,20 @@ final class ConfigCheck {
             throw new ConfigException("clients must authenticate by " + String.join(" or ", required)
                     + ", and none of them can: for sasl, set java.security.auth.login.config for Kerberos or"
                     + " pinfold.saslUsersFile for passwords; for x509, set secureClientPort");
+        }
+    }
+
+    /** Without a trust store, Java trusts the public authorities, from which anybody can get a certificate. */
+    private static void checkTrust(@Nullable TlsConfig clients) {
+        if (clients != null
+                && clients.clients() != TlsConfig.PeerCertificate.NOT_ASKED
+                && clients.trust() == null
+                && clients.managers() == null
+                && System.getProperty("javax.net.ssl.trustStore", "").isEmpty()) {
+            throw new ConfigException(
+                    "clients are asked for certificates, but there is no trust store, so a certificate of"
+                            + " any public authority would be accepted. Set ssl.trustStore.location to the authority of your"
+                            + " clients, or set ssl.clientAuth=none");
         }
     }
 

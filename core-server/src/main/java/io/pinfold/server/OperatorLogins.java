@@ -34,6 +34,8 @@ final class OperatorLogins implements ConsoleProvider.People, Operator.Login {
     private final Set<String> ofPasswords = new TreeSet<>();
 
     private final boolean asksForCertificates;
+    /** Whether every client needs a certificate. Anybody can invent a digest identity, so that cannot stand in for one. */
+    private final boolean needsRealLogin;
 
     OperatorLogins(ServerConfig config, NodeLoop node, ClientAcceptor acceptor) {
         this.node = node;
@@ -49,20 +51,31 @@ final class OperatorLogins implements ConsoleProvider.People, Operator.Login {
         }
         TlsConfig tls = config.adminTls();
         this.asksForCertificates = tls != null && tls.clients() != TlsConfig.PeerCertificate.NOT_ASKED;
+        TlsConfig clients = config.security().clients();
+        this.needsRealLogin = !config.security().plainPort()
+                && clients != null
+                && clients.clients() == TlsConfig.PeerCertificate.NEEDED;
     }
 
     @Override
     public boolean areServedUnknown() {
+        return requiresNoScheme() && !needsRealLogin;
+    }
+
+    /** {@return whether a client that can connect is served without an identity} */
+    boolean requiresNoScheme() {
         return required.isEmpty() || required.contains("ip");
     }
 
     private boolean isEnough(Set<String> schemes) {
-        return !schemes.isEmpty() && (areServedUnknown() || schemes.stream().anyMatch(required::contains));
+        return !schemes.isEmpty() && (requiresNoScheme() || schemes.stream().anyMatch(required::contains));
     }
 
     @Override
     public boolean havePasswords() {
-        return isEnough(ofPasswords);
+        boolean canVerify =
+                ofPasswords.contains("sasl") || !digests.superDigest().isEmpty();
+        return isEnough(ofPasswords) && (canVerify || !needsRealLogin);
     }
 
     @Override
@@ -70,7 +83,12 @@ final class OperatorLogins implements ConsoleProvider.People, Operator.Login {
         if (havePasswords() || visitor.certificate() != null && isEnough(Set.of("x509"))) {
             return "";
         }
-        if (ofPasswords.isEmpty() && areServedUnknown()) {
+        if (needsRealLogin && (requiresNoScheme() || isEnough(ofPasswords))) {
+            return "the clients of this server need a certificate, so the console accepts only known users; set"
+                    + " pinfold.saslUsersFile or pinfold.superPasswordFile"
+                    + (requiresNoScheme() ? ", or log in with a certificate (admin.needClientAuth=true)" : "");
+        }
+        if (ofPasswords.isEmpty() && requiresNoScheme()) {
             return "this server accepts no passwords, because DigestAuthenticationProvider.enabled is false; set"
                     + " pinfold.saslUsersFile";
         }
@@ -91,7 +109,10 @@ final class OperatorLogins implements ConsoleProvider.People, Operator.Login {
             }
             identities.addAll(known);
         }
-        if (!areServedUnknown() && identities.stream().noneMatch(id -> required.contains(id.scheme()))) {
+        if (needsRealLogin && identities.stream().allMatch(id -> id.scheme().equals("digest"))) {
+            return List.of();
+        }
+        if (!requiresNoScheme() && identities.stream().noneMatch(id -> required.contains(id.scheme()))) {
             throw new IllegalArgumentException(
                     "this server serves only clients that authenticate by " + String.join(" or ", required) + ", which "
                             + (user.isEmpty() ? "this certificate" : user) + " does not");

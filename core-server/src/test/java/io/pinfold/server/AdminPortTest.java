@@ -10,7 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.pinfold.Acl;
 import io.pinfold.CreateMode;
+import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.server.ports.LoopbackPorts;
 import java.io.IOException;
@@ -251,6 +253,59 @@ class AdminPortTest {
             assertTrue(get(server, "/commands/dump").body().contains("\"" + session + "\" : [ \"/e\" ]"));
             assertTrue(get(server, "/commands/watches_by_path").body().contains("\"/w\" : [ " + session + " ]"));
             assertEquals("1", fields(get(server, "/commands/wchs").body()).get("num_total_watches"));
+        }
+    }
+
+    @Test
+    void commandsShowOnlyThePathsThatEveryClientMayRead() throws Exception {
+        try (PinfoldServer server = PinfoldServer.start(CONFIG);
+                PinfoldClient client = PinfoldClient.connect(server.connectString())) {
+            List<Acl> local = List.of(new Acl(Acl.ALL, "ip", "127.0.0.1"));
+            client.create("/tenants", new byte[0], CreateOptions.PERSISTENT.withAcl(local));
+            createAndWatch(client, "/tenants/acme");
+            createAndWatch(client, "/open");
+
+            for (String command : List.of("dump", "watches", "watches_by_path")) {
+                String answer = get(server, "/commands/" + command).body();
+                assertTrue(answer.contains("\"/open\""), answer);
+                assertEquals(!command.equals("dump"), answer.contains("\"/open-later/child\""), answer);
+                assertFalse(answer.contains("tenants"), answer);
+            }
+        }
+    }
+
+    @Test
+    void commandsShowNoPathIfClientsMustLogIn() throws Exception {
+        ServicePolicy policy = ServicePolicy.defaults().withRequiredSchemes(Set.of("digest"));
+        try (PinfoldServer server = PinfoldServer.start(CONFIG.withPolicy(policy));
+                PinfoldClient client = PinfoldClient.connect(server.connectString())) {
+            client.addAuth("digest", "ada:secret".getBytes(StandardCharsets.UTF_8));
+            createAndWatch(client, "/open");
+
+            for (String command : List.of("dump", "watches", "watches_by_path")) {
+                String answer = get(server, "/commands/" + command).body();
+                assertTrue(answer.contains("\"error\" : null") && !answer.contains("/open"), answer);
+            }
+        }
+    }
+
+    /** Also watches a path that does not exist. */
+    private static void createAndWatch(PinfoldClient client, String path) {
+        client.create(path, new byte[0], CreateOptions.EPHEMERAL);
+        client.exists(path, event -> {});
+        client.exists(path + "-later/child", event -> {});
+    }
+
+    @Test
+    void onlyThePropertiesOfTheJvmAndTheServerShowTheirValues() throws Exception {
+        System.setProperty("agent.license", "key");
+        try (PinfoldServer server = PinfoldServer.start(CONFIG)) {
+            String answer = get(server, "/commands/system_properties").body();
+
+            assertTrue(answer.contains("\"agent.license\" : \"(hidden)\""), answer);
+            assertTrue(answer.contains("\"java.version\" : \"" + System.getProperty("java.version")), answer);
+        } finally {
+            System.clearProperty("agent.license");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.pinfold.server;
 
 import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -291,13 +292,55 @@ class TransportSecurityTest {
     }
 
     @Test
-    void emptyFileOfUsersDoesNotBringBackThoseOfJaas() throws IOException {
+    void fileOfUsersReplacesThoseOfJaas() throws IOException {
         Map<String, String> jaas = Map.of("super", "old");
-        TransportSecurity emptied = TransportSecurity.defaults().withSaslUsersFile(privateFile("users", ""));
+        TransportSecurity own = TransportSecurity.defaults().withSaslUsersFile(privateFile("users", "ada:secret"));
 
-        assertEquals(Map.of(), emptied.withJaas(null, jaas).logins().saslUsers());
+        assertEquals(Map.of("ada", "secret"), own.withJaas(null, jaas).logins().saslUsers());
         assertEquals(
                 jaas, TransportSecurity.defaults().withJaas(null, jaas).logins().saslUsers());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\n# ada:secret\n"})
+    void fileWithoutUsersStopsTheStart(String text) throws IOException {
+        Path users = privateFile("users", text);
+
+        ConfigException refusal = assertThrows(
+                ConfigException.class, () -> TransportSecurity.defaults().withSaslUsersFile(users));
+        assertTrue(refusal.getMessage().contains("add a line user:password"), refusal::getMessage);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "secureClientPort=0",
+                "secureClientPort=0\nssl.clientAuth=want",
+                "clientPort=0\nclient.portUnification=true"
+            })
+    void portThatAsksForCertificatesNeedsATrustStore(String port) throws IOException {
+        ConfigException refusal = assertThrows(ConfigException.class, () -> checkWithOwnCertificate(port));
+
+        assertTrue(refusal.getMessage().contains("ssl.trustStore.location"), refusal::getMessage);
+        assertTrue(refusal.getMessage().contains("ssl.clientAuth=none"), refusal::getMessage);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ssl.clientAuth=none",
+                "ssl.trustStore.location=TLS/ca.pem",
+                "ssl.server.trustStore.location=TLS/ca.pem"
+            })
+    void portWithATrustStoreOrWithoutClientCertificatesIsAccepted(String line) {
+        assertDoesNotThrow(() -> checkWithOwnCertificate("secureClientPort=0\n" + line));
+    }
+
+    private void checkWithOwnCertificate(String lines) throws IOException {
+        String text = "dataDir=" + directory.resolve("data") + "\nssl.keyStore.location=TLS/server.pem\n" + lines;
+        Path file = Files.writeString(
+                directory.resolve("zoo.cfg"), text.replace("=TLS/", "=../checks/interop/src/test/resources/tls/"));
+        PinfoldServer.check(ServerConfig.load(file));
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.pinfold.server.admin;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.pinfold.Acl;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.stats.Histogram;
 import io.pinfold.server.engine.stats.Latencies;
@@ -12,7 +11,6 @@ import io.pinfold.server.tree.QuotaUse;
 import io.pinfold.server.tree.Znode;
 import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
@@ -136,8 +134,8 @@ abstract sealed class Metrics permits FlatMetrics, PrometheusText {
     private void quotas(String name, ToLongFunction<QuotaUse> value) {
         EngineView view = request.view();
         answer.<Znode>each(Objects.requireNonNull(view.znode(DataTree.SYSTEM_QUOTA))::childAfter, namespace -> {
-            Znode top = view.znode("/" + namespace.name());
-            if (top != null && view.authorizer().permits(top.acl(), Acl.READ, List.of())) {
+            String top = "/" + namespace.name();
+            if (view.znode(top) != null && PublicPaths.contains(view, top)) {
                 AtomicReference<@Nullable QuotaUse> sum = new AtomicReference<>();
                 addQuotas(namespace, sum);
                 answer.then(() -> Optional.ofNullable(sum.get())

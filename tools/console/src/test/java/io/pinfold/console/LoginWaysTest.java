@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Everybody whom the server knows can log in to the console, and a person who cannot learns why. */
 @Timeout(120)
@@ -94,6 +96,45 @@ class LoginWaysTest {
             assertTrue(refusal.contains("admin.forceHttps=true and admin.needClientAuth=true"), refusal);
             assertEquals(400, person(server).get("locks").status(), "the server serves no such client either");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whereTheOnlyPortNeedsACertificateAnInventedPasswordIsNotEnough(boolean requiresDigest) throws Exception {
+        ServicePolicy policy =
+                ServicePolicy.defaults().withRequiredSchemes(requiresDigest ? Set.of("digest") : Set.of());
+        try (PinfoldServer server =
+                PinfoldServer.start(onlyWithTls(LoginTest.config()).withPolicy(policy))) {
+            String refusal = person(server).tryLogin("ada", "secret").body();
+
+            assertTrue(refusal.contains("set pinfold.saslUsersFile"), refusal);
+            assertEquals(400, person(server).get("locks").status());
+        }
+    }
+
+    @Test
+    void whereTheOnlyPortNeedsACertificateTheSuperUserLogsIn() throws Exception {
+        ServerConfig config = onlyWithTls(LoginTest.config())
+                .withPolicy(ServicePolicy.defaults().withSuperPasswordFile(secret("super", "secret\n")));
+        try (PinfoldServer server = PinfoldServer.start(config)) {
+            assertEquals(400, person(server).tryLogin("ada", "secret").status());
+            assertEquals(400, person(server).tryLogin("super", "guess").status());
+
+            assertEquals(200, person(server).login("super").get("znode?path=/").status());
+        }
+    }
+
+    @Test
+    void whereTheOnlyPortNeedsACertificateTheUsersOfTheFileLogIn() throws Exception {
+        try (PinfoldServer server = PinfoldServer.start(withUsersFile(onlyWithTls(LoginTest.config())))) {
+            assertEquals(400, person(server).get("locks").status());
+
+            assertEquals(200, person(server).login("ada").get("znode?path=/").status());
+        }
+    }
+
+    private static ServerConfig onlyWithTls(ServerConfig config) {
+        return config.withSecurity(needingCertificates(config).security().withPlainPort(false));
     }
 
     @Test
