@@ -15,7 +15,6 @@ import io.pinfold.framework.SharedFuture;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
 import java.nio.charset.StandardCharsets;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -49,7 +48,7 @@ final class PartitionClaim {
             SerialExecutor executor,
             SerialExecutor callbacks,
             LeaseRunner runner,
-            Set<String> owned,
+            OwnedResources owned,
             Consumer<Partition> onAssigned,
             Consumer<Partition> onRevoking) {}
 
@@ -181,7 +180,7 @@ final class PartitionClaim {
         try {
             boolean started = place.work.tryRun(() -> {
                 assigned = true;
-                context.owned().add(resource);
+                context.owned().add(place.partition);
                 context.onAssigned().accept(place.partition);
             });
             if (!started) {
@@ -214,11 +213,8 @@ final class PartitionClaim {
     private void end(Owned place) {
         if (assigned) {
             assigned = false;
-            try {
-                place.work.runCleanup(() -> context.onRevoking().accept(place.partition));
-            } finally {
-                context.owned().remove(resource);
-            }
+            Runnable listener = () -> context.onRevoking().accept(place.partition);
+            context.owned().revoke(resource, () -> place.work.runCleanup(listener));
         }
     }
 

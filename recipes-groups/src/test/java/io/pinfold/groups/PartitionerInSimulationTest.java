@@ -7,12 +7,51 @@ import io.pinfold.framework.StalledWork;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 
 class PartitionerInSimulationTest {
+    @SimulatedTest(members = 1)
+    void lostResourcesAreOwnedOnlyForTheThreadThatRevokesThem(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        List<Set<String>> seenByListener = new ArrayList<>();
+        AtomicReference<Partitioner> member = new AtomicReference<>();
+        member.set(Partitioner.builder(client, "/shards")
+                .resources(Set.of("a"))
+                .onRevoking(partition -> seenByListener.add(member.get().owned()))
+                .join("member"));
+        ensemble.until(() -> !member.get().owned().isEmpty());
+
+        ensemble.faults().pause(client, Duration.ofMinutes(1));
+        ensemble.advance(Duration.ofSeconds(59));
+
+        assertEquals(Set.of(), member.get().owned());
+        ensemble.until(() -> !seenByListener.isEmpty());
+        assertEquals(List.of(Set.of("a")), seenByListener);
+    }
+
+    @SimulatedTest(members = 1)
+    void askingForTheResourcesAfterAStepOfTheClockEndsNoLease(SimulatedEnsemble ensemble, PinfoldClient client)
+            throws Exception {
+        List<Partition> revoked = new ArrayList<>();
+        Partitioner member = Partitioner.builder(client, "/shards")
+                .resources(Set.of("a"))
+                .onRevoking(partition -> revoked.add(partition))
+                .join("member");
+        ensemble.until(() -> !member.owned().isEmpty());
+        ensemble.advance(Duration.ofSeconds(1));
+
+        ensemble.faults().setWallClockForward(client, Duration.ofMinutes(1));
+
+        assertEquals(Set.of("a"), member.owned());
+        ensemble.advance(Duration.ofMinutes(1));
+        assertEquals(List.of(), revoked);
+    }
+
     @SimulatedTest
     void memberThatNobodyReceivesLeavesAgain(SimulatedEnsemble ensemble) throws Exception {
         PinfoldClient client = ensemble.client("impatient");
