@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-distribution</artifactId>
   <name>Pinfold tutorial and release</name>
-  <description>Carries out the tutorial, the steps of a release and the upgrades, from a clone of the last commit.</description>
+  <description>Carries out the tutorial, the steps of a release and the upgrades, from a clone of the last commit, and opens the data of earlier releases.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -23,6 +23,52 @@
     <dependency>
       <groupId>io.pinfold</groupId>
       <artifactId>pinfold-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-recipes-locks</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-recipes-election</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-recipes-queue</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-recipes-config</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-recipes-groups</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-core-migration</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-embedded</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.pinfold</groupId>
+      <artifactId>pinfold-console</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <version>3.27.7</version>
       <scope>test</scope>
     </dependency>
     <dependency>

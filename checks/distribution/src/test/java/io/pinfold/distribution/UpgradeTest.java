@@ -29,15 +29,15 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the compatibility policy with server processes of earlier releases. */
+/** Checks the compatibility policy with server processes of the previous release. */
 @Tag("extended")
 @Timeout(3600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UpgradeTest {
     private static final String CURRENT = "HEAD";
+    private static final String PREVIOUS = "89575048";
 
     private static final int SNAP_COUNT = 100;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -67,36 +67,12 @@ class UpgradeTest {
         }
     }
 
-    /** {@return the commits of all releases, the newest first} Their data must still open. */
-    static List<String> releases() {
-        return List.of(
-                "89575048",
-                "e26b3838",
-                "8e168d78",
-                "d9ff5211",
-                "02e1cd8b",
-                "e9809aad",
-                "de2f2f6e",
-                "19480f82",
-                "f29fdbe3",
-                "7d469975",
-                "c56ee76f",
-                "294be189",
-                "036e1c6d");
-    }
-
-    /** {@return the only release that works together with this one} */
-    private static String previousRelease() {
-        return releases().get(0);
-    }
-
     /** There are no peers that could replace what the new server fails to read. */
-    @ParameterizedTest
-    @MethodSource("releases")
-    void serverOpensTheDataOfAKilledRelease(String release) throws Exception {
+    @Test
+    void serverOpensTheDataOfThePreviousReleaseAfterAKill() throws Exception {
         Path current = jarOf(CURRENT);
         Member server = configure(1).get(0);
-        start(server, jarOf(release));
+        start(server, jarOf(PREVIOUS));
         try (PinfoldClient owner = connect(List.of(server))) {
             owner.create("/data", new byte[0]);
             owner.create("/data/ephemeral", new byte[0], CreateMode.EPHEMERAL);
@@ -115,7 +91,7 @@ class UpgradeTest {
     @Test
     void ensembleServesWritesThroughoutARollingUpgrade() throws Exception {
         Path current = jarOf(CURRENT);
-        List<Member> members = startEnsemble(3, previousRelease());
+        List<Member> members = startEnsemble(3, PREVIOUS);
         try (PinfoldClient owner = connect(members);
                 PinfoldClient rival = connect(members)) {
             new LockQueue("/before", List.of(owner, rival)).assertServedInOrder();
@@ -136,10 +112,10 @@ class UpgradeTest {
         }
     }
 
-    /** The fourth member is removed by the files, so the earlier release has to read a membership that this one wrote. */
+    /** The fourth member is removed by the files, so the previous release has to read a membership that this one wrote. */
     @Test
     void ensembleRollsBackInPlace() throws Exception {
-        List<Member> four = startEnsemble(4, previousRelease());
+        List<Member> four = startEnsemble(4, PREVIOUS);
         List<Member> three = four.subList(0, 3);
         try (PinfoldClient owner = connect(three)) {
             owner.create("/data", new byte[0]);
@@ -153,7 +129,7 @@ class UpgradeTest {
             for (int i = 0; i < three.size(); i++) {
                 stop(three.get(i));
                 Map<String, String> written = write(three.get((i + 1) % three.size()));
-                start(three.get(i), jarOf(previousRelease()));
+                start(three.get(i), jarOf(PREVIOUS));
                 assertAllHave(written, three);
             }
 
@@ -166,7 +142,7 @@ class UpgradeTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void membersAreRenamedHalfwayThroughAnUpgrade(int upgraded) throws Exception {
-        List<Member> members = startEnsemble(3, previousRelease());
+        List<Member> members = startEnsemble(3, PREVIOUS);
         List<Member> renamed = members.stream()
                 .map(old ->
                         new Member(old.directory(), old.address(), old.line().replace("127.0.0.1", "localhost")))
@@ -176,7 +152,7 @@ class UpgradeTest {
             list(members, renamed);
 
             restartInTurn(members.subList(0, upgraded), CURRENT);
-            restartInTurn(members.subList(upgraded, 3), previousRelease());
+            restartInTurn(members.subList(upgraded, 3), PREVIOUS);
 
             awaitVoters(client, renamed);
         }
@@ -192,7 +168,7 @@ class UpgradeTest {
             Awaitility.await().until(() -> hasSnapshot(server));
 
             running.get(server).close();
-            start(server, jarOf(previousRelease()));
+            start(server, jarOf(PREVIOUS));
 
             assertEquals(written, read(server));
         }

@@ -1,5 +1,6 @@
 package io.pinfold.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
@@ -44,6 +45,16 @@ class MinimumHoldTest {
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .asString()
                 .startsWith("lock-at-least-far-ahead path=/until ");
+    }
+
+    /** The text is that of the stored sample of 0.3.0. */
+    @SimulatedTest(members = 1)
+    void timeThatAnEarlierReleaseStoredApplies(PinfoldClient client) throws Exception {
+        client.create("/until", "2126-12-12T09:54:41.410945054Z".getBytes(UTF_8));
+        try (Lease lease = DistributedLock.at(client, "/lock").acquire()) {
+            assertThat(new MinimumHold(client, "/until", lease).tryBegin(startingIn(Duration.ZERO)))
+                    .isFalse();
+        }
     }
 
     private static LockConfiguration startingIn(Duration time) {
