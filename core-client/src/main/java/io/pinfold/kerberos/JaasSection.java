@@ -23,6 +23,8 @@ public final class JaasSection {
     public static final String FILE = "java.security.auth.login.config";
 
     private static final String USER = "user_";
+    /** The JDK's parser takes a byte-order mark for a part of the first section's name. */
+    private static final String MARK = "\uFEFF";
 
     private final String name;
     private final Configuration configuration;
@@ -44,9 +46,8 @@ public final class JaasSection {
     public static @Nullable JaasSection find(String name) throws IOException {
         String file = System.getProperty(FILE);
         try {
-            JaasSection section = find(Configuration.getConfiguration(), name);
-            return section == null && file != null && isMarked(file) ? find(file, name) : section;
-        } catch (SecurityException e) { // the file is missing or malformed, or begins with a byte-order mark
+            return find(Configuration.getConfiguration(), name);
+        } catch (SecurityException e) { // the file is missing or malformed
             return file == null ? null : find(file, name);
         }
     }
@@ -64,13 +65,11 @@ public final class JaasSection {
         if (!Files.isReadable(path)) {
             throw new IOException("there is no such file, or this user cannot read it");
         }
-        if (isMarked(file)) { // the JDK would take the mark for a part of the first section's name
-            throw new IOException("it begins with a byte-order mark; save it as UTF-8 without one");
-        }
         try {
             return find(Configuration.getInstance("JavaLoginConfig", new URIParameter(path.toUri())), name);
         } catch (GeneralSecurityException | SecurityException e) {
-            throw new IOException(KerberosTickets.reason(e), e);
+            String remedy = isMarked(path) ? "; line 1 has a byte-order mark, so save it as UTF-8 without one" : "";
+            throw new IOException(KerberosTickets.reason(e) + remedy, e);
         }
     }
 
@@ -80,22 +79,25 @@ public final class JaasSection {
     }
 
     /** {@return whether a file begins with the byte-order mark of UTF-8 or UTF-16} */
-    private static boolean isMarked(String file) {
-        try (InputStream in = Files.newInputStream(path(file))) {
+    private static boolean isMarked(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
             return List.of(0xef, 0xfe, 0xff).contains(in.read());
-        } catch (IOException | IllegalArgumentException e) {
-            return false; // not a local file; the JDK also accepts other URLs
         }
     }
 
     private static @Nullable JaasSection find(Configuration configuration, String name) {
-        AppConfigurationEntry[] modules = configuration.getAppConfigurationEntry(name);
-        return modules == null ? null : new JaasSection(name, configuration, List.of(modules));
+        for (String key : List.of(name, MARK + name)) {
+            AppConfigurationEntry[] modules = configuration.getAppConfigurationEntry(key);
+            if (modules != null) {
+                return new JaasSection(key, configuration, List.of(modules));
+            }
+        }
+        return null;
     }
 
     /** {@return its name} */
     public String name() {
-        return name;
+        return name.replace(MARK, "");
     }
 
     /** {@return who logs in with it now} Blocks: it may ask the KDC. */
@@ -142,6 +144,6 @@ public final class JaasSection {
     /** Shows no passwords. */
     @Override
     public String toString() {
-        return name;
+        return name();
     }
 }

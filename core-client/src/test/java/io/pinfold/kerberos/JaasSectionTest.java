@@ -1,5 +1,8 @@
 package io.pinfold.kerberos;
 
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,9 +10,11 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import javax.security.auth.login.Configuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,19 +32,33 @@ class JaasSectionTest {
         Configuration.setConfiguration(null);
     }
 
-    /** The JDK takes the mark for a part of the first section's name, or for a syntax error if a comment follows it. */
+    @Test
+    void fileWithByteOrderMarkAndTrailingSpacesIsRead() throws IOException {
+        String file = use("UTF-8", "");
+
+        Map<String, String> users = Map.of("bob", "sch\u00f6n");
+        assertEquals(users, requireNonNull(JaasSection.find(file, "Server")).users());
+        assertEquals(users, requireNonNull(JaasSection.find("Server")).users());
+        assertNull(JaasSection.find("Client"));
+    }
+
     @ParameterizedTest
-    @CsvSource({"UTF-8, ''", "UTF-8, /* users */", "UTF-16LE, ''", "UTF-16BE, ''"})
-    void byteOrderMarkIsNamed(String encoding, String comment) throws IOException {
+    @CsvSource({"UTF-8, /* users */", "UTF-16LE, ''", "UTF-16BE, ''"})
+    void byteOrderMarkThatTheJdkCannotParseIsNamed(String encoding, String comment) throws IOException {
+        use(encoding, comment);
+
+        String message = assertThrows(IOException.class, () -> JaasSection.find("Server"))
+                .getMessage();
+        assertTrue(message.endsWith("line 1 has a byte-order mark, so save it as UTF-8 without one"), message);
+    }
+
+    private String use(String encoding, String comment) throws IOException {
         String text =
                 "\uFEFF" + comment + "Server { \r\n a.DigestLoginModule required user_bob=\"sch\u00f6n\"; \r\n}; \r\n";
         String file = Files.writeString(directory.resolve("jaas.conf"), text, Charset.forName(encoding))
                 .toString();
         System.setProperty(JaasSection.FILE, file);
         Configuration.setConfiguration(null);
-
-        String message = assertThrows(IOException.class, () -> JaasSection.find("Server"))
-                .getMessage();
-        assertTrue(message.contains("byte-order mark"), message);
+        return file;
     }
 }
