@@ -45,7 +45,7 @@ sealed interface PeerHandshakeFrame {
         @Override
         public void write(JuteWriter out) {
             writeHead(out, from, to, state);
-            out.writeBool(true); // the five constants announce features that 1.2.0 still asks about
+            out.writeBool(true); // 1.2.0 reads each of the five constant flags as the presence of a feature
             out.writeLong(process);
             out.writeLong(ageNanos);
             out.writeString(state.clients().plain());
@@ -144,6 +144,19 @@ sealed interface PeerHandshakeFrame {
         if (from == 0 && to == 0) {
             return new Probe();
         }
+        try {
+            return readFields(from, to, in);
+        } catch (MalformedFrameException e) {
+            if (in.remaining() > 0) {
+                throw e;
+            }
+            throw new MalformedFrameException("member " + from + " runs a release that is too old to work beside"
+                    + " this one; upgrade the ensemble one release at a time, or stop all members and upgrade them");
+        }
+    }
+
+    /** Each release has appended its fields, so the greeting of a release that lacks a feature ends early. */
+    private static Hello readFields(int from, int to, JuteReader in) throws MalformedFrameException {
         UUID cluster = new UUID(in.readLong(), in.readLong());
         PeerHello state = readConfigured(new PeerHello(cluster, in.readLong(), in.readBool(), in.readBool()), in);
         in.readBool();
@@ -154,7 +167,9 @@ sealed interface PeerHandshakeFrame {
         PeerView view = PeerView.read(in);
         in.readBool();
         in.readBool();
-        return new Hello(from, to, state.withConfigured(readLines(state.configured(), in)), process, ageNanos, view);
+        state = state.withConfigured(readLines(state.configured(), in));
+        in.readBool();
+        return new Hello(from, to, state, process, ageNanos, view);
     }
 
     private static void writeHead(JuteWriter out, int from, int to, PeerHello state) {

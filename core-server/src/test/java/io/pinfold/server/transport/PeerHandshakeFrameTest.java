@@ -23,6 +23,8 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerHandshakeFrameTest {
     private static final PeerView VIEW =
@@ -39,9 +41,8 @@ class PeerHandshakeFrameTest {
         return PeerHandshakeFrame.read(new JuteReader().reset(bytes, 0, bytes.length));
     }
 
-    /** The bytes are those that 1.2.0 writes. */
     @Test
-    void framesHaveAlwaysTheSameBytes() throws MalformedFrameException {
+    void framesHaveTheBytesOfThePreviousRelease() throws MalformedFrameException {
         assertEquals(
                 "01504e4644000000020000000300000001000000000000000100000000000000020000000000000007010000"
                         + "0000010100000000000000050000000000000006000000000000000001000000000000000901feffffffff00"
@@ -101,6 +102,18 @@ class PeerHandshakeFrameTest {
         MalformedFrameException e = assertThrows(MalformedFrameException.class, () -> read(other));
 
         assertEquals("it speaks version 9 of the protocol between peers, this member version 2", e.getMessage());
+    }
+
+    /** The greeting of 0.7.0 lacks the last flag, and those of earlier releases lack more. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void memberOfAnOldReleaseIsToldToUpgrade(int missingBytes) {
+        byte[] old = Arrays.copyOf(bytes(HELLO), bytes(HELLO).length - missingBytes);
+
+        String message =
+                assertThrows(MalformedFrameException.class, () -> read(old)).getMessage();
+
+        assertTrue(message.startsWith("member 3 runs a release that is too old"), message);
     }
 
     @Test
