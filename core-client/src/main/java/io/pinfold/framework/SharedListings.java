@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the meantime form the next batch. A listing is always sent after it was requested, so it contains earlier creations of
  * the same client.
  *
- * <p>A contender may ask for only a <em>window</em>: its own znode and the few before it. An older server answers that
+ * <p>A contender may ask for only a <em>window</em>: its own znode and the few before it. ZooKeeper answers that
  * with all children, so a thousand waiters that reconnect to it must not each send a request. A batch therefore sends
  * several windows only if the directory's previous window was answered partially, and otherwise shares one full
  * listing. That evidence is dropped whenever the directory is idle, so a new connection has to supply it again.
@@ -31,7 +31,7 @@ final class SharedListings {
     /** The number of children in the window of one contender. */
     static final int WINDOW = 8;
 
-    /** Limits the full listings that a batch causes if it is repeated on an older server after a lost connection. */
+    /** Limits the full listings that a batch causes if it is repeated on ZooKeeper after a lost connection. */
     static final int MAX_WINDOWS = 16;
 
     /** Stands for a full listing where the last child of a window is expected. No child can have this name. */

@@ -164,11 +164,6 @@ public final class ServerConfig {
         return values.get(Setting.MAX_OUTSTANDING);
     }
 
-    /** {@return how many requests of one connection may be under way before the server stops reading from it} */
-    public int maxOutstandingPerConnection() {
-        return values.get(Setting.MAX_PER_CONNECTION);
-    }
-
     /** {@return how many txns are logged between two snapshots} */
     public int snapCount() {
         return values.get(Setting.SNAP_COUNT);
@@ -388,24 +383,6 @@ public final class ServerConfig {
      */
     public ServerConfig withMaxFrameBytes(int bytes) {
         return with(Setting.MAX_FRAME, Setting.MAX_FRAME.check(bytes));
-    }
-
-    /**
-     * {@return the same with another limit of requests under way in all}
-     *
-     * @param count at least 1
-     */
-    public ServerConfig withMaxOutstanding(int count) {
-        return with(Setting.MAX_OUTSTANDING, Setting.MAX_OUTSTANDING.check(count));
-    }
-
-    /**
-     * {@return the same with another limit of requests under way for each connection}
-     *
-     * @param count at least 1
-     */
-    public ServerConfig withMaxOutstandingPerConnection(int count) {
-        return with(Setting.MAX_PER_CONNECTION, Setting.MAX_PER_CONNECTION.check(count));
     }
 
     /**

@@ -231,24 +231,6 @@ public final class ServicePolicy {
         return with(Setting.REMOVAL_INTERVAL, Setting.REMOVAL_INTERVAL.check(interval));
     }
 
-    /**
-     * {@return the same, deleting containers and znodes whose time is over at another rate}
-     *
-     * @param perMinute 1 or more; {@code znode.container.maxPerMinute} of ZooKeeper; no limit unless set
-     */
-    public ServicePolicy withRemovalsPerMinute(int perMinute) {
-        return with(Setting.REMOVAL_RATE, Setting.REMOVAL_RATE.check(perMinute));
-    }
-
-    /**
-     * {@return the same, deleting containers that never had a child at another age}
-     *
-     * @param age {@code znode.container.maxNeverUsedIntervalMs} of ZooKeeper; zero for never, as it is unless set
-     */
-    public ServicePolicy withUnusedContainersRemovedAfter(Duration age) {
-        return with(Setting.UNUSED_AGE, Setting.UNUSED_AGE.check(age));
-    }
-
     private <T> ServicePolicy with(Setting<T> setting, T value) {
         return new ServicePolicy(values.with(setting, value), login);
     }

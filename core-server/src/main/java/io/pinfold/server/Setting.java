@@ -101,7 +101,6 @@ class Setting<T extends @Nullable Object> {
     static final Range MAX_FRAME =
             new Range("jute.maxbuffer", BARE, ServerConfig.DEFAULT_MAX_FRAME_BYTES, 1024, 64 * MIB);
     static final Range MAX_OUTSTANDING = new Range("globalOutstandingLimit", PROPERTY, 1000, 1, MAX);
-    static final Range MAX_PER_CONNECTION = new Range("maxOutstandingPerConnection", CODE, 1000, 1, MAX);
 
     // ---- what clients may do ----
     static final Setting<Boolean> SKIP_ACL = flag("skipACL", PROPERTY, false).changedOnlyBy("yes");

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Lets writers that keep conflicting take turns. Each creates an ephemeral sequential znode below the value, waits for
  * the deletion of the one before it, and deletes its own in the transaction of its change.
  *
- * <p>A writer notices the queue in the metadata that its change returns, and lets it drain before its next change.
- * Clients of version 0.3.0 and older depend on that: they continue only when they find the queue empty.
+ * <p>A writer notices the queue in the metadata that its change returns, and lets it drain before its next change, so
+ * that the writers stop taking turns when their conflicts end.
  *
  * <p>Turns only avoid conflicts; the versions keep the value correct. So a writer ignores a turn that takes too long.
  *

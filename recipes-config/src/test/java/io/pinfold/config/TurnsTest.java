@@ -59,7 +59,6 @@ class TurnsTest {
         assertTrue(ensemble.elapsed().compareTo(deadline) < 0, ensemble.elapsed()::toString);
     }
 
-    /** A writer of version 0.3.0 polls like this after each of its changes. */
     @SimulatedTest(seeds = 3)
     void queueDrainsWhileTheLoadLasts(SimulatedEnsemble ensemble, PinfoldClient released) throws Exception {
         startWriters(ensemble);

@@ -130,7 +130,7 @@ final class PutBatch {
         return op - firsts.get(owners.get(op));
     }
 
-    /** {@return the leader's time of the transaction; older servers omit it when they create the producer's znode} */
+    /** {@return the leader's time of the transaction; ZooKeeper omits it when it creates the producer's znode} */
     static Optional<Long> leaderMillis(List<OpResult> results) {
         OpResult mark = results.get(MARK);
         Stat stat = mark instanceof OpResult.Created created ? created.stat() : ((OpResult.DataSet) mark).stat();

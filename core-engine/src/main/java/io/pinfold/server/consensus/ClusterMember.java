@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 public record ClusterMember(
         int id, long incarnation, boolean observer, String host, int peerPort, int electionPort, String clients) {
-    /** Instead of a data directory: no directory of this voter counts. Earlier versions also wrote 0 for that. */
+    /** Instead of a data directory: no directory of this voter counts. Stored memberships can also have 0 for that. */
     static final long NO_DIRECTORY = -1;
 
     /** {@return this member with another data directory} */

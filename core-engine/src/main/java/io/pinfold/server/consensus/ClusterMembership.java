@@ -263,11 +263,10 @@ public record ClusterMembership(
         }
         writeIds(out, voters);
         writeIds(out, outgoing);
-        if (!removed.isEmpty() || followsFiles) {
-            writeIds(out, removed); // earlier versions ignore this field
+        if (!removed.isEmpty() || followsFiles) { // the last two fields are optional in stored memberships
+            writeIds(out, removed);
         }
         if (followsFiles) {
-            // Versions before 0.7.0 ignore it, and their leaders drop it, which only prevents removals.
             out.writeBool(true);
         }
         return out.toByteArray();

@@ -12,10 +12,10 @@ import java.util.zip.CRC32C;
  *
  * @param voters numbers of those that are to vote, ascending
  * @param observers numbers of the others, ascending
- * @param lines the lines of the voters, then those of the observers; empty if reconfig is enabled, and in earlier versions
+ * @param lines the lines of the voters, then those of the observers; empty if reconfig is enabled
  */
 public record ConfiguredMembers(List<Integer> voters, List<Integer> observers, List<Line> lines) {
-    /** The value for a single server, and for a peer of an earlier version, which does not send its list. */
+    /** The value for a single server, which has no list. */
     public static final ConfiguredMembers UNKNOWN = new ConfiguredMembers(List.of(), List.of());
 
     /**

@@ -54,7 +54,7 @@ final class MembershipHistory {
     }
 
     /**
-     * {@return whether the current membership gives the vote of a member to this directory} Earlier versions moved a vote from one
+     * {@return whether the current membership gives the vote of a member to this directory} A stored log can move a vote from one
      * directory to another with a single entry; such an entry gives it to neither until it is committed.
      */
     boolean givesVote(int id, long incarnation) {

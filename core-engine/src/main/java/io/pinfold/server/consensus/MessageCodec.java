@@ -26,7 +26,7 @@ public final class MessageCodec {
     private static final int REMINDER = 8;
     private static final int COMMITTED = 9;
     private static final int ENTRY_BYTES = 12;
-    /** Earlier versions read any number except 0 as an acceptance. */
+    /** An acceptance by a member whose disk is nearly full. */
     private static final int ACCEPTED_DISK_SPACE_LOW = 3;
 
     private MessageCodec() {}

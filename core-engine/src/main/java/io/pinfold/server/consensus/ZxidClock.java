@@ -11,12 +11,12 @@ package io.pinfold.server.consensus;
 final class ZxidClock {
     /** 1 January 2020. */
     private static final long ORIGIN_MILLIS = 1_577_836_800_000L;
-    /** From here on epochs only count elections. Earlier versions refuse epochs that are 2^30 ahead of their own clock. */
+    /** From here on epochs only count elections. Stored data can already have larger epochs; see LAST_EVER_TIMED. */
     private static final long LAST_EPOCH = (1L << 30) - (1L << 24);
     /** How far epochs may be ahead of the clock. */
     private static final long AHEAD_MILLIS = 1_000_000;
 
-    /** The last epoch that earlier versions take from a clock. Another 16 million elections can follow. */
+    /** The last epoch in stored data that can come from a clock. Another 16 million elections can follow. */
     private static final long LAST_EVER_TIMED = Integer.MAX_VALUE - (1L << 24);
     /** How many elections may be missed where epochs only count them. */
     private static final long MOST_MISSED = 1_000;

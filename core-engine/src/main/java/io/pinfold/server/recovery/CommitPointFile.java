@@ -36,7 +36,7 @@ public final class CommitPointFile {
                     ? new CommitPoint(HexFormat.fromHexDigitsToLong(words[0]), HexFormat.fromHexDigitsToLong(words[1]))
                     : null;
         } catch (NoSuchFileException e) {
-            return null; // an earlier version wrote none
+            return null; // the data directories of early releases have none
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("commit-point-unreadable file={} reason={}", file, e.toString());
             return null;

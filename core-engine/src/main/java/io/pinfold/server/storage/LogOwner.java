@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells whether the files in a log directory belong to a data directory. Paths do not prove that, because an operator renames directories,
  * and the identity does not, because a copy has the same. So both directories hold a random ID. A data directory draws a new one whenever it has
- * no links, as after {@code cp -rL}. Earlier versions wrote none.
+ * no links, as after {@code cp -rL}. The directories of early releases have no ID.
  */
 record LogOwner(Path data) {
     static final String ID = "id-of-log";
@@ -58,8 +58,8 @@ record LogOwner(Path data) {
     }
 
     /**
-     * An earlier version names the owner again at each start and leaves the ID, which then says nothing about the files. So the ID counts
-     * only if an empty line follows the owner, which earlier versions accept but do not write. Unlike a file's time, that survives a copy.
+     * After a downgrade to a release without IDs, a directory can have a leftover ID that says nothing about its files. So the ID counts
+     * only if an empty line follows the owner, which those releases did not write. Unlike a file's time, that survives a copy.
      */
     private static @Nullable String markOf(Path directory) throws IOException {
         Path owner = directory.resolve(LogPlace.OWNER);

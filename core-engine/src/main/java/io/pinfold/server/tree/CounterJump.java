@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * operation of the transaction deletes the child {@code pinfold-restore}. A server that knows this pair creates that child instead, and raises
  * the counter to {@code COUNT}. On any other server the deletion fails, and the transaction changes nothing.
  *
- * <p>The log has always held the counter with each creation, so members of earlier versions apply the result. Stateless.
+ * <p>The log holds the counter with each creation, so the jump needs no entry of its own. Stateless.
  */
 public final class CounterJump {
     /** The name of the child that exists only within the transaction. */

@@ -21,10 +21,7 @@ import org.jspecify.annotations.Nullable;
  * anybody, and is only kept as the {@linkplain #ending owner of the others}.
  */
 public final class SessionTable {
-    /**
-     * The timeout of a session that is over, as snapshots have it. Leaders of earlier versions, which do not know this, let such a session
-     * expire at once.
-     */
+    /** The timeout of a session that is over, as snapshots have it. */
     private static final int OVER = Integer.MIN_VALUE;
 
     /** Imported znodes of one transaction can have the same ordinal, so the path decides last. */

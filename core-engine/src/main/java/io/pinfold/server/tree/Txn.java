@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record Txn(long zxid, long timeMillis, long sessionId, int cxid, Body body) {
     /**
      * Marks deletions of ephemeral znodes whose session is over; the next entries delete the others and close it. The {@link TxnPreparer}
-     * refuses what a client numbers like that; leaders of earlier versions did not.
+     * refuses what a client numbers like that; the logs of early releases can contain such a request.
      */
     static final int BEFORE_END = Integer.MIN_VALUE;
 

@@ -184,8 +184,8 @@ public final class TxnPreparer {
     }
 
     /**
-     * Records that a session goes on at another member, so that the former one learns of this from the log at the latest. Earlier versions
-     * read a transaction without changes.
+     * Records that a session goes on at another member, so that the former one learns of this from the log at the latest. The entry is
+     * a transaction without changes.
      *
      * @param timeMillis the clock, in milliseconds since 1970
      */

@@ -172,7 +172,7 @@ class PeerAuthenticatorTest {
         assertEquals(List.of("it has a different secret"), altered.events);
     }
 
-    /** Release 1.0.0 sends and reads exactly this. */
+    /** The previous release sends and reads exactly this. */
     @ParameterizedTest
     @CsvSource({"a, true", "a, false", "ba, true", "ba, false"})
     void endWithOneSecretGetsTheReleasedHandshake(String secrets, boolean dialled) {

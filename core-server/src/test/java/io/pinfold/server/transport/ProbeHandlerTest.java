@@ -19,7 +19,7 @@ class ProbeHandlerTest {
     private final CompletableFuture<String> error = new CompletableFuture<>();
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
-    /** A member of release 0.7.0 names no process. */
+    /** Without a link, the expected process is not known. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             7 | 3  | 7 | ''

@@ -66,7 +66,7 @@ public record MemberReport(
     }
 
     /**
-     * {@return the report in an answer; empty if it has none that is whole, as that of an older server}
+     * {@return the report in an answer; empty if it has none that is whole}
      *
      * @param facts the lines of the answer, by the name before each colon
      */

@@ -133,12 +133,10 @@ final class ReadIsStateAtZxid implements Invariant {
         }
     }
 
-    /** A member of an older release answers a request for some children with all of them. */
     private void requireListing(
             RequestRecord requestRecord, State state, Request.GetChildren2 read, List<String> names) {
         present(requestRecord, state, read.path());
-        if (!read.isPartial()
-                || names.size() == state.required(read.path()).children.size()) {
+        if (!read.isPartial()) {
             requireNames(requestRecord, state, read.path(), names);
             return;
         }
