@@ -6,6 +6,7 @@ import io.pinfold.BadArgumentsException;
 import io.pinfold.client.net.ClientEnvironment;
 import io.pinfold.client.net.ConnectString;
 import io.pinfold.client.session.SaslExchange;
+import io.pinfold.internal.core.AclChoice;
 import io.pinfold.tls.TlsConfig;
 import io.pinfold.wire.FrameLimits;
 import java.time.Duration;
@@ -31,6 +32,7 @@ public final class ClientBuilder {
     private @Nullable Executor callbacks;
     private final List<ClientObserver> observers = new ArrayList<>();
     private AclProvider acl = AclProvider.OPEN;
+    private AclChoice aclChoice = AclChoice.DEFAULT;
     private int maxRequestBytes = FrameLimits.DEFAULT_MAX_FRAME;
     private int maxReplyBytes = 16 << 20;
     private @Nullable TlsConfig tls;
@@ -174,14 +176,16 @@ public final class ClientBuilder {
 
     /**
      * Sets the access control lists of znodes for which the caller gives none: those of recipes, of {@code create}
-     * without a list, and missing parents. Default: every client may do everything. A creation with any other list than
-     * {@link io.pinfold.Acl#OPEN} keeps that list.
+     * without a list, and missing parents. By default, every client may do everything, except that a new key of a
+     * configuration copies the list above it. A creation with any other list than {@link io.pinfold.Acl#OPEN} keeps that
+     * list.
      *
      * @param provider chooses the list by the path
      * @return this builder
      */
     public ClientBuilder acl(AclProvider provider) {
         this.acl = provider;
+        this.aclChoice = AclChoice.EXPLICIT;
         return this;
     }
 
@@ -361,6 +365,7 @@ public final class ClientBuilder {
                 callbacks,
                 List.copyOf(observers),
                 acl,
+                aclChoice,
                 maxRequestBytes,
                 maxReplyBytes,
                 tls,

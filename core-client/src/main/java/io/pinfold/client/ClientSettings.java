@@ -2,6 +2,7 @@ package io.pinfold.client;
 
 import io.pinfold.client.net.ConnectString;
 import io.pinfold.client.session.SaslExchange;
+import io.pinfold.internal.core.AclChoice;
 import io.pinfold.tls.TlsConfig;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,7 @@ record ClientSettings(
         @Nullable Executor callbacks,
         List<ClientObserver> observers,
         AclProvider acl,
+        AclChoice aclChoice,
         int maxRequestBytes,
         int maxReplyBytes,
         @Nullable TlsConfig tls,

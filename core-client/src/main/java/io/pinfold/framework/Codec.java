@@ -27,7 +27,7 @@ public interface Codec<T> {
      * ignored, but data that consists entirely of ASCII text is refused unless it has exactly four bytes.
      *
      * <p>The text {@code 3000} is thus also the binary number 858,796,080. Settings, counters and ID generators then
-     * use the binary number, and log {@code number-ambiguous} with both readings. The same applies to {@link #LONG}.
+     * use the binary number, and log {@code number-ambiguous}. The same applies to {@link #LONG}.
      */
     Codec<Integer> INT = of(
             number -> ByteBuffer.allocate(Integer.BYTES).putInt(number).array(),

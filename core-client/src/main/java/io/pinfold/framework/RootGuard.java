@@ -8,6 +8,8 @@ package io.pinfold.framework;
  */
 final class RootGuard {
     private final Runnable onLoss;
+    /** Whether the tree's owner uses content from an earlier process, which no snapshot has replaced yet. */
+    private boolean hasSaved;
     /** The ID of the session in which the tree last began to read everything. */
     private long readingSession;
     /** The ID of the session from which the tree has its snapshot. */
@@ -20,9 +22,11 @@ final class RootGuard {
     /**
      * Creates a guard for one tree.
      *
+     * @param hasSaved whether the tree's owner begins with content that an earlier process has read
      * @param onLoss called once for each loss
      */
-    RootGuard(Runnable onLoss) {
+    RootGuard(boolean hasSaved, Runnable onLoss) {
+        this.hasSaved = hasSaved;
         this.onLoss = onLoss;
     }
 
@@ -44,14 +48,16 @@ final class RootGuard {
     /**
      * {@return whether the tree may publish what it has read}
      *
-     * @param dropsRoot whether the new snapshot has no root, although the present one has data or descendants
+     * @param lacksRoot whether the new snapshot has no root
+     * @param hasContent whether the root of the present snapshot has data or descendants
      */
-    boolean admits(boolean dropsRoot) {
+    boolean admits(boolean lacksRoot, boolean hasContent) {
         boolean wasLost = isLost;
-        isLost = dropsRoot && !wasDeleted && readingSession != snapshotSession;
+        isLost = lacksRoot && (hasContent || hasSaved) && !wasDeleted && readingSession != snapshotSession;
         if (!isLost) {
             snapshotSession = readingSession;
             wasDeleted = false;
+            hasSaved = false;
         } else if (!wasLost) {
             onLoss.run();
         }

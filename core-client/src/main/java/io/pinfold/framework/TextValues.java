@@ -10,10 +10,9 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads values as people type them, and as editors and shells save them. Stateless. */
+/** Reads values as people type them, and as editors and shells save them. No message quotes a value, which may be a secret. Stateless. */
 final class TextValues {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
-    private static final int MAX_QUOTED_LENGTH = 40;
     /** Java's own parser would also read {@code 30d} as 30. */
     private static final Pattern DECIMAL = Pattern.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?");
 
@@ -45,7 +44,13 @@ final class TextValues {
 
     /** Also ignores control characters, such as the final zero byte that programs in C write. */
     static int parseInt(byte[] bytes) {
-        return Integer.parseInt(strip(bytes).trim());
+        String text = strip(bytes).trim();
+        try {
+            return Integer.parseInt(text);
+        } catch (NumberFormatException e) {
+            throw new NumberFormatException(
+                    invalid(text, "int", "a whole number of 32 bits without separators, such as 30000"));
+        }
     }
 
     static long parseLong(byte[] bytes) {
@@ -85,7 +90,7 @@ final class TextValues {
         } catch (DateTimeParseException | ArithmeticException | NumberFormatException e) {
             String expected =
                     "a whole number with a unit (ns, us, ms, s, m, h or d), such as 30s, or ISO 8601, such as PT30S";
-            throw new IllegalArgumentException(invalid(text, "duration", expected), e);
+            throw new IllegalArgumentException(invalid(text, "duration", expected));
         }
     }
 
@@ -108,10 +113,9 @@ final class TextValues {
     }
 
     private static String invalid(String text, String type, String expected) {
-        String quoted = text.length() > MAX_QUOTED_LENGTH ? text.substring(0, MAX_QUOTED_LENGTH) + "..." : text;
         String problem = text.indexOf('\0') >= 0 || text.indexOf('\uFFFD') >= 0
                 ? "The data is not UTF-8 text"
-                : '"' + quoted.replaceAll("\\p{Cntrl}", " ") + "\" is not a valid " + type;
+                : "The value is not a valid " + type;
         return problem + ". Write " + expected;
     }
 }

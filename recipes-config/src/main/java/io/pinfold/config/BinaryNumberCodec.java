@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
 final class BinaryNumberCodec<T> implements Codec<T> {
     private static final Logger LOG = LoggerFactory.getLogger(BinaryNumberCodec.class);
     private static final Pattern DECIMAL = Pattern.compile("\\uFEFF?\\s*+([+-]?\\d++(?:[.,]\\d++)*+)\\s*+");
+    /** Stands for the value of a setting, which may be a secret. */
+    private static final String HIDDEN = "hidden";
+
     private static final int MAX_REMEMBERED_WARNINGS = 10_000;
 
     /** How the znode is used. */
@@ -93,8 +96,8 @@ final class BinaryNumberCodec<T> implements Codec<T> {
                     "number-ambiguous path={} binary={} text={} reason=The binary value is used. If the text was meant,"
                             + " write the number with the binary codec, or read it with Codec.INT_TEXT or Codec.LONG_TEXT{}",
                     path,
-                    number,
-                    text,
+                    use == Use.SETTING ? HIDDEN : number,
+                    use == Use.SETTING ? HIDDEN : text,
                     use.remedy);
         }
     }

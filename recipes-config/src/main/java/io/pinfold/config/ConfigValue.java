@@ -172,7 +172,7 @@ public final class ConfigValue<T> implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "ConfigValue[" + key + ", " + value + ']';
+        return "ConfigValue[" + key + ']'; // the value may be a secret
     }
 
     /** {@return the data to save for the key: the current ones, or the last valid ones} */

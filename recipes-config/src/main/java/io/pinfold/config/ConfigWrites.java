@@ -209,6 +209,10 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
         return OwnWrites.reported(ConditionalWrite.once(async, ops, marks(), expected));
     }
 
+    CompletableFuture<NewKeys> newKeys(AsyncClient async, List<String> paths) {
+        return NewKeys.prepare(client, async, root(), paths);
+    }
+
     /**
      * The changes to write.
      *
@@ -286,18 +290,32 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
                 if (decision == null) {
                     result.completeExceptionally(refusal);
                 } else {
-                    write(found, decision);
+                    prepare(found, decision);
                 }
             });
         }
 
-        private void write(SortedMap<String, Optional<Node>> found, Decision<R> decision) {
+        private void prepare(SortedMap<String, Optional<Node>> found, Decision<R> decision) {
+            List<String> missing = found.entrySet().stream()
+                    .filter(znode -> znode.getValue().isEmpty())
+                    .map(Map.Entry::getKey)
+                    .toList();
+            newKeys(async, missing).whenComplete((newKeys, failure) -> {
+                if (newKeys == null) {
+                    again(Failures.causeOf(failure));
+                } else {
+                    write(found, decision, newKeys);
+                }
+            });
+        }
+
+        private void write(SortedMap<String, Optional<Node>> found, Decision<R> decision, NewKeys newKeys) {
             List<Op> ops = new ArrayList<>();
             Map<String, Stat> expected = new HashMap<>();
             found.forEach((path, before) -> {
                 byte[] data = decision.values().get(path);
                 if (before.isEmpty()) {
-                    ops.add(Op.create(path, data == null ? new byte[0] : data));
+                    ops.add(newKeys.creation(path, data == null ? new byte[0] : data));
                 } else if (data != null) {
                     ops.add(Op.set(path, data, before.get().version()));
                     expected.put(path, before.get().stat());
@@ -360,6 +378,7 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
 
     private static boolean isOvertaken(PinfoldException cause) {
         return cause instanceof NodeExistsException
+                || cause instanceof NoNodeException // a parent was deleted before its ACL was read
                 || cause instanceof TransactionFailedException refused
                         && (refused.code() == ErrorCode.NODE_EXISTS
                                 || refused.code() == ErrorCode.NO_NODE

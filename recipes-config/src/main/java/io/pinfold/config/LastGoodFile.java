@@ -188,11 +188,11 @@ final class LastGoodFile {
         try {
             try {
                 PosixFileAttributes access = access();
-                if (access == null) {
-                    Files.createFile(beside);
-                } else {
+                if (beside.getFileSystem().supportedFileAttributeViews().contains("posix")) {
                     Files.createFile(
                             beside, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                } else {
+                    Files.createFile(beside);
                 }
                 // On the disk before it replaces the old one: after a power failure the file must not be empty.
                 Files.write(beside, encode(snapshot), StandardOpenOption.WRITE, StandardOpenOption.DSYNC);

@@ -131,7 +131,8 @@ public final class Rollout<T> {
     private CompletableFuture<Optional<List<OpResult>>> put(AsyncClient async, byte[] data) {
         return writes.once(async, List.of(Op.set(staged, data, -1)))
                 .exceptionallyCompose(missing -> isRefused(missing, ErrorCode.NO_NODE)
-                        ? writes.once(async, List.of(Op.create(staged, data)))
+                        ? writes.newKeys(async, List.of(staged))
+                                .thenCompose(key -> writes.once(async, List.of(key.creation(staged, data))))
                         : CompletableFuture.failedFuture(missing))
                 .exceptionallyCompose(failure -> isRefused(failure, ErrorCode.NODE_EXISTS)
                         ? put(async, data)

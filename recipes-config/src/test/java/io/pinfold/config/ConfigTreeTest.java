@@ -104,7 +104,7 @@ class ConfigTreeTest extends RecipeScene {
         eventually(() -> timeout.problem().isPresent());
         assertEquals(Duration.ofSeconds(3), timeout.get(), "nothing can be made of it");
         publish("timeout", "100");
-        eventually(() -> timeout.problem().orElse("").contains("100"));
+        eventually(() -> timeout.problem().orElse("").equals("The value is not valid"));
         assertEquals(Duration.ofSeconds(3), timeout.get(), "not good to begin with");
         timeout.close();
         publish("timeout", "10");
@@ -178,7 +178,7 @@ class ConfigTreeTest extends RecipeScene {
         eventually(() -> limit.problem().isPresent());
         assertEquals(60, limit.get(), "not good");
         publish("cart/limit", "many");
-        eventually(() -> limit.problem().orElse("").contains("many"));
+        eventually(() -> limit.problem().orElse("").contains("not a valid int"));
         assertEquals(60, limit.get(), "not readable");
         publish("cart/limit", "70");
         assertEquals(List.of(60, 70), told.poll(60, TimeUnit.SECONDS));
@@ -531,7 +531,7 @@ class ConfigTreeTest extends RecipeScene {
         get(restarted.ready());
         ConfigValue<Integer> limit = restarted.value("limit", Codec.INT_TEXT, 50);
         assertEquals(80, limit.get());
-        assertTrue(limit.problem().orElse("").contains("9O"));
+        assertTrue(limit.problem().orElse("").contains("not a valid int"));
         publish("limit", "90");
         eventually(() -> limit.get() == 90);
         get(restarted.closeAsync()); // or the file would change while the directory is deleted
@@ -551,7 +551,7 @@ class ConfigTreeTest extends RecipeScene {
         eventually(() -> !desk.refusals().isEmpty());
         Refusal refusal = desk.refusals().get(0);
         assertEquals("limit", refusal.key());
-        assertTrue(refusal.reason().contains("9O"), refusal.reason());
+        assertTrue(refusal.reason().contains("not a valid int"), refusal.reason());
         ConfigTree next = open(ConfigTree.at(other, path));
         get(next.ready());
         ConfigValue<Integer> limit = next.value("limit", Codec.INT_TEXT, 50);

@@ -110,13 +110,30 @@ class LostRootTest {
     }
 
     @SimulatedTest(members = 1)
-    void startWithoutARootGivesTheDefaultsDespiteTheFile(
+    void startWithoutARootKeepsTheSavedSettingsUntilTheRootExistsAgain(
             SimulatedEnsemble ensemble, PinfoldClient client, PinfoldClient operator) throws Exception {
         operator.multi(rootWith("limit", 70));
         ensemble.await(treeOf(client).closeAsync());
         operator.deleteRecursively("/config");
 
         ConfigTree restarted = treeOf(client);
+        ConfigValue<Integer> limit = restarted.value("limit", Codec.INT_TEXT, 50);
+        ensemble.advance(MINUTE);
+
+        assertEquals(70, limit.get());
+        assertEquals(Optional.of(70), ensemble.await(restarted.ready()).get("limit", Codec.INT_TEXT));
+        assertEquals(Optional.of(70), saved(restarted, "limit"));
+        assertFalse(restarted.freshness().live());
+        assertEquals(List.of("config-root-missing root=/config"), warnings());
+
+        operator.multi(rootWith("limit", 80));
+        ensemble.advance(MINUTE);
+
+        assertEquals(80, limit.get());
+        assertEquals(Optional.of(80), saved(restarted, "limit"));
+        assertTrue(restarted.freshness().live());
+
+        operator.deleteRecursively("/config");
         ensemble.advance(MINUTE);
 
         assertHasDefaults(restarted);

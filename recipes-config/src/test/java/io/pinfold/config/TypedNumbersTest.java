@@ -89,7 +89,7 @@ class TypedNumbersTest {
             assertEquals(binary, config.value("timeout", Codec.INT, 1).get());
 
             boolean isNumber = !List.of("abcd", "3 00", "300\0").contains(typed);
-            String warning = "number-ambiguous path=/config/timeout binary=" + binary + " text=" + typed.strip();
+            String warning = "number-ambiguous path=/config/timeout binary=hidden text=hidden";
             assertEquals(isNumber ? List.of(warning) : List.of(), warnings());
         }
     }
@@ -114,7 +114,7 @@ class TypedNumbersTest {
     private void assertLoggedOnce(Supplier<Optional<Integer>> read) {
         assertEquals(Optional.of(858_796_080), read.get());
         assertEquals(Optional.of(858_796_080), read.get());
-        assertEquals(List.of("number-ambiguous path=/timeout binary=858796080 text=3000"), warnings());
+        assertEquals(List.of("number-ambiguous path=/timeout binary=hidden text=hidden"), warnings());
     }
 
     @SimulatedTest

@@ -120,10 +120,9 @@ final class LiveLogLevels {
                 .findFirst();
         if (known.isEmpty()) {
             LOG.warn(
-                    "config-rejected property={}.{} reason={} is not a valid log level, and is ignored",
+                    "config-rejected property={}.{} reason=The value is not a valid log level, and is ignored",
                     PREFIX,
-                    name,
-                    text);
+                    name);
         }
         return known;
     }

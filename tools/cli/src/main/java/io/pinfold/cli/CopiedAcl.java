@@ -2,6 +2,7 @@ package io.pinfold.cli;
 
 import io.pinfold.Acl;
 import io.pinfold.NoAuthException;
+import io.pinfold.internal.HiddenDigests;
 import java.util.List;
 
 /** Checks an ACL that a command has read and will give to a new znode. Stateless. */
@@ -10,8 +11,7 @@ final class CopiedAcl {
 
     /** Servers show an x for each digest to a client without the ADMIN permission. A copy would lock those users out. */
     static List<Acl> requireCopyable(List<Acl> acl, String path) {
-        if (acl.stream()
-                .anyMatch(entry -> entry.scheme().equals("digest") && entry.id().endsWith(":x"))) {
+        if (HiddenDigests.occurIn(acl)) {
             throw new NoAuthException(
                     path,
                     "nothing was changed, because the ACL in " + path
