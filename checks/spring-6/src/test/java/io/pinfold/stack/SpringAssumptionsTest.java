@@ -7,21 +7,33 @@ import io.pinfold.spring.CurrentLock;
 import io.pinfold.spring.WithLock;
 import io.pinfold.testing.junit.PinfoldTest;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -196,6 +208,67 @@ class SpringAssumptionsTest {
         assertThat(events)
                 .startsWith("closing", "stop dependent", "stop used", "stop other", "stop last")
                 .containsSubsequence("destroy dependent", "destroy used", "destroy last");
+    }
+
+    /** For {@code ClientCloser}. */
+    @Test
+    void postProcessorCanTakeOverCloseAndIsDestroyedLast() {
+        try (GenericApplicationContext context = new GenericApplicationContext()) {
+            context.registerBean("older", AutoCloseable.class, () -> () -> events.add("older closed"));
+            context.registerBean("client", AutoCloseable.class, () -> () -> events.add("client closed"));
+            context.registerBean(Closer.class, () -> new Closer(context));
+            context.refresh();
+        }
+
+        assertThat(events).containsExactly("client's turn", "older closed", "processor of a closed context");
+    }
+
+    private final class Closer
+            implements MergedBeanDefinitionPostProcessor, DestructionAwareBeanPostProcessor, DisposableBean {
+        private final GenericApplicationContext context;
+
+        Closer(GenericApplicationContext context) {
+            this.context = context;
+        }
+
+        @Override
+        public void postProcessMergedBeanDefinition(RootBeanDefinition definition, Class<?> type, String name) {
+            if (name.equals("client")) {
+                definition.registerExternallyManagedDestroyMethod("close");
+            }
+        }
+
+        @Override
+        public void postProcessBeforeDestruction(Object bean, String name) {
+            if (name.equals("client")) {
+                events.add("client's turn");
+            }
+        }
+
+        @Override
+        public void destroy() {
+            events.add(context.isClosed() ? "processor of a closed context" : "processor");
+        }
+    }
+
+    /** For {@code LoadedConfig} and {@code EmptyPrefixHandler}. */
+    @Test
+    void bindingFindsANewNameAfterTheCacheWasClearedAlthoughItIsOn() {
+        Map<String, Object> values = new HashMap<>(Map.of("routes.acme", "eu"));
+        StandardEnvironment environment = new StandardEnvironment();
+        environment.getPropertySources().addFirst(new MapPropertySource("live", values));
+        ConfigurationPropertySources.attach(environment);
+        ConfigurationPropertyCaching cache = ConfigurationPropertyCaching.get(environment);
+        cache.enable();
+        Supplier<Map<String, String>> routes = () -> Binder.get(environment)
+                .bind("routes", Bindable.mapOf(String.class, String.class))
+                .get();
+        assertThat(routes.get()).containsOnlyKeys("acme");
+        values.put("routes.globex", "us");
+
+        cache.clear();
+
+        assertThat(routes.get()).containsOnlyKeys("acme", "globex");
     }
 
     private final class Part implements SmartLifecycle, DisposableBean {

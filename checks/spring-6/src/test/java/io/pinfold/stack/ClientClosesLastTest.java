@@ -1,0 +1,148 @@
+package io.pinfold.stack;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.pinfold.ClientClosedException;
+import io.pinfold.client.PinfoldClient;
+import io.pinfold.client.SessionState;
+import io.pinfold.election.LeaderElection;
+import io.pinfold.election.Leadership;
+import io.pinfold.election.LeadershipListener;
+import io.pinfold.election.TermEnd;
+import io.pinfold.framework.Lease;
+import io.pinfold.locks.DistributedLock;
+import io.pinfold.stack.FlushAtShutdownTest.OwnClient;
+import io.pinfold.stack.FlushAtShutdownTest.StartersClient;
+import io.pinfold.stack.FlushAtShutdownTest.Totals;
+import io.pinfold.testing.junit.PinfoldTest;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** What a bean that is older than the client can still do while Spring destroys it. */
+@PinfoldTest
+@Timeout(180)
+@Tag("slow")
+@ExtendWith(OutputCaptureExtension.class)
+class ClientClosesLastTest {
+    private static final String SHORT_TIMEOUT = "spring.lifecycle.timeout-per-shutdown-phase=100ms";
+    private static final String WARNING = "client-closes-early";
+
+    private final List<Object> outcomes = new CopyOnWriteArrayList<>();
+    private Callable<?> lastTask = () -> "destroyed";
+
+    /** Awaits its last task in another thread, as an executor does. */
+    private final class Workers implements DisposableBean {
+        @Override
+        public void destroy() throws InterruptedException {
+            FutureTask<?> task = new FutureTask<>(lastTask);
+            new Thread(task, "last-task").start();
+            try {
+                outcomes.add(task.get());
+            } catch (ExecutionException e) {
+                outcomes.add(e.getCause());
+            }
+        }
+    }
+
+    private ApplicationContextRunner application() {
+        return Stack.checked().withBean(Workers.class, Workers::new);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {StartersClient.class, OwnClient.class})
+    void awaitedTaskGetsItsLock(Class<?> setup) {
+        application().withUserConfiguration(Totals.class, setup).run(context -> {
+            PinfoldClient client = context.getBean(PinfoldClient.class);
+            lastTask = () -> DistributedLock.at(client, "/last").callWithLock(Lease::isHeld);
+
+            context.close();
+
+            assertThat(outcomes).containsExactly(true);
+            assertThat(client.session().state()).isEqualTo(SessionState.CLOSED);
+        });
+    }
+
+    @Test
+    void termEndsBeforeAnOlderBeanIsDestroyed() {
+        application().run(context -> {
+            LeaderElection election = LeaderElection.at(context.getBean(PinfoldClient.class), "/leader");
+            election.start(new LeadershipListener() {
+                @Override
+                public void elected(Leadership leadership) {
+                    outcomes.add("elected");
+                }
+
+                @Override
+                public void revoked(TermEnd end) {
+                    outcomes.add("revoked");
+                }
+            });
+            await().until(() -> !outcomes.isEmpty());
+        });
+
+        assertThat(outcomes).containsExactly("elected", "revoked", "destroyed");
+    }
+
+    @Test
+    void callThatWaitsForEverClosesTheClientEarly(PinfoldClient other, CapturedOutput log) throws InterruptedException {
+        Lease taken = DistributedLock.at(other, "/taken").acquire();
+        try (taken) {
+            application().withPropertyValues(SHORT_TIMEOUT).run(context -> {
+                lastTask = DistributedLock.at(context.getBean(PinfoldClient.class), "/taken")::acquire;
+            });
+        }
+
+        assertThat(outcomes).singleElement().isInstanceOf(ClientClosedException.class);
+        assertThat(log.getAll()).containsOnlyOnce(WARNING).contains("last-task");
+    }
+
+    @Test
+    void beanThatIsMerelySlowKeepsTheClient(CapturedOutput log) {
+        application().withPropertyValues(SHORT_TIMEOUT).run(context -> {
+            PinfoldClient client = context.getBean(PinfoldClient.class);
+            lastTask = () -> {
+                await().during(Duration.ofSeconds(1)).until(() -> client.sessionState() != SessionState.CLOSED);
+                return "open";
+            };
+        });
+
+        assertThat(outcomes).containsExactly("open");
+        assertThat(log.getAll()).doesNotContain(WARNING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/", "/tenant", "client without a destroy method"})
+    void sharedClientKeepsItsTerm(String bean, PinfoldClient shared) throws InterruptedException {
+        boolean isView = bean.startsWith("/");
+        try (LeaderElection election = LeaderElection.at(shared, "/shared")) {
+            election.start();
+            await().until(election::hasLeadership);
+
+            application()
+                    .withBean(
+                            PinfoldClient.class,
+                            () -> isView ? shared.namespace(bean) : shared,
+                            definition -> definition.setDestroyMethodName(isView ? "close" : ""))
+                    .run(context -> assertThat(context).hasNotFailed());
+
+            assertThat(DistributedLock.at(shared, "/later").callWithLock(Lease::isHeld))
+                    .isTrue();
+            assertThat(election.hasLeadership()).isTrue();
+        }
+    }
+}
