@@ -38,7 +38,7 @@ import org.springframework.jms.core.JmsTemplate;
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
 class MessageListenersTest {
-    private static final String WARNING = "listener-drops-messages method=";
+    private static final String WARNING = "unprotected";
     /** The broker is in this JVM, and opens no port. */
     private static final ConnectionFactory BROKER = new ActiveMQConnectionFactory("vm://orders?create=false");
 
@@ -68,11 +68,12 @@ class MessageListenersTest {
 
     @ParameterizedTest
     @ValueSource(classes = {OnLeader.class, Inherited.class, Repeated.class, OncePerKey.class})
-    void listenerThatCanBeSkippedIsReported(Class<?> bean, CapturedOutput log) {
-        Stack.checked(bean).run(context -> {
-            assertThat(context).hasNotFailed();
-            assertThat(log.getAll()).containsOnlyOnce(WARNING + bean.getName() + ".receive ");
-        });
+    void listenerThatCanBeSkippedIsRefused(Class<?> bean) {
+        Stack.checked(bean)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll(bean.getName() + ".receive", "acknowledged without being handled"));
     }
 
     static class Harmless {

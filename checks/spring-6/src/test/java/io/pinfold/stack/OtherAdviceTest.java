@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.EnableAspectJAutoProxy;
 import org.springframework.context.support.GenericApplicationContext;
@@ -33,6 +35,23 @@ import org.springframework.transaction.interceptor.TransactionAspectSupport;
 @Timeout(180)
 @Tag("slow")
 class OtherAdviceTest {
+    static class SecondProxyCreator {
+        @Bean
+        static DefaultAdvisorAutoProxyCreator proxyCreator() {
+            DefaultAdvisorAutoProxyCreator creator = new DefaultAdvisorAutoProxyCreator();
+            creator.setProxyTargetClass(true);
+            return creator;
+        }
+    }
+
+    @Test
+    void methodBehindASecondProxyStartsAndHasItsLock() {
+        Stack.checked(SecondProxyCreator.class, FlushAtShutdownTest.Totals.class)
+                .run(context -> assertThat(context.getBean(FlushAtShutdownTest.Totals.class)
+                                .add())
+                        .isTrue());
+    }
+
     enum Position {
         BEFORE,
         AFTER,

@@ -107,7 +107,7 @@ class SigtermTest {
     static class Shop {
         public static void main(String[] args) {
             ConfigurableApplicationContext shop = new SpringApplicationBuilder(Shop.class)
-                    .properties("pinfold.servers=" + args[0], "pinfold.root=/shop")
+                    .properties("pinfold.servers=" + args[0], "pinfold.root=/shop", "spring.jpa.open-in-view=false")
                     .properties("server.address=127.0.0.1", "server.port=0", "spring.task.scheduling.pool.size=2")
                     .run();
             String port = shop.getEnvironment().getRequiredProperty("local.server.port");

@@ -1,6 +1,7 @@
 package io.pinfold.stack;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pinfold.spring.CurrentLock;
 import io.pinfold.spring.LeaderOnly;
@@ -15,6 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -111,19 +114,44 @@ class StartupChecksTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Stock.class, LazyStock.class, Report.class, Importer.class})
-    void beanOfAParentWithoutTheStarterIsReported(Class<?> bean, CapturedOutput log) {
+    void beanOfAParentWithoutTheStarterIsRefused(Class<?> bean) {
         new ApplicationContextRunner()
                 .withBean("outsider", bean)
-                .run(parent -> Stack.checked().withParent(parent).run(child -> {
-                    assertThat(child).hasNotFailed();
-                    assertThat(log.getAll())
-                            .containsOnlyOnce("unprotected reason=")
-                            .contains("the bean outsider belongs to the context");
-                }));
+                .run(parent -> Stack.checked()
+                        .withParent(parent)
+                        .run(child -> assertThat(child)
+                                .getFailure()
+                                .hasMessageContaining("the bean outsider belongs to the context")));
+    }
+
+    static class Warehouse extends Stock {
+        @WithLock("stock")
+        public void refill() {}
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Stock.take, false", "Warehouse.refill, false", "'Stock.take,Warehouse.refill', true"})
+    void eachMethodOfAParentsBeanHasToBeAllowed(String allowed, boolean starts) {
+        new ApplicationContextRunner()
+                .withBean(Warehouse.class)
+                .run(parent -> Stack.checked()
+                        .withParent(parent)
+                        .withPropertyValues("pinfold.allow-methods=" + allowed)
+                        .run(child ->
+                                assertThat(child.getStartupFailure() == null).isEqualTo(starts)));
     }
 
     @Test
-    void beanOfAChildWithoutTheStarterIsReported(CapturedOutput log) {
+    void childApplicationWithoutTheStarterIsRefused() {
+        SpringApplicationBuilder child = new SpringApplicationBuilder(Stock.class).web(WebApplicationType.NONE);
+
+        Stack.checked()
+                .run(parent -> assertThatThrownBy(child.parent(parent)::run)
+                        .hasMessageContainingAll("Stock.take has @WithLock", "does not have the starter"));
+    }
+
+    @Test
+    void childThatARunningApplicationCreatesIsOnlyLogged(CapturedOutput log) {
         Stack.checked()
                 .run(parent -> new ApplicationContextRunner()
                         .withParent(parent)
@@ -175,12 +203,11 @@ class StartupChecksTest {
     }
 
     @Test
-    void indirectCallFromTheSameObjectIsLoggedAndNotRefused(CapturedOutput log) {
-        Stack.checked(Export.class).run(context -> {
-            assertThat(context).hasNotFailed();
-            assertThat(log.getAll())
-                    .containsOnlyOnce("unprotected reason=")
-                    .contains("Export.run has @WithLock", "StartupChecksTest$Job.runTwice");
-        });
+    void indirectCallFromTheSameObjectIsRefused() {
+        Stack.checked(Export.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll("Export.run has @WithLock", "StartupChecksTest$Job.runTwice"));
     }
 }

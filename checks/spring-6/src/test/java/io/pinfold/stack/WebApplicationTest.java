@@ -34,6 +34,7 @@ import org.springframework.web.bind.annotation.RestController;
 @Timeout(300)
 @Tag("slow")
 class WebApplicationTest {
+    private static final String NO_OPEN_IN_VIEW = "spring.jpa.open-in-view=false";
     private static final String AT_START = "lock-with-open-in-view";
     private static final String AT_CALL = "lock-in-persistence-context";
 
@@ -47,8 +48,14 @@ class WebApplicationTest {
     }
 
     @Test
-    void openInViewIsNamedAtTheStartAndOnceForEachMethod(LiveEnsemble ensemble, CapturedOutput log) throws IOException {
-        try (ConfigurableApplicationContext bank = start(ensemble)) {
+    void defaultOfOpenInViewStopsTheStart(LiveEnsemble ensemble) {
+        assertThatThrownBy(() -> start(ensemble).close()).hasMessageContaining("Set spring.jpa.open-in-view=false");
+    }
+
+    @Test
+    void chosenOpenInViewIsNamedAtTheStartAndOnceForEachMethod(LiveEnsemble ensemble, CapturedOutput log)
+            throws IOException {
+        try (ConfigurableApplicationContext bank = start(ensemble, "spring.jpa.open-in-view=true")) {
             assertThat(lines(log, AT_START)).singleElement().asString().contains("spring.jpa.open-in-view=false");
 
             request(bank);
@@ -63,7 +70,7 @@ class WebApplicationTest {
 
     @Test
     void withoutOpenInViewOnlyACallersTransactionIsNamed(LiveEnsemble ensemble, CapturedOutput log) throws IOException {
-        try (ConfigurableApplicationContext bank = start(ensemble, "spring.jpa.open-in-view=false")) {
+        try (ConfigurableApplicationContext bank = start(ensemble, NO_OPEN_IN_VIEW)) {
             request(bank);
             assertThat(log.getAll()).doesNotContain(AT_START, AT_CALL);
 
@@ -86,7 +93,7 @@ class WebApplicationTest {
     @Test
     void jsonCodecsUseTheMapperOfTheApplication(LiveEnsemble ensemble) {
         try (ConfigurableApplicationContext bank =
-                start(ensemble, "spring.jackson.property-naming-strategy=SNAKE_CASE")) {
+                start(ensemble, NO_OPEN_IN_VIEW, "spring.jackson.property-naming-strategy=SNAKE_CASE")) {
             Codec<Receipt> receipts = bank.getBean(JsonCodecs.class).of(Receipt.class);
             assertThat(receipts.encode(new Receipt("7"))).asString(UTF_8).isEqualTo("{\"receipt_id\":\"7\"}");
             assertThat(receipts.decode("{\"receipt_id\":\"7\",\"added_later\":true}".getBytes(UTF_8)))
@@ -105,7 +112,7 @@ class WebApplicationTest {
     @Test
     void missingPrimitiveFieldsGetTheirDefaults(LiveEnsemble ensemble) {
         try (ConfigurableApplicationContext bank =
-                start(ensemble, "spring.jackson.deserialization.fail-on-unknown-properties=true")) {
+                start(ensemble, NO_OPEN_IN_VIEW, "spring.jackson.deserialization.fail-on-unknown-properties=true")) {
             Codec<List<Parcel>> parcels =
                     bank.getBean(JsonCodecs.class).of(new ParameterizedTypeReference<List<Parcel>>() {});
 

@@ -25,7 +25,6 @@ final class LeaderOnlyMethods extends AnnotatedMethods<LeaderOnly> {
     @Override
     void found(Class<?> type, Method method, LeaderOnly annotation) {
         requireVoid(method);
-        warnIfListener(type, method, "start and stop the listener's container in a Lifecycle bean with @LeaderOnly");
         leaders().candidate(annotation.value());
     }
 

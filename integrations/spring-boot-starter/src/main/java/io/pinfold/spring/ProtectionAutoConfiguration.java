@@ -3,6 +3,7 @@ package io.pinfold.spring;
 import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -16,7 +17,7 @@ class ProtectionAutoConfiguration {
     }
 
     @Bean
-    RelatedContextsCheck pinfoldRelatedContextsCheck() {
-        return new RelatedContextsCheck();
+    RelatedContextsCheck pinfoldRelatedContextsCheck(ApplicationContext context) {
+        return new RelatedContextsCheck(context);
     }
 }

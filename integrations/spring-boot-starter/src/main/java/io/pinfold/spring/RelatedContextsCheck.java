@@ -1,48 +1,59 @@
 package io.pinfold.spring;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.pinfold.spring.KnownLosses.Loss;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.ApplicationArguments;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
- * Warns of annotated beans in parent and child contexts without the starter, which its post-processors never see. A child
+ * Reports annotated beans in parent and child contexts without the starter, which its post-processors never see. A child
  * becomes known through its events, which Spring passes on to its ancestors. Thread-safe.
  *
  * <p>The check cannot see the beans of any other context, such as a sibling.
  */
 final class RelatedContextsCheck implements ApplicationListener<ContextRefreshedEvent> {
-    private static final Logger LOG = LoggerFactory.getLogger(RelatedContextsCheck.class);
+    private final ApplicationContext own;
+    private final KnownLosses losses;
+    private volatile boolean started;
 
-    private final Set<String> warned = ConcurrentHashMap.newKeySet();
+    RelatedContextsCheck(ApplicationContext own) {
+        this.own = own;
+        this.losses = new KnownLosses(own.getEnvironment());
+    }
 
     @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
-        for (ApplicationContext each = event.getApplicationContext(); each != null; each = each.getParent()) {
+        ApplicationContext refreshed = event.getApplicationContext();
+        // SpringApplicationBuilder starts its children after their parent. A library may create a child at any time.
+        boolean isStarting =
+                !started || refreshed.getBeanNamesForType(ApplicationArguments.class, true, false).length > 0;
+        for (ApplicationContext each = refreshed; each != null; each = each.getParent()) {
             if (each instanceof ConfigurableApplicationContext context && context.isActive()) {
-                check(context.getBeanFactory(), context.getId());
+                check(context.getBeanFactory(), context.getId(), isStarting);
             }
+        }
+        if (own.equals(refreshed)) {
+            started = true;
         }
     }
 
-    private void check(ConfigurableListableBeanFactory beans, String context) {
+    private void check(ConfigurableListableBeanFactory beans, String context, boolean isStarting) {
         if (beans.getBeanNamesForType(ProtectionCheck.class, true, false).length > 0
                 || beans.getBeanNamesForType(LeaderOnlyMethods.class, true, false).length > 0) {
             return;
         }
         for (AnnotatedBean bean : AnnotatedBean.findAll(beans)) {
-            if (!AnnotatedBean.isIntercepted(bean.instance(), bean.annotation())
-                    && warned.add(bean.name() + ' ' + bean.element())) {
+            if (!AnnotatedBean.isIntercepted(bean.instance(), bean.annotation())) {
                 String reason = "the bean " + bean.name() + " belongs to the context " + context
                         + ", which does not have the starter";
-                LOG.warn(
-                        "unprotected reason={} Define the bean in a context with Spring Boot's auto-configuration",
-                        ProtectionCheck.situation(bean.element(), bean.annotation(), reason));
+                Loss loss = new Loss(
+                        bean.fullName(),
+                        ProtectionCheck.situation(bean.element(), bean.annotation(), reason),
+                        "Define the bean in a context with Spring Boot's auto-configuration.");
+                losses.report(loss, isStarting);
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.pinfold.spring;
 
-/** Something would run on every instance although it has {@link OncePer} or {@link LeaderOnly}. */
+/** One of the annotations would have no effect, or would lose work. */
 final class UnprotectedException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

@@ -179,7 +179,7 @@ class ProtectionCheckTest {
         @OncePer("PT1H")
         void send() {}
 
-        @OncePer(value = "PT1H", name = "regions")
+        @OncePer(value = "PT1H", name = "regions", key = "#region")
         void send(String region) {}
     }
 

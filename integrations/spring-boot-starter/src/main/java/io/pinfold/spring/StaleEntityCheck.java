@@ -7,25 +7,32 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Warns of persistence contexts that are older than a lock. They return the entities that were read before the lock,
+ * Reports persistence contexts that are older than a lock. They return the entities that were read before the lock,
  * whatever the previous holder has written since. Thread-safe.
  */
-final class StaleEntityWarnings {
-    private static final Logger LOG = LoggerFactory.getLogger(StaleEntityWarnings.class);
+final class StaleEntityCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(StaleEntityCheck.class);
 
     private final Set<Method> warned = ConcurrentHashMap.newKeySet();
 
     /** Checks an application that has methods with {@link WithLock}. */
     void checkApplication(ListableBeanFactory beans) {
-        ClassLoader loader = StaleEntityWarnings.class.getClassLoader();
+        ClassLoader loader = StaleEntityCheck.class.getClassLoader();
         boolean hasOpenInView = Stream.of("Interceptor", "Filter")
                 .map(kind -> "org.springframework.orm.jpa.support.OpenEntityManagerInView" + kind)
                 .filter(name -> ClassUtils.isPresent(name, loader))
                 .map(name -> ClassUtils.resolveClassName(name, loader))
                 .anyMatch(type -> beans.getBeanNamesForType(type, true, false).length > 0);
+        if (hasOpenInView && !beans.getBean(Environment.class).containsProperty("spring.jpa.open-in-view")) {
+            throw new UnprotectedException(
+                    "With Spring Boot's default for open-in-view, a method with @WithLock would get the entities that its"
+                            + " request has read before the lock, and overwrite the changes of the previous holder.",
+                    "Set spring.jpa.open-in-view=false. Set it to true only if no request reads an entity before it locks it.");
+        }
         if (hasOpenInView) {
             LOG.warn(
                     "lock-with-open-in-view reason=the application uses @WithLock and open-in-view. An entity that a request"

@@ -1,0 +1,162 @@
+package io.pinfold.stack;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pinfold.spring.LeaderOnly;
+import io.pinfold.spring.OncePer;
+import io.pinfold.spring.WithLock;
+import io.pinfold.testing.junit.PinfoldTest;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+
+/** Methods that look as if they would lose work stop the start, unless the application allows them. */
+@PinfoldTest
+@Timeout(180)
+@Tag("slow")
+@ExtendWith(OutputCaptureExtension.class)
+class KnownLossesTest {
+    private static final String WARNING = "unprotected reason=";
+
+    static class WithoutKey {
+        @OncePer("P1D")
+        public void run(String tenant) {}
+    }
+
+    static class AnonymousCaller {
+        public Runnable task() {
+            return new Runnable() {
+                @Override
+                public void run() {
+                    AnonymousCaller.this.run();
+                }
+            };
+        }
+
+        @WithLock("stock")
+        public void run() {}
+    }
+
+    static class DirectCaller {
+        @LeaderOnly
+        public void runAll() {
+            run("north");
+        }
+
+        @LeaderOnly
+        public void run(String region) {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {WithoutKey.class, AnonymousCaller.class, DirectCaller.class})
+    void refusalNamesTheSettingThatAllowsTheMethod(Class<?> bean, CapturedOutput log) {
+        String setting = "pinfold.allow-methods=" + bean.getCanonicalName() + ".run";
+
+        Stack.checked(bean)
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageEndingWith(setting));
+        Stack.checked(bean)
+                .withPropertyValues(setting)
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(log.getAll()).doesNotContain(WARNING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "WithoutKey.run, true",
+        "'Other.run, io.pinfold.stack.KnownLossesTest$WithoutKey.run', true",
+        "Key.run, false",
+        "run, false",
+        "WithoutKey.stop, false"
+    })
+    void settingNeedsTheClassAndTheMethod(String allowed, boolean starts) {
+        Stack.checked(WithoutKey.class)
+                .withPropertyValues("pinfold.allow-methods=" + allowed)
+                .run(context -> assertThat(context.getStartupFailure() == null).isEqualTo(starts));
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {WithoutKey.class, AnonymousCaller.class, DirectCaller.class})
+    void beanThatIsCreatedAfterTheStartIsLoggedOnce(Class<?> bean, CapturedOutput log) {
+        Stack.checked().run(context -> {
+            context.getAutowireCapableBeanFactory().createBean(bean);
+            context.getAutowireCapableBeanFactory().createBean(bean);
+        });
+
+        assertThat(log.getAll()).containsOnlyOnce(WARNING);
+    }
+
+    static class Export {
+        @OncePer("P1D")
+        public void run() {}
+    }
+
+    @Test
+    void twoBeansThatShareAJobAreRefused() {
+        Stack.checked()
+                .withBean("north", Export.class)
+                .withBean("south", Export.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll("north and south", "Export.run", "#root.target.region"));
+    }
+
+    static class SecondName {
+        @Bean
+        Export sameExport(Export export) {
+            return export;
+        }
+    }
+
+    @Test
+    void secondNameOfABeanAndPrototypesAreNotSecondBeans(CapturedOutput log) {
+        Stack.checked()
+                .withBean("export", Export.class)
+                .withBean("fresh", Export.class, Export::new, definition -> definition.setScope("prototype"))
+                .withUserConfiguration(SecondName.class)
+                .run(context -> assertThat(context.getBean("fresh")).isNotNull());
+
+        assertThat(log.getAll()).doesNotContain(WARNING);
+    }
+
+    static class RegionalExport {
+        private final String region;
+
+        RegionalExport(String region) {
+            this.region = region;
+        }
+
+        public String getRegion() {
+            return region;
+        }
+
+        @OncePer(value = "P100Y", key = "#root.target.region")
+        public void run(List<String> exported) {
+            exported.add(region);
+        }
+    }
+
+    @Test
+    void advisedKeyGivesEachBeanItsJob() {
+        List<String> exported = new ArrayList<>();
+        ApplicationContextRunner application = Stack.checked()
+                .withBean("north", RegionalExport.class, "north")
+                .withBean("south", RegionalExport.class, "south");
+
+        application.run(context ->
+                context.getBeansOfType(RegionalExport.class).values().forEach(export -> export.run(exported)));
+
+        assertThat(exported).containsExactly("north", "south");
+    }
+}
