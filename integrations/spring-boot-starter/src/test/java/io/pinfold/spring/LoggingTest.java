@@ -15,10 +15,21 @@ import io.pinfold.queue.WorkQueue;
 import io.pinfold.spring.Applications.Database;
 import io.pinfold.testing.junit.PinfoldTest;
 import io.pinfold.testing.kit.LiveEnsemble;
+import io.pinfold.testing.kit.SimulatedEnsemble;
 import io.pinfold.testing.scene.ClosedPort;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockExtender;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +40,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -125,18 +138,58 @@ class LoggingTest {
         assertThat(warnings).isEmpty();
     }
 
-    static class WithoutKey {
-        @OncePer("P1D")
-        public void bill(String tenant) {}
+    @Test
+    void shedLockTaskThatOutlivesItsLimitIsLoggedOnceAndKeepsItsLock() throws Exception {
+        SimulatedEnsemble.run(1, 1, ensemble -> {
+            LockProvider locks = new PinfoldLockProvider(ensemble.client("shop"), new RecipePaths("/shop"));
+            Callable<?> hanging = () -> {
+                ensemble.advance(Duration.ofSeconds(50));
+                assertThat(warnings).isEmpty();
+                ensemble.advance(Duration.ofSeconds(20));
+                LockExtender.extendActiveLock(Duration.ofMinutes(1), Duration.ZERO);
+                ensemble.advance(Duration.ofMinutes(3));
+                assertThat(locks.lock(forAMinute("feed"))).isEmpty();
+                return null;
+            };
+
+            runFeed(locks, hanging);
+        });
+
+        assertThat(warnings).singleElement().asString().contains("task-outlives-lock-at-most name=feed");
     }
 
     @Test
-    void jobWithParametersButNoKeyIsLogged() {
-        Applications.with(WithoutKey.class, JobsTest.Billing.class)
-                .run(context -> assertThat(context).hasNotFailed());
+    void shedLockTaskWithinItsExtendedLimitAndADirectLockAreNotLogged() throws Exception {
+        SimulatedEnsemble.run(1, 1, ensemble -> {
+            LockProvider locks = new PinfoldLockProvider(ensemble.client("shop"), new RecipePaths("/shop"));
+            SimpleLock direct = locks.lock(forAMinute("direct")).orElseThrow();
+            Callable<?> extending = () -> {
+                LockExtender.extendActiveLock(Duration.ofMinutes(3), Duration.ZERO);
+                ensemble.advance(Duration.ofMinutes(2));
+                return null;
+            };
 
-        assertThat(warnings).singleElement().asString().contains("job-ignores-arguments", "WithoutKey.bill", "key =");
+            runFeed(locks, extending);
+            ensemble.advance(Duration.ofMinutes(2));
+            direct.unlock();
+        });
+
+        assertThat(warnings).isEmpty();
     }
+
+    private static void runFeed(LockProvider locks, Callable<?> task) throws Exception {
+        FutureTask<?> run = new FutureTask<>(task);
+        new DefaultLockingTaskExecutor(locks).executeWithLock(run, forAMinute("feed"));
+        run.get(0, TimeUnit.SECONDS);
+    }
+
+    private static LockConfiguration forAMinute(String name) {
+        return new LockConfiguration(Instant.now(), name, Duration.ofMinutes(1), Duration.ZERO);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ImportAutoConfiguration(PinfoldAutoConfiguration.class)
+    static class Application {}
 
     static class Nightly {
         @Scheduled(cron = "${nightly}", zone = "Europe/Berlin")
@@ -205,9 +258,10 @@ class LoggingTest {
         String znode = "/levels/logging/level/com.example";
         operator.create(znode, Codec.TEXT.encode("debug"), CreateOptions.PERSISTENT.withParents());
         try (ConfigurableApplicationContext context = SpringApplication.run(
-                LiveConfigTest.Application.class,
+                Application.class,
                 "--pinfold.servers=" + ensemble.connectString(),
-                "--pinfold.config.root=/levels")) {
+                "--pinfold.config.root=/levels",
+                "--spring.main.web-application-type=none")) {
             assertThat(context.getEnvironment().getProperty("logging.level.com.example"))
                     .isEqualTo("debug");
             assertThat(logger("com.example").getLevel()).isEqualTo(Level.DEBUG);
