@@ -47,7 +47,7 @@ public class SampleApplication {
     @Bean
     WorkQueue<Shipment> shipments(PinfoldClient client, JsonCodecs json) {
         return WorkQueue.builder(client, "/sample/shipments", json.of(Shipment.class))
-                .maxDeliveries(0) // retries for as long as the database is down
+                .maxDeliveries(70) // retries for about an hour
                 .build();
     }
 
