@@ -80,7 +80,7 @@ class MissingEvidenceTest {
             ALL_IS_WELL
             0    | healthy: all 3 members serve       | status
             0    | ready                              | status HOST:PORT
-            0    | nothing is wrong                   | why
+            0    | no fault was found in the znodes   | why
             0    | 1 item (0 held                     | queue list
             0    | would create key                   | publish --dry-run
             0    | child                              | ls, tree, find
@@ -249,7 +249,7 @@ class MissingEvidenceTest {
             1    | issue old fencing tokens again     | restore --dry-run
             0    | healthy: one server                | status
             0    | 1 item (0 held                     | queue list
-            0    | nothing is wrong                   | why
+            0    | no fault was found in the znodes   | why
             0    | last change:                       | backup
             0    | /gone is restored                  | undo
             0    | /app                               | history

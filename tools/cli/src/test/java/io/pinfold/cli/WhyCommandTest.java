@@ -47,7 +47,7 @@ class WhyCommandTest extends CommandScene {
                       holder         one  token N  requested T  session S
                       waiter         two  token N  since T  session S
                       waiter         three  token N  since T  session S
-                      nothing is wrong
+                      no fault was found in the znodes
                     """;
             assertSays(0, expected, why("/l/a"));
             assertSays(0, expected, why(held.path()));
@@ -86,7 +86,7 @@ class WhyCommandTest extends CommandScene {
             assertTrue(held.isHeld());
             assertTrue(run.out().contains("\n  ? one both holds and waits at this path; "), run.out());
             assertTrue(run.out().contains("blocks itself forever, but this is normal for two threads"), run.out());
-            assertFalse(run.out().contains("nothing is wrong"), run.out());
+            assertFalse(run.out().contains("no fault was found in the znodes"), run.out());
             assertEquals(1, run.exitCode());
             again.cancel(false);
         }
@@ -127,7 +127,7 @@ class WhyCommandTest extends CommandScene {
                     /l/doubt: lock, held, no waiters
                       note: elections of Curator's LeaderSelector look the same
                       holder         one  token N  requested T  session S
-                      nothing is wrong
+                      no fault was found in the znodes
                     """, why(held.path()));
 
             CompletableFuture<Lease> second = lock("/l/doubt", "two").acquireAsync();
@@ -188,7 +188,7 @@ class WhyCommandTest extends CommandScene {
                 /python: lock, held, no waiters
                   note: elections of Curator's LeaderSelector look the same
                   holder         worker.py  token N  requested T  session S  (another library, such as Curator)
-                  nothing is wrong
+                  no fault was found in the znodes
                 """, why("/python"));
         CompletableFuture<Lease> waiter = lock("/python", "two").acquireAsync();
         waiters("/python", 1);
@@ -216,7 +216,7 @@ class WhyCommandTest extends CommandScene {
             assertSays(0, """
                     /e: election, led, no other candidates
                       leader         node-1  token N  requested T  session S  (here:1)
-                      nothing is wrong
+                      no fault was found in the znodes
                     """, why("/e"));
         }
     }
@@ -234,7 +234,7 @@ class WhyCommandTest extends CommandScene {
                       size: 3
                       permit         one  token N  requested T  session S
                       permit         one  token N  requested T  session S
-                      nothing is wrong
+                      no fault was found in the znodes
                     """, why("/s"));
 
             semaphore.resize(1);
@@ -295,7 +295,7 @@ class WhyCommandTest extends CommandScene {
                       dead letters: 0
                       oldest since: T
                       behind a delay: 2
-                      nothing is wrong
+                      no fault was found in the znodes
                     """, why("/delays"));
 
             queue.put("first", PutOptions.DEFAULT.withKey("c"));
@@ -312,7 +312,7 @@ class WhyCommandTest extends CommandScene {
             assertSays(0, """
                     /g: group, 1 member
                       member         node-1  token N  since T  session S  (here:1)
-                      nothing is wrong
+                      no fault was found in the znodes
                     """, why("/g"));
         }
     }

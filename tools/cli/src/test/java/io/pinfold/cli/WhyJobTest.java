@@ -138,7 +138,7 @@ class WhyJobTest extends CommandScene {
     private static void assertSays(String path, String expected) {
         String conclusion = expected.contains(": job,")
                 ? "the servers know neither the job's schedule nor its failures, so check the time of the last run"
-                : "nothing is wrong";
+                : "no fault was found in the znodes";
         assertEquals(expected + "  " + conclusion + "\n", why(path));
     }
 }
