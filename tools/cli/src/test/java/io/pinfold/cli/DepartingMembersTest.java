@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.evidence.MemberPhrases;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
 import io.pinfold.locks.DistributedLock;
-import io.pinfold.server.consensus.ReplicaStatus;
 import io.pinfold.testing.ServerProcess;
 import io.pinfold.tls.TlsConfig;
 import java.io.IOException;
@@ -52,7 +52,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class DepartingMembersTest {
     private static final int CLIENTS = 48;
     /** What a member logs if it is removed while it runs. */
-    private static final String REMOVED = ReplicaStatus.REMOVED;
+    private static final String REMOVED = MemberPhrases.REMOVED;
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 

@@ -1,6 +1,7 @@
 package io.pinfold.console.monitor;
 
 import io.pinfold.Acl;
+import io.pinfold.evidence.MemberPhrases;
 import io.pinfold.server.admin.MemberInfo;
 import java.util.Collection;
 import java.util.HashMap;
@@ -58,7 +59,7 @@ public record Health(
     public static Health of(MemberInfo member) {
         return member.monitor().get() instanceof MemberMonitor monitor
                 ? monitor.health()
-                : unknown("Member " + member.memberId() + " runs no health checks.");
+                : unknown(MemberPhrases.about(member.memberId()) + "runs no health checks.");
     }
 
     /** {@return the result of a member that checked nothing, for a reason in a sentence} */
