@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class CompoundCreate extends CompoundCall<Created> {
     private static final int MAX_PARENT_ROUNDS = 20;
     private static final int MAX_REFUSED_ROUNDS = 3;
+    /** Each parent is sent with its whole path, so their total length grows with the square of the depth. */
+    private static final int MAX_PARENT_MEGABYTES = 64;
 
     private final Chroot chroot;
     /** With the guard, if there is one. */
@@ -55,7 +57,7 @@ final class CompoundCreate extends CompoundCall<Created> {
         this.chroot = calls.chroot();
         this.options = options;
         List<Acl> acl = core.rules().aclOf(path, options.acl());
-        if (options.parents() && core.settings().acl() != AclProvider.OPEN) {
+        if (options.parents() && core.settings().acl() != AclProvider.OPEN && !isTooDeep(path)) {
             forEachParent(
                     chroot.toServer(path),
                     parent -> parentAcls.put(parent, core.rules().aclOf(chroot.toUser(parent), options.acl())));
@@ -96,11 +98,26 @@ final class CompoundCreate extends CompoundCall<Created> {
             fail(parentRefusal == null ? failure : parentRefusal);
             return;
         }
+        if (isTooDeep(path)) {
+            fail(new BadArgumentsException(
+                    path,
+                    "The path is too deep for its parents to be created: together, their paths exceed the limit of "
+                            + MAX_PARENT_MEGABYTES + " MB. Use fewer levels"));
+            return;
+        }
         parentRounds++;
         CreateMode mode = parentMode();
         forEachParent(
                 chroot.toServer(path), parent -> createParent(parent, isChroot(parent) ? CreateMode.PERSISTENT : mode));
         send(attempt());
+    }
+
+    private static boolean isTooDeep(String target) {
+        long chars = 0;
+        for (int slash = target.indexOf('/', 1); slash > 0; slash = target.indexOf('/', slash + 1)) {
+            chars += slash;
+        }
+        return chars > MAX_PARENT_MEGABYTES << 20;
     }
 
     /** The chroot must not be a container: the server would delete it, with its ACL, when the application is idle. */

@@ -3,6 +3,7 @@ package io.pinfold.framework;
 import io.pinfold.ErrorCode;
 import io.pinfold.LeaseLostException;
 import io.pinfold.PinfoldException;
+import io.pinfold.ServerException;
 import io.pinfold.TransactionFailedException;
 import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.Futures;
@@ -25,7 +26,11 @@ public final class Failures {
         if (cause instanceof PinfoldException known) {
             return known;
         }
-        PinfoldException unexpected = PinfoldException.of(ErrorCode.SYSTEM_ERROR, null);
+        PinfoldException unexpected = new ServerException(
+                ErrorCode.SYSTEM_ERROR,
+                null,
+                "The call failed inside the client"
+                        + (cause == null ? "" : " with " + cause.getClass().getName()));
         if (cause != null) {
             unexpected.addSuppressed(cause); // the cause of an exception cannot be changed later
         }

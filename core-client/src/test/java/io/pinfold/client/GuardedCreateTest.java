@@ -49,6 +49,16 @@ class GuardedCreateTest {
     }
 
     @Test
+    void parentsOfAVeryDeepPathAreRefused() throws InterruptedException {
+        VirtualClient client = VirtualClient.connected();
+
+        Throwable refusal = failure(client.settled(client.calls.create("/a".repeat(20_000), null, PLAIN)));
+
+        assertTrue(String.valueOf(refusal.getMessage()).contains("limit of 64 MB"), refusal::toString);
+        assertFalse(client.environment.server.znodes.containsKey("/a"));
+    }
+
+    @Test
     void nameBeginsWithTheGuard() {
         VirtualClient client = VirtualClient.connected();
 

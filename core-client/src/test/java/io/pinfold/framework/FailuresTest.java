@@ -37,6 +37,7 @@ class FailuresTest {
         PinfoldException unexpected = Failures.causeOf(new CompletionException(cause));
 
         assertEquals(ErrorCode.SYSTEM_ERROR, unexpected.code());
+        assertEquals("The call failed inside the client with java.lang.IllegalStateException", unexpected.getMessage());
         assertSame(cause, unexpected.getSuppressed()[0]);
     }
 

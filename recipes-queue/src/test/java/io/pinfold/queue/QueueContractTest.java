@@ -567,6 +567,7 @@ class QueueContractTest extends QueueContract {
         assertThrows(BadArgumentsException.class, () -> WorkQueue.at(client, "no/slash", Codec.TEXT));
         assertThrows(BadArgumentsException.class, () -> queue.put("x".repeat(1_000_001)));
         assertThrows(IllegalArgumentException.class, () -> queue.consume(0, delivery -> {}));
+        assertThrows(IllegalArgumentException.class, () -> queue.consume(Integer.MAX_VALUE, delivery -> {}));
         assertThrows(IllegalArgumentException.class, () -> on(client, builder -> builder.bucketSize(0)));
         assertNotEquals(queue.toString(), "");
     }

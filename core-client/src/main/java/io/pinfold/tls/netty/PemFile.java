@@ -1,10 +1,10 @@
 package io.pinfold.tls.netty;
 
+import io.pinfold.internal.text.OperatorFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -47,7 +47,7 @@ final class PemFile {
     }
 
     static PemFile read(Path file) throws IOException {
-        return new PemFile(file, Files.readAllBytes(file));
+        return new PemFile(file, OperatorFile.bytes(file));
     }
 
     /** {@return the certificates in their order; at least one} */

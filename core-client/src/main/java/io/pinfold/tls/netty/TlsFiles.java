@@ -1,5 +1,6 @@
 package io.pinfold.tls.netty;
 
+import io.pinfold.internal.text.OperatorFile;
 import io.pinfold.tls.TlsConfig;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -93,7 +94,7 @@ final class TlsFiles {
      */
     static KeyStore store(Path file, String type, String password) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance(type);
-        byte[] content = Files.readAllBytes(file);
+        byte[] content = OperatorFile.bytes(file);
         try {
             if (password.isEmpty() && load(store, content, null) || load(store, content, password.toCharArray())) {
                 return store;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pinfold.BadArgumentsException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -14,6 +15,9 @@ import picocli.CommandLine.ParameterException;
 
 /** Where the data of a znode comes from, if not from the command line. Confined to the thread that runs the command. */
 final class DataOptions {
+    /** The client knows the exact limit, which depends on the path and the ACL. */
+    private static final int MAX_BYTES = 1 << 20;
+
     private final Arguments arguments;
     private final Supplier<@Nullable String> source;
     private final Supplier<Boolean> base64;
@@ -42,8 +46,11 @@ final class DataOptions {
             if (file.equals("-") && workspace.isScript()) {
                 throw new BadArgumentsException(path, "--file -: standard input is used for commands; specify a file");
             }
-            try {
-                return file.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));
+            if (file.equals("-")) {
+                return readValue(System.in, path, file);
+            }
+            try (InputStream contents = Files.newInputStream(Path.of(file))) {
+                return readValue(contents, path, file);
             } catch (NoSuchFileException e) {
                 throw new BadArgumentsException(path, "--file " + file + ": there is no such file");
             }
@@ -59,5 +66,16 @@ final class DataOptions {
         } catch (IllegalArgumentException e) {
             throw new BadArgumentsException(path, "DATA is not Base64: " + e.getMessage());
         }
+    }
+
+    private static byte[] readValue(InputStream contents, String path, String file) throws IOException {
+        byte[] value = contents.readNBytes(MAX_BYTES + 1);
+        if (value.length > MAX_BYTES) {
+            throw new BadArgumentsException(
+                    path,
+                    "--file " + file + ": the data exceeds the limit of 1 MB for a request. Compress or split it, or"
+                            + " store it elsewhere");
+        }
+        return value;
     }
 }
