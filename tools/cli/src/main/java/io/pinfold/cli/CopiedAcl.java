@@ -9,7 +9,6 @@ import java.util.List;
 final class CopiedAcl {
     private CopiedAcl() {}
 
-    /** Servers show an x for each digest to a client without the ADMIN permission. A copy would lock those users out. */
     static List<Acl> requireCopyable(List<Acl> acl, String path) {
         if (HiddenDigests.occurIn(acl)) {
             throw new NoAuthException(
