@@ -7,6 +7,11 @@ public final class Xid {
     /** A ping or its reply. */
     public static final int PING = -2;
     /**
+     * The {@code sync} that follows each ping of a session with a {@link ZooKeeperPassword}, or its reply. ZooKeeper
+     * passes it to the leader like any other {@code sync}, and Pinfold's server treats it as a ping.
+     */
+    public static final int PING_SYNC = -3;
+    /**
      * A step of a SASL login. Some clients use ordinary numbers for it, so the reply repeats the number of the request.
      */
     public static final int LOGIN = 0;

@@ -1,5 +1,6 @@
 package io.pinfold.samples;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,6 +18,7 @@ import io.pinfold.client.CreateOptions;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.Subscription;
 import io.pinfold.client.Watcher;
+import io.pinfold.client.net.FourLetterClient;
 import io.pinfold.election.LeaderElection;
 import io.pinfold.election.Leadership;
 import io.pinfold.framework.Lease;
@@ -31,8 +33,10 @@ import io.pinfold.testing.scene.LockQueue;
 import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -102,6 +106,22 @@ class ZooKeeperReleasesTest {
             assertThrows(
                     UnimplementedException.class,
                     () -> client.watch("/config", WatchMode.PERSISTENT_RECURSIVE, event -> {}));
+        }
+    }
+
+    /** The client recognizes ZooKeeper by the session's password. Otherwise, an idle client would only send pings. */
+    @ParameterizedTest
+    @MethodSource("releases")
+    void clientFollowsItsPingsWithASyncOnEachRelease(String release) throws Exception {
+        try (ApacheZooKeeper server = start(release);
+                PinfoldClient client = PinfoldClient.builder(server.connectString())
+                        .sessionTimeout(Duration.ofSeconds(6))
+                        .build()) {
+            client.awaitConnected(Duration.ofMinutes(1));
+            InetSocketAddress address = new InetSocketAddress("127.0.0.1", server.port());
+
+            await().until(() ->
+                    FourLetterClient.ask(address, 10_000, "cons").toString().contains("lop=SYNC"));
         }
     }
 

@@ -33,12 +33,24 @@ final class ApacheEnsemble implements AutoCloseable {
 
     /** {@return an ensemble whose servers have more lines in their configuration} */
     static ApacheEnsemble start(Path dir, List<String> jvmOptions, String more) throws IOException {
+        return start(dir, jvmOptions, more, (from, to, addresses) -> addresses);
+    }
+
+    /** Decides how one server reaches another one. */
+    interface Network {
+        /** {@return what stands for the addresses {@code host:quorumPort:electionPort} of a server in another one's file} */
+        String route(int from, int to, String addresses);
+    }
+
+    /** {@return an ensemble whose servers reach each other through a network of the test} */
+    static ApacheEnsemble start(Path dir, List<String> jvmOptions, String more, Network network) throws IOException {
         List<String> members = IntStream.range(0, SIZE)
                 .mapToObj(i -> "127.0.0.1:" + FreePort.pick() + ":" + FreePort.pick())
                 .toList();
         List<CompletableFuture<ApacheZooKeeper>> starting = IntStream.rangeClosed(1, SIZE)
                 .mapToObj(id -> CompletableFuture.supplyAsync(
-                        () -> start(dir, id, members, jvmOptions, more), task -> new Thread(task).start()))
+                        () -> start(dir, id, membersSeenBy(id, members, network), jvmOptions, more),
+                        task -> new Thread(task).start()))
                 .toList();
         List<ApacheZooKeeper> servers =
                 starting.stream().map(CompletableFuture::join).toList();
@@ -50,6 +62,12 @@ final class ApacheEnsemble implements AutoCloseable {
                                 + servers.get(i).port() + "\n")
                         .collect(Collectors.joining("", more, "")));
         return new ApacheEnsemble(config, servers);
+    }
+
+    private static List<String> membersSeenBy(int id, List<String> members, Network network) {
+        return IntStream.rangeClosed(1, SIZE)
+                .mapToObj(to -> to == id ? members.get(to - 1) : network.route(id, to, members.get(to - 1)))
+                .toList();
     }
 
     private static ApacheZooKeeper start(Path dir, int id, List<String> members, List<String> jvmOptions, String more) {

@@ -4,6 +4,8 @@ import io.pinfold.wire.ConnectRequest;
 import io.pinfold.wire.ConnectResponse;
 import io.pinfold.wire.FrameLimits;
 import io.pinfold.wire.MalformedFrameException;
+import io.pinfold.wire.ZooKeeperPassword;
+import java.util.Arrays;
 
 /**
  * What identifies the session to a server: its id and password, the negotiated timeout, and the last zxid seen, which
@@ -21,6 +23,8 @@ final class SessionIdentity {
     private boolean readOnly;
     /** Whether only one server knows the session, which then ends with the connection. */
     private boolean local;
+
+    private boolean hasZooKeeperPassword;
 
     SessionIdentity(int requestedTimeoutMillis, boolean mayBeReadOnly) {
         this.requestedTimeoutMillis = requestedTimeoutMillis;
@@ -84,7 +88,16 @@ final class SessionIdentity {
         id = response.sessionId();
         password = response.password();
         timeoutMillis = response.timeoutMillis();
+        hasZooKeeperPassword = Arrays.equals(password, ZooKeeperPassword.of(id));
         return true;
+    }
+
+    /**
+     * {@return whether a ping proves the session only together with a {@code sync}} A follower of Apache ZooKeeper answers
+     * pings without its leader, and only the password shows that the server may be one. A read-only server proves nothing.
+     */
+    boolean needsPingSync() {
+        return hasZooKeeperPassword && !readOnly;
     }
 
     /** {@return whether the server answers only reads} */

@@ -41,6 +41,7 @@ final class SessionHarness implements SessionEffects, SessionEvents {
     final List<Long> triedAt = new ArrayList<>();
     final List<AbandonedSession> abandoned = new ArrayList<>();
     final ArrayDeque<Seen> seen = new ArrayDeque<>();
+    byte[] password = PASSWORD;
     int sends;
     long now = 5_000_000_000L;
     int connection = -1;
@@ -136,7 +137,7 @@ final class SessionHarness implements SessionEffects, SessionEvents {
     void accept(long id, int timeoutMillis, boolean readOnly) {
         JuteWriter out = new JuteWriter();
         int frame = out.beginFrame();
-        new ConnectResponse(0, timeoutMillis, id, PASSWORD, readOnly, true).write(out);
+        new ConnectResponse(0, timeoutMillis, id, password, readOnly, true).write(out);
         out.endFrame(frame);
         deliver(out.toByteArray());
     }

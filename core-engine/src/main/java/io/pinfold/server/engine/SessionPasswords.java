@@ -1,7 +1,7 @@
 package io.pinfold.server.engine;
 
+import io.pinfold.wire.ZooKeeperPassword;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import javax.crypto.Mac;
@@ -15,12 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class SessionPasswords {
     static final int LENGTH = 16;
 
-    private static final long ZOOKEEPER_SECRET = 0xb341_5c00L;
-    // the linear congruential generator of java.util.Random
-    private static final long FACTOR = 0x5_deec_e66dL;
-    private static final long SUMMAND = 0xb;
-    private static final long MASK = (1L << 48) - 1;
-
     private final @Nullable Mac mac;
 
     SessionPasswords(byte[] key) {
@@ -29,21 +23,10 @@ final class SessionPasswords {
 
     byte[] of(long sessionId) {
         if (mac == null) {
-            return ofZooKeeper(sessionId);
+            return ZooKeeperPassword.of(sessionId);
         }
         return Arrays.copyOf(
                 mac.doFinal(ByteBuffer.allocate(Long.BYTES).putLong(sessionId).array()), LENGTH);
-    }
-
-    /** Its servers fill the password with random numbers, for which the id is the seed. */
-    private static byte[] ofZooKeeper(long sessionId) {
-        ByteBuffer password = ByteBuffer.allocate(LENGTH).order(ByteOrder.LITTLE_ENDIAN);
-        long state = (sessionId ^ ZOOKEEPER_SECRET ^ FACTOR) & MASK;
-        while (password.hasRemaining()) {
-            state = state * FACTOR + SUMMAND & MASK;
-            password.putInt((int) (state >>> 16));
-        }
-        return password.array();
     }
 
     boolean matches(long sessionId, byte[] password) {

@@ -37,6 +37,21 @@ class SlowWritesTest {
     }
 
     @Test
+    void syncThatFollowsAPingIsAnsweredWhileTheDiskStalls() {
+        EngineHarness harness = withLimitOfRequests(8);
+        EngineHarness.Client holder = harness.session();
+        writeUntilPaused(harness.session());
+        harness.at(EngineHarness.MIN_SESSION);
+        harness.turn();
+
+        holder.send(Xid.PING, new Request.Ping());
+        holder.send(Xid.PING_SYNC, new Request.Sync("/"));
+        harness.turn();
+
+        assertEquals(List.of(Xid.PING + " 0", Xid.PING_SYNC + " 0"), holder.received());
+    }
+
+    @Test
     void memoryLimitsTheRequestsDuringAStallAndTheUsualLimitReturnsAfterIt() {
         EngineHarness harness = withLimitOfRequests(8);
         EngineHarness.Client writer = harness.session();

@@ -1,5 +1,7 @@
 package io.pinfold.testing;
 
+import io.pinfold.wire.OpCode;
+import io.pinfold.wire.Xid;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -121,7 +123,8 @@ final class ProxyLink {
 
     private @Nullable FrameDrop losesRequest(ByteBuffer frame) {
         int xid = frame.getInt(4);
-        FrameDrop drop = proxy.lossOf(session, frame.getInt(8));
+        int opCode = xid == Xid.PING_SYNC ? OpCode.PING.number() : frame.getInt(8); // the application has not sent it
+        FrameDrop drop = proxy.lossOf(session, opCode);
         if (drop == null || drop.ofRequest()) {
             return drop;
         }
