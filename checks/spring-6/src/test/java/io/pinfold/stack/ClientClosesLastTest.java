@@ -81,7 +81,7 @@ class ClientClosesLastTest {
     void termEndsBeforeAnOlderBeanIsDestroyed() {
         application().run(context -> {
             LeaderElection election = LeaderElection.at(context.getBean(PinfoldClient.class), "/leader");
-            election.start(new LeadershipListener() {
+            var unused = election.start(new LeadershipListener() {
                 @Override
                 public void elected(Leadership leadership) {
                     outcomes.add("elected");
@@ -130,7 +130,7 @@ class ClientClosesLastTest {
     void sharedClientKeepsItsTerm(String bean, PinfoldClient shared) throws InterruptedException {
         boolean isView = bean.startsWith("/");
         try (LeaderElection election = LeaderElection.at(shared, "/shared")) {
-            election.start();
+            var unused = election.start();
             await().until(election::hasLeadership);
 
             application()
