@@ -121,8 +121,8 @@ public final class ClientBuilder {
      *
      * @param executor must not run a task in the thread that submits it. Tasks that it refuses run on the shared
      *     threads. While all its threads are blocked, this client's recipes make no progress, and no listener learns
-     *     that a lease was lost; {@code state()} is right even then. Two threads are enough for any number of recipes
-     *     if no callback blocks
+     *     that a lease was lost; {@code state()} still notices that the lease's time is over, but not always that its
+     *     znode was deleted. Two threads are enough for any number of recipes if no callback blocks
      * @return this builder
      */
     public ClientBuilder callbacks(Executor executor) {

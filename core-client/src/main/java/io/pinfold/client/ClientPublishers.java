@@ -12,7 +12,7 @@ record ClientPublishers(ClientCore core, Chroot chroot) {
     Flow.Publisher<SessionChange> sessionStates() {
         return subscriber -> {
             CallbackExecutor callbacks =
-                    new SerialCallbackExecutor(core.environment().callbacks());
+                    new SerialCallbackExecutor(core.runtime().callbackExecutor());
             BufferedSubscription<SessionChange> stream =
                     new BufferedSubscription<>(callbacks, subscriber, Queue::remove);
             // On the loop the state cannot change between reading it and adding the listener.
@@ -38,7 +38,7 @@ record ClientPublishers(ClientCore core, Chroot chroot) {
         WatchEvent again = new WatchEvent(WatchEvent.Type.RESYNC, path, -1);
         return subscriber -> {
             CallbackExecutor callbacks =
-                    new SerialCallbackExecutor(core.environment().callbacks());
+                    new SerialCallbackExecutor(core.runtime().callbackExecutor());
             BufferedSubscription<WatchEvent> stream = new BufferedSubscription<>(callbacks, subscriber, queue -> {
                 queue.clear();
                 queue.add(again);

@@ -512,7 +512,7 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
     public AsyncClient async(Executor ordered) {
         requireNonNull(ordered, "ordered");
         CallbackExecutor callbacks =
-                new OrderedCallbacks(ordered, core.environment().callbacks());
+                new OrderedCallbacks(ordered, core.runtime().callbackExecutor());
         return new AsyncCalls(core, chroot, callbacks, callbacks);
     }
 
@@ -534,7 +534,7 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
 
     @Override
     public AsyncClient bound(Session session, Executor ordered) {
-        return callsIn(session, new OrderedCallbacks(ordered, core.environment().callbacks()));
+        return callsIn(session, new OrderedCallbacks(ordered, core.runtime().callbackExecutor()));
     }
 
     private AsyncClient callsIn(Session session, CallbackExecutor callbacks) {
@@ -598,7 +598,7 @@ public final class PinfoldClient implements RecipeClient, AutoCloseable {
         requireNonNull(listener, "listener");
         requireNonNull(ordered, "ordered");
         return core.addSessionListener(
-                listener, new OrderedCallbacks(ordered, core.environment().callbacks()));
+                listener, new OrderedCallbacks(ordered, core.runtime().callbackExecutor()));
     }
 
     /**

@@ -43,7 +43,7 @@ final class SessionCloser implements Shutdown.Client {
     public void warnOfHeldLeases(Duration grace) {
         LOG.warn(
                 "leases-held-at-shutdown client={} grace={} reason=its leases are lost, and the client closes."
-                        + " Close them in a shutdown hook, or give closeAtShutdown more time."
+                        + " Close them, and any Partitioner, in a shutdown hook; more time helps only work that ends by itself."
                         + " If this process is a leader, also use the election's closeAtShutdown()",
                 core.settings().name(),
                 grace);

@@ -4,7 +4,10 @@ package io.pinfold.framework;
 public enum Presence {
     /** Does not exist, or is not known to exist; it is being created. */
     ABSENT,
-    /** Exists, in a session that is alive. */
+    /**
+     * Exists, unless its session has expired without this process knowing. A process that is cut off can see this state
+     * for a third of the session timeout after another process has taken the path, so it is not a lock.
+     */
     PRESENT,
     /** Another client's znode exists at the path; ours is created after its deletion. */
     OCCUPIED,

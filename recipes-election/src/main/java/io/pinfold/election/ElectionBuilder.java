@@ -36,7 +36,10 @@ public final class ElectionBuilder {
         this.client = requireNonNull(client, () -> "The client for " + path + " is null");
         this.path = ZnodePath.check(path);
         this.failureListener = failure -> LOG.error(
-                "election-body-failed path={} reason=the leader resigns, backs off and rejoins", path, failure);
+                "election-body-failed path={} reason=the leader resigns, backs off and rejoins. What it has started is"
+                        + " not stopped, so it must undo that before it throws",
+                path,
+                failure);
     }
 
     /**

@@ -11,12 +11,14 @@ import io.pinfold.framework.BackgroundWork;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.framework.SharedFuture;
 import io.pinfold.internal.Backoff;
 import io.pinfold.internal.ClosedClient;
 import io.pinfold.internal.Timers;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.internal.shutdown.Admission.Operation;
+import io.pinfold.mistakes.MistakeLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to {@code executor}; any thread may read the state.
  */
 final class ElectionRun {
+    private static final MistakeLog LOG = new MistakeLog(LeaderElection.class);
+    /** A leader that takes longer to stop is logged. */
+    private static final Duration MAX_STOP_TIME = Duration.ofMinutes(1);
+
     /** Starts the work of one term, and returns a stage that completes when it has stopped. */
     @FunctionalInterface
     interface Task {
@@ -62,6 +68,8 @@ final class ElectionRun {
     private int campaigns;
 
     private ClientRuntime.Cancellable pause = () -> {};
+    /** Logs a leader whose term has ended, unless its work stops first. */
+    private ClientRuntime.Cancellable stopTimer = () -> {};
     /** The way into the queue, which the servers may refuse. */
     private final BackgroundWork entering;
 
@@ -262,14 +270,34 @@ final class ElectionRun {
         leading = leader;
         state = ElectionState.LEADING;
         LeasedWork work = runner.begin(leader);
+        SharedFuture.beforeCallers(leader.ended(), end -> executor.execute(() -> onEnded(leader, end)));
         // Not on the executor: a task may do all its work within the call, and must still learn of the end of its term.
         UserCode.<CompletionStage<?>>callOn(tasks, () -> task.lead(leader, work))
                 .thenCompose(stage -> stage)
                 .whenComplete((result, thrown) -> executor.execute(() -> onStopped(leader, work, thrown)));
     }
 
+    private void onEnded(ElectedLeadership leader, TermEnd end) {
+        if (leading == leader) {
+            stopTimer = Timers.schedule(client.runtime(), MAX_STOP_TIME, executor, () -> logIfWorking(leader, end));
+        }
+    }
+
+    /** The other candidates see a healthy first candidate, so only this process can tell that nobody leads. */
+    private void logIfWorking(ElectedLeadership leader, TermEnd end) {
+        if (leading == leader) {
+            LOG.warn(
+                    "leader-works-on path={} reason=its term ended {} s ago ({}), but its work has not stopped."
+                            + " Until it does, no candidate leads, or the next leader overlaps with it",
+                    settings.path(),
+                    MAX_STOP_TIME.toSeconds(),
+                    end.reason());
+        }
+    }
+
     private void onStopped(ElectedLeadership leader, LeasedWork work, @Nullable Throwable thrown) {
         leading = null;
+        stopTimer.cancel();
         boolean wasTaken = leader.wasTaken();
         Throwable cause = thrown == null ? null : Failures.innermost(thrown);
         boolean well = cause == null || (wasTaken || work.isLost()) && cause instanceof LeaseLostException;

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
@@ -148,20 +149,40 @@ class PoolCallsTest {
     @SimulatedTest
     void callWarnsOnceOfAFuture(PinfoldClient client) throws Exception {
         ServicePool pool = ready(poolOf(client, "a"));
+        assertEquals(List.of(), logOf(() -> pool.call(ServiceInstance::id)));
+
+        List<String> lines = logOf(() -> {
+            pool.call(CompletableFuture::completedFuture).join();
+            pool.call(CompletableFuture::completedFuture).join();
+        });
+
+        assertEquals(1, lines.size());
+        assertTrue(lines.get(0).endsWith("Use callAsync"));
+    }
+
+    @SimulatedTest(members = 1)
+    void ejectionsAreLoggedWithTheirServiceUpToALimit(PinfoldClient client) throws Exception {
+        ServicePool pool = ready(poolOf(client, "a").ejectAfter(1, Duration.ofSeconds(1)));
+        ServiceInstance instance = pool.choose().orElseThrow();
+
+        List<String> lines = logOf(() -> IntStream.range(0, 100).forEach(i -> pool.noteFailure(instance)));
+
+        assertEquals(10, lines.size());
+        String expected = "pool-instance-ejected path=.*/" + instance.service() + " instance=a .*";
+        assertTrue(lines.get(0).matches(expected), lines::toString);
+    }
+
+    private static List<String> logOf(Runnable calls) {
         Logger logger = (Logger) LoggerFactory.getLogger(ServicePool.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.addAppender(log);
         try {
-            pool.call(ServiceInstance::id);
-            assertEquals(List.of(), log.list);
-            pool.call(CompletableFuture::completedFuture).join();
-            pool.call(CompletableFuture::completedFuture).join();
-            assertEquals(1, log.list.size());
-            assertTrue(log.list.get(0).getFormattedMessage().endsWith("Use callAsync"));
+            calls.run();
         } finally {
             logger.detachAppender(log);
         }
+        return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
     @SimulatedTest

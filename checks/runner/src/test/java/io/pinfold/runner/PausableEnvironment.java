@@ -5,7 +5,9 @@ import io.pinfold.client.net.NettyEnvironment;
 import io.pinfold.client.net.ServerConnection;
 import io.pinfold.client.net.ServerConnectionListener;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,6 +32,18 @@ final class PausableEnvironment implements ClientEnvironment {
     /** Runs the timers that became due during the pause. */
     void fireTimers() {
         timers.keySet().forEach(key -> real.execute(() -> fire(key)));
+    }
+
+    /** Lets an hour pass, and waits until the client's loop has run its timers. */
+    void passAnHour() {
+        pause();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        real.execute(
+                () -> { // on the loop, so that no timer is being replaced
+                    List.copyOf(timers.keySet()).forEach(this::fire);
+                    done.complete(null);
+                });
+        done.join();
     }
 
     private void fire(Object key) {

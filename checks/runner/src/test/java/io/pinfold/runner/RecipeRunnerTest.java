@@ -41,6 +41,14 @@ class RecipeRunnerTest extends RunnerContractTest {
         return starters();
     }
 
+    static Stream<RecipeUser> startersThatSayHeld() {
+        return starters();
+    }
+
+    static Stream<RecipeUser> startersWithAStop() {
+        return starters().filter(user -> user.stop() != RunnerUser.Stop.NONE);
+    }
+
     static Stream<RecipeUser> lateStarters() {
         return Stream.of(
                 RecipeUser.WITH_LOCK,

@@ -4,6 +4,7 @@ import static io.pinfold.runner.RunnerUser.inThread;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.election.ElectionState;
 import io.pinfold.election.LeaderElection;
 import io.pinfold.election.Leadership;
 import io.pinfold.election.LeadershipListener;
@@ -21,6 +22,7 @@ import io.pinfold.queue.WorkQueue;
 import io.pinfold.queue.WorkQueueBuilder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /** Every way in which a recipe runs code under a lease. */
 enum RecipeUser implements RunnerUser {
@@ -58,6 +60,25 @@ enum RecipeUser implements RunnerUser {
     }
 
     @Override
+    public Stop stop() {
+        return switch (this) {
+            case ELECTED -> Stop.ONLY_AFTER_A_RETURN;
+            case ASSIGNED, UNINTERRUPTED_ASSIGNED -> Stop.ALSO_AFTER_AN_EXCEPTION;
+            default -> Stop.NONE;
+        };
+    }
+
+    @Override
+    public Set<String> warningsOfAHang() {
+        return switch (this) {
+            case WITH_LOCK_ASYNC, ASSIGNED, UNINTERRUPTED_ASSIGNED, STOP_REVOKING -> Set.of(CALLBACK_BLOCKED);
+            case LEADER_TASK, ELECTED, STOP_REVOKED -> Set.of(CALLBACK_BLOCKED, LEADER_WORKS_ON);
+            case LEADER_BODY -> Set.of(LEADER_WORKS_ON);
+            default -> Set.of();
+        };
+    }
+
+    @Override
     public void start(PinfoldClient client, PinfoldClient operator, String root, Code code, Started started)
             throws Exception {
         switch (this) {
@@ -90,10 +111,12 @@ enum RecipeUser implements RunnerUser {
                 if (runsAtTheEnd()) {
                     member.onAssigned(shard -> started.holds.complete(null)).onRevoking(shard -> code.run());
                 } else {
-                    member.onAssigned(shard -> code.run());
+                    member.onAssigned(shard -> code.run()).onRevoking(shard -> started.stops.incrementAndGet());
                 }
-                started.closer.complete((this == UNINTERRUPTED_ASSIGNED ? member.interruptOnLoss(false) : member)
-                        .join("member")::close);
+                Partitioner joined =
+                        (this == UNINTERRUPTED_ASSIGNED ? member.interruptOnLoss(false) : member).join("member");
+                started.saysHeld = () -> !joined.owned().isEmpty();
+                started.closer.complete(joined::close);
             }
             default -> lock(client, root, code, started);
         }
@@ -151,6 +174,7 @@ enum RecipeUser implements RunnerUser {
 
     private void elect(LeaderElection election, Code code, Started started) {
         started.closer.complete(election::close);
+        started.saysHeld = () -> election.hasLeadership() || election.state() == ElectionState.LEADING;
         if (this == LEADER_BODY) {
             inThread(new Started(), () -> election.run(leadership -> code.run()));
         } else if (this == LEADER_TASK) {
@@ -170,6 +194,7 @@ enum RecipeUser implements RunnerUser {
 
                 @Override
                 public void revoked(TermEnd end) {
+                    started.stops.incrementAndGet();
                     if (runsAtTheEnd()) {
                         code.runUnchecked();
                     }

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,63 @@ public abstract class RunnerContractTest extends RunnerFixture {
 
         assertThat(run.returned).succeedsWithin(LIMIT);
         assertLossIsReported(run, user);
+    }
+
+    /** No timer has fired yet, and the code blocks the callbacks that would report the loss. */
+    @ParameterizedTest
+    @MethodSource("startersThatSayHeld")
+    protected void nothingSaysHeldAfterAPause(RunnerUser user) throws Exception {
+        Run run = begin(user, this::ignoreInterrupts);
+        assertThat(run.saysHeld.getAsBoolean()).isTrue();
+
+        process.pause();
+
+        assertThat(run.saysHeld.getAsBoolean()).isFalse();
+    }
+
+    @ParameterizedTest
+    @MethodSource("users")
+    protected void codeThatHangsIsLoggedOnceIfItsRecipeWaitsForIt(RunnerUser user) throws Exception {
+        Run run = begin(user, this::ignoreInterrupts);
+        List<String> expected = user.warningsOfAHang().stream().sorted().toList();
+        Supplier<List<String>> logged = () -> Stream.of(RunnerUser.CALLBACK_BLOCKED, RunnerUser.LEADER_WORKS_ON)
+                .flatMap(name -> log.events(name, run.root).stream().map(event -> name))
+                .toList();
+
+        await().atMost(LIMIT).until(() -> {
+            process.passAnHour();
+            return run.began.isDone() && logged.get().containsAll(expected);
+        });
+        process.passAnHour();
+        process.passAnHour();
+
+        assertThat(logged.get()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @MethodSource("startersWithAStop")
+    protected void startThatReturnsGetsOneStop(RunnerUser user) throws Exception {
+        Run run = begin(user, () -> {});
+        assertThat(run.returned).succeedsWithin(LIMIT);
+
+        run.closeRecipe();
+        client.close();
+
+        assertThat(run.stops).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("startersWithAStop")
+    protected void startThatThrowsIsStoppedOnlyIfTheRecipeSaysSo(RunnerUser user) throws Exception {
+        Run run = begin(user, () -> {
+            throw new IOException("The query has timed out");
+        });
+        assertThat(run.returned).succeedsWithin(LIMIT);
+
+        run.closeRecipe();
+        client.close();
+
+        assertThat(run.stops.get() > 0).isEqualTo(user.stop() == RunnerUser.Stop.ALSO_AFTER_AN_EXCEPTION);
     }
 
     /** The lease's znode still exists, so the servers would accept the record. */

@@ -6,9 +6,11 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.locks.JobGuard;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /** A way to let Pinfold run code under a lease, for {@link RunnerContractTest}. */
@@ -40,6 +42,12 @@ public interface RunnerUser {
         /** Whether the servers have the work as done; null if nothing is recorded. */
         public BooleanSupplier recorded;
 
+        /** Whether any method of the recipe says that this process holds, owns or leads; null if it has no such method. */
+        public volatile BooleanSupplier saysHeld;
+
+        /** Counts the calls of the listener that stops what the code has started. */
+        public final AtomicInteger stops = new AtomicInteger();
+
         /** Closes the application around the recipe. */
         public Code application = () -> {};
         /** The lease that the code has received; of a set, the last one. */
@@ -47,11 +55,28 @@ public interface RunnerUser {
 
         void run(Lease received, Code code) {
             lease = received;
+            saysHeld = received::isHeld;
             code.runUnchecked();
         }
     }
 
+    /** When a recipe calls the listener that stops what the code has started. */
+    enum Stop {
+        /** The recipe has no such listener. */
+        NONE,
+        ONLY_AFTER_A_RETURN,
+        ALSO_AFTER_AN_EXCEPTION
+    }
+
+    String CALLBACK_BLOCKED = "callback-blocked";
+    String LEADER_WORKS_ON = "leader-works-on";
+
     String name();
+
+    Stop stop();
+
+    /** {@return which of the two warnings above are logged if the code hangs, and its lease ends meanwhile} */
+    Set<String> warningsOfAHang();
 
     /** {@return whether the code is interrupted when its lease is lost} */
     boolean interrupts();

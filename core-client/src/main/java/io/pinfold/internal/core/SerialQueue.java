@@ -24,6 +24,25 @@ public final class SerialQueue implements Executor {
     private final AtomicBoolean isTurnDue = new AtomicBoolean();
     /** Whether the executor has thrown an error, so that it may or may not run the turn. */
     private volatile boolean mayHaveLostTurn;
+    /** The number of tasks that turns have finished. Only the running turn writes it. */
+    private volatile long finished;
+
+    /** What the queue submits to its executor. It runs several tasks. */
+    public final class Turn implements Runnable {
+        private Turn() {}
+
+        /** {@return a number that grows with each task that returns} */
+        public long finishedTasks() {
+            return finished;
+        }
+
+        @Override
+        public void run() {
+            if (isTurnDue.getAndSet(false) && runTurn()) {
+                beginTurn();
+            }
+        }
+    }
 
     /**
      * Creates an empty queue.
@@ -85,11 +104,7 @@ public final class SerialQueue implements Executor {
 
     private void submitTurn() {
         try {
-            executor.execute(() -> {
-                if (isTurnDue.getAndSet(false) && runTurn()) {
-                    beginTurn();
-                }
-            });
+            executor.execute(new Turn());
         } catch (OutOfMemoryError e) {
             mayHaveLostTurn = true;
             throw e;
@@ -107,6 +122,7 @@ public final class SerialQueue implements Executor {
         boolean hasMore = true;
         for (int done = 0; hasMore && done < tasksPerTurn; done++) {
             run(tasks.remove());
+            finished = finished + 1;
             interrupted |= Thread.interrupted(); // the next task may belong to another caller
             hasMore = pending.decrementAndGet() != 0;
         }

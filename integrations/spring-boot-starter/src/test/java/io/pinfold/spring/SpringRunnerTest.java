@@ -3,6 +3,7 @@ package io.pinfold.spring;
 import static io.pinfold.runner.RunnerUser.inThread;
 
 import io.pinfold.runner.RunnerContractTest;
+import io.pinfold.runner.RunnerUser;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,6 +31,15 @@ class SpringRunnerTest extends RunnerContractTest {
     /** {@code Lock.lock()} cannot refuse to let its caller continue; its {@code unlock()} reports the loss. */
     static Stream<SpringUser> checkedStarters() {
         return starters().filter(user -> user != SpringUser.SPRING_LOCK_REGISTRY);
+    }
+
+    /** The interfaces of ShedLock and of a {@code Lock} have no method that says whether the lock is held. */
+    static Stream<SpringUser> startersThatSayHeld() {
+        return starters().filter(user -> user != SpringUser.SPRING_SHEDLOCK && user != SpringUser.SPRING_LOCK_REGISTRY);
+    }
+
+    static Stream<SpringUser> startersWithAStop() {
+        return starters().filter(user -> user.stop() != RunnerUser.Stop.NONE);
     }
 
     static Stream<SpringUser> lateStarters() {

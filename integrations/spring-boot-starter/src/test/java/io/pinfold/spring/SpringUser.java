@@ -8,6 +8,7 @@ import io.pinfold.runner.RunnerUser;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -39,6 +40,19 @@ enum SpringUser implements RunnerUser {
     }
 
     @Override
+    public Stop stop() {
+        return this == SPRING_LEADER_BEAN ? Stop.ALSO_AFTER_AN_EXCEPTION : Stop.NONE;
+    }
+
+    @Override
+    public Set<String> warningsOfAHang() {
+        return switch (this) {
+            case SPRING_LEADER_METHOD, SPRING_LEADER_BEAN, STOP_SPRING_LEADER_BEAN -> Set.of(LEADER_WORKS_ON);
+            default -> Set.of();
+        };
+    }
+
+    @Override
     public void start(PinfoldClient client, PinfoldClient operator, String root, Code code, Started started) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         started.application = context::close;
@@ -50,20 +64,25 @@ enum SpringUser implements RunnerUser {
         switch (this) {
             case SPRING_ONCE_PER, SPRING_AT_MOST_ONCE -> context.registerBean(Job.class, Job::new);
             case SPRING_LEADER_METHOD -> context.registerBean(LeaderMethod.class, LeaderMethod::new);
-            case SPRING_LEADER_BEAN -> context.registerBean(LeaderBean.class, () -> new LeaderBean(code, () -> {}));
+            case SPRING_LEADER_BEAN ->
+                context.registerBean(LeaderBean.class, () -> new LeaderBean(code, started.stops::incrementAndGet));
             case STOP_SPRING_LEADER_BEAN ->
                 context.registerBean(LeaderBean.class, () -> new LeaderBean(() -> started.holds.complete(null), code));
             default -> {}
         }
         context.register(PinfoldAutoConfiguration.class);
         context.refresh();
+        if (name().contains("LEADER")) {
+            Leaders leaders = context.getBean(Leaders.class);
+            started.saysHeld = () -> leaders.leadership("leader").isPresent();
+        }
         switch (this) {
             case SPRING_ONCE_PER -> {
                 started.recorded = () -> RunnerUser.hasRun(operator, root + "/jobs/job");
-                inThread(started, () -> context.getBean(Job.class).run(code));
+                inThread(started, () -> context.getBean(Job.class).run(inRun(started, code)));
             }
             case SPRING_AT_MOST_ONCE ->
-                inThread(started, () -> context.getBean(Job.class).runAtMostOnce(code));
+                inThread(started, () -> context.getBean(Job.class).runAtMostOnce(inRun(started, code)));
             case SPRING_LEADER_METHOD ->
                 inThread(new Started(), () -> {
                     Leaders leaders = context.getBean(Leaders.class);
@@ -92,6 +111,13 @@ enum SpringUser implements RunnerUser {
                 });
             default -> {}
         }
+    }
+
+    private static Code inRun(Started started, Code code) {
+        return () -> {
+            started.saysHeld = OncePerRun.current().orElseThrow().lease()::isHeld;
+            code.run();
+        };
     }
 
     static class Job {
