@@ -4,7 +4,9 @@ import io.pinfold.client.session.SaslExchange;
 import io.pinfold.client.session.ServerAddress;
 import java.io.IOException;
 import java.security.PrivilegedActionException;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import javax.security.auth.login.LoginException;
@@ -54,6 +56,14 @@ public final class KerberosClient implements SaslExchange {
                 then.accept(begin(server));
             }
         });
+    }
+
+    @Override
+    public void prepareAll(List<ServerAddress> servers) {
+        List<Callable<String>> services = servers.stream()
+                .<Callable<String>>map(server -> () -> service(server))
+                .toList();
+        tickets.execute(() -> tickets.keepSpares(services));
     }
 
     @Override

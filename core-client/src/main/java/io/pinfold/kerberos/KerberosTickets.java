@@ -1,12 +1,18 @@
 package io.pinfold.kerberos;
 
+import static java.util.Objects.requireNonNull;
+
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.PrivilegedActionException;
 import java.security.PrivilegedExceptionAction;
+import java.util.ArrayDeque;
 import java.util.Date;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +33,9 @@ import org.slf4j.LoggerFactory;
  * The tickets of somebody, from a keytab or from the cache that {@code kinit} fills. They are renewed before they end, and those for services with
  * them, so that everything goes on while no KDC answers. Asking the KDC blocks, so a thread does it; everything but {@link #execute} and
  * {@link #close} is confined to that.
+ *
+ * <p>A renewal that hangs on a silent KDC occupies that thread, and so delays an attempt to connect. Spare tickets are fetched one at a time,
+ * so that such an attempt waits for at most one of them.
  */
 public final class KerberosTickets implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KerberosTickets.class);
@@ -42,6 +51,10 @@ public final class KerberosTickets implements AutoCloseable {
     private final long minReloginMillis;
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, KerberosTickets::newThread);
     private final Set<String> services = new LinkedHashSet<>();
+    /** The spare tickets that the present subject has not been asked for yet. A task for the first one is queued or running. */
+    private final Queue<Callable<String>> missingSpares = new ArrayDeque<>();
+
+    private List<Callable<String>> spares = List.of();
     private @Nullable Subject subject;
     private boolean isRenewing;
     private long pauseMillis;
@@ -117,6 +130,37 @@ public final class KerberosTickets implements AutoCloseable {
         return result;
     }
 
+    /**
+     * Gets tickets for services that may be needed later, now and after each renewal.
+     *
+     * @param names each returns the name of a service, and may block on DNS
+     */
+    void keepSpares(List<Callable<String>> names) {
+        spares = names;
+        fetchSpares();
+    }
+
+    private void fetchSpares() {
+        boolean isIdle = missingSpares.isEmpty();
+        missingSpares.clear();
+        missingSpares.addAll(spares);
+        if (isIdle && !missingSpares.isEmpty()) {
+            execute(this::fetchNextSpare);
+        }
+    }
+
+    private void fetchNextSpare() {
+        Callable<String> name = missingSpares.remove();
+        try {
+            fetch(requireNonNull(subject), name.call());
+        } catch (Exception e) {
+            // Its server may be retired. An attempt to connect to it asks again, and reports the reason.
+        }
+        if (!missingSpares.isEmpty()) {
+            execute(this::fetchNextSpare);
+        }
+    }
+
     /** {@return whether there was a ticket for any service} */
     boolean haveWorked() {
         return !services.isEmpty();
@@ -128,6 +172,7 @@ public final class KerberosTickets implements AutoCloseable {
             Subject next = section.login();
             fetch(next, service);
             subject = next;
+            fetchSpares();
         } catch (LoginException | PrivilegedActionException e) {
             LOG.warn("kerberos-ticket-not-replaced service={} reason={}", service, reason(e));
         }
@@ -156,6 +201,7 @@ public final class KerberosTickets implements AutoCloseable {
                     || ticket == null
                     || ticket.getEndTime().after(old.getEndTime())) {
                 subject = next;
+                fetchSpares();
                 return next;
             }
         } catch (LoginException e) {
@@ -168,6 +214,7 @@ public final class KerberosTickets implements AutoCloseable {
         }
         try {
             old.refresh();
+            fetchSpares();
             return former;
         } catch (RefreshFailedException | IllegalStateException e) {
             LoginException refusal = new LoginException("the ticket could not be renewed: " + e.getMessage());

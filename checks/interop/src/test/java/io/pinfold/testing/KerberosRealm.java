@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import javax.security.auth.kerberos.KerberosTicket;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
@@ -179,7 +180,7 @@ final class KerberosRealm implements AutoCloseable {
     }
 
     /** The next clients of this JVM log in as somebody. */
-    void configureClients(String principal) throws KrbException {
+    void configureClients(String principal, AppConfigurationEntry... furtherModules) throws KrbException {
         AppConfigurationEntry module = new AppConfigurationEntry(
                 MODULE,
                 AppConfigurationEntry.LoginModuleControlFlag.REQUIRED,
@@ -192,7 +193,10 @@ final class KerberosRealm implements AutoCloseable {
         Configuration.setConfiguration(new Configuration() {
             @Override
             public AppConfigurationEntry[] getAppConfigurationEntry(String name) {
-                return name.equals("Client") ? new AppConfigurationEntry[] {module} : null;
+                return name.equals("Client")
+                        ? Stream.concat(Stream.of(module), Stream.of(furtherModules))
+                                .toArray(AppConfigurationEntry[]::new)
+                        : null;
             }
         });
     }

@@ -1,5 +1,6 @@
 package io.pinfold.client.session;
 
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,14 @@ public interface SaslExchange {
     default boolean prepare(ServerAddress server, Consumer<@Nullable String> then) {
         return false;
     }
+
+    /**
+     * Prepares later logins in the background, after the first one has succeeded. Whatever provides their credentials may
+     * fail together with a server.
+     *
+     * @param servers all servers to which the client may move
+     */
+    default void prepareAll(List<ServerAddress> servers) {}
 
     /**
      * Starts a login on a new connection.

@@ -55,6 +55,10 @@ final class ServerList {
         return servers.size();
     }
 
+    List<ServerAddress> all() {
+        return List.copyOf(servers);
+    }
+
     /** {@return the server to try now} */
     ServerAddress next() {
         current = servers.get(position);
