@@ -136,3 +136,30 @@ above the highest unready one are at risk, and only if the ready pods are a bare
   {{- printf "%s=%s\n" $path (toJson $value) }}
 {{- end }}
 {{- end }}
+
+{{/*
+The namespaces besides the release's own that may reach the client port, as a JSON array; "*" stands for all clients.
+
+Without the value, the port is open only if it needs a certificate, or if the chart cannot read the cluster and so cannot tell an
+installation from an upgrade. An upgrade is refused if it would lock out clients that the live policy admits.
+*/}}
+{{- define "pinfold.clientNamespaces" -}}
+{{- $name := include "pinfold.name" . }}
+{{- if not (kindIs "invalid" .Values.clientNamespaces) }}
+  {{- compact .Values.clientNamespaces | toJson }}
+{{- else if or .Values.tlsSecret (not (lookup "apps/v1" "StatefulSet" .Release.Namespace "")) }}
+  {{- list "*" | toJson }}
+{{- else }}
+  {{- $policy := lookup "networking.k8s.io/v1" "NetworkPolicy" .Release.Namespace $name }}
+  {{- $admitsOthers := and (not $policy) (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
+  {{- range dig "spec" "ingress" list $policy }}
+    {{- if and (or (not .ports) (regexMatch `"port":2[12]81\b` (toJson .ports))) (ne (toJson .from) `[{"podSelector":{}}]`) }}
+      {{- $admitsOthers = true }}
+    {{- end }}
+  {{- end }}
+  {{- if $admitsOthers }}
+    {{- fail (printf "Clients outside the namespace %s can connect now, and this upgrade would lock them out. List their namespaces with --set 'clientNamespaces={a,b}'. To admit no others, use '{}'; to admit all clients, use '{*}'." .Release.Namespace) }}
+  {{- end }}
+  {{- list | toJson }}
+{{- end }}
+{{- end }}

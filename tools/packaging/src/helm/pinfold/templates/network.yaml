@@ -45,6 +45,16 @@ spec:
   ingress:
     - ports:
         - port: {{ $port }}
+      {{- $namespaces := include "pinfold.clientNamespaces" . | fromJsonArray }}
+      {{- if not (has "*" $namespaces) }}
+      from:
+        - podSelector: {}
+        {{- range $namespaces }}
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: {{ quote . }}
+        {{- end }}
+      {{- end }}
     - ports:
         - port: 2888
       from:

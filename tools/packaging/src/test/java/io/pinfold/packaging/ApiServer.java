@@ -9,6 +9,8 @@ import java.util.UUID;
 final class ApiServer {
     static final String CHART = "tools/packaging/src/helm/pinfold";
     static final String INSTALL = "helm upgrade --install pinfold " + CHART + " ";
+    /** An upgrade of a release before 2.0.0 must say which clients it admits. */
+    static final String ALL_CLIENTS = "--set 'clientNamespaces={*}' ";
     /** A file that sets every value that the chart passes through. */
     static final String VALUES = "tools/packaging/src/test/resources/platform-values.yaml";
 

@@ -1,7 +1,6 @@
 package io.pinfold.packaging;
 
 import static io.pinfold.packaging.ApiServer.CHART;
-import static io.pinfold.packaging.ApiServer.INSTALL;
 import static io.pinfold.packaging.Sandbox.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -24,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("extended")
 @Tag("containers")
 class ChartStrategyTest {
+    private static final String INSTALL = ApiServer.INSTALL + ApiServer.ALL_CLIENTS;
     private static final String RELEASE_0_6 = "6adbcec1";
     private static final String ON_DELETE = "{\"type\":\"OnDelete\"}";
 

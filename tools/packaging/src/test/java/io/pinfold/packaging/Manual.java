@@ -34,9 +34,9 @@ final class Manual {
         return command(page(), beginning);
     }
 
-    /** {@return the first command in the prose of the page on upgrades that begins with a text} */
+    /** {@return the first command in the upgrade steps of the changelog that begins with a text} */
     static String upgradeCommand(String beginning) throws IOException {
-        return command(Files.readString(Sandbox.PROJECT.resolve("docs/operations/upgrade.md")), beginning);
+        return command(Files.readString(Sandbox.PROJECT.resolve("CHANGELOG.md")), beginning);
     }
 
     private static String command(String page, String beginning) {
