@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * the operating system closes when this process dies. Confined to the thread that runs the command.
  */
 final class OrphanGuard implements AutoCloseable {
+    private static final String SHELL = "/bin/sh";
+
     /**
      * Takes the grace period in seconds as its argument, and the command's PID as its first line of input. It ignores the signals that
      * a terminal sends to the whole process group. Linux lists children in {@code /proc}, and other systems have {@code pgrep}.
@@ -32,19 +36,13 @@ final class OrphanGuard implements AutoCloseable {
     /** Null where there is no shell, as on Windows. */
     private final @Nullable Process shell;
 
-    OrphanGuard(Duration grace) {
-        this.shell = startShell(grace);
-    }
-
-    private static @Nullable Process startShell(Duration grace) {
-        try {
-            return new ProcessBuilder("/bin/sh", "-c", SCRIPT, "guard", Long.toString(grace.toSeconds()))
-                    .redirectOutput(Redirect.DISCARD)
-                    .redirectError(Redirect.DISCARD)
-                    .start();
-        } catch (IOException e) {
-            return null;
-        }
+    OrphanGuard(Duration grace) throws IOException {
+        this.shell = Files.isExecutable(Path.of(SHELL))
+                ? new ProcessBuilder(SHELL, "-c", SCRIPT, "guard", Long.toString(grace.toSeconds()))
+                        .redirectOutput(Redirect.DISCARD)
+                        .redirectError(Redirect.DISCARD)
+                        .start()
+                : null;
     }
 
     void guard(Child child) {

@@ -180,6 +180,13 @@ final class SecurityOptions {
         if (!Files.isReadable(file)) {
             throw new ConfigException(option + ": " + file + " cannot be read");
         }
+        try {
+            if (Files.isRegularFile(file)) { // A pipe can be read only once.
+                OperatorFile.bytes(file); // The client would refuse a huge file only after its connect timeout.
+            }
+        } catch (IOException e) {
+            throw new ConfigException(option + ": " + e.getMessage());
+        }
         return file;
     }
 

@@ -1,6 +1,6 @@
 package io.pinfold.cli;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -46,7 +46,7 @@ class WrongFileTest extends CommandScene {
         Invocation run = Invocation.withHeap(
                 128, dir, command.replace("SERVER", server.connectString()).split(" "));
 
-        assertNotEquals(0, run.exitCode());
+        assertEquals(2, run.exitCode(), run::toString);
         assertTrue(run.err().contains(reason), run::toString);
     }
 }
