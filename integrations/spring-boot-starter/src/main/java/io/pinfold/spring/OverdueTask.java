@@ -29,7 +29,7 @@ final class OverdueTask {
                 Throwable where = new Throwable("The task's thread " + thread.getName() + " is here");
                 where.setStackTrace(thread.getStackTrace());
                 LOG.warn(
-                        "task-outlives-lock-at-most name={} lockAtMostFor={} reason=the task keeps its lock, so no instance"
+                        "task-outlives-lock-at-most name={} limit={} reason=the task keeps its lock, so no instance"
                                 + " runs it again until it ends. If it hangs, restart this instance; if it needs this long,"
                                 + " raise lockAtMostFor",
                         limit.getName(),
