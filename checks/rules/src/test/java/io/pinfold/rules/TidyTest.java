@@ -166,7 +166,7 @@ class TidyTest {
                     "\"(file:)?(/home/|/Users/|/root/|/tmp/|[A-Za-z]:\\\\\\\\)",
                     "Path.of(\"/tmp/data\")",
                     Where.ALL,
-                    Set.of("ConfigFileTest.java"), // contains typical paths of a zoo.cfg
+                    Set.of("ConfigFileTest.java", "PropertiesFileTest.java"), // they parse paths as values
                     "use @TempDir, or a path relative to the module"));
 
     private final List<Path> sources = Repository.javaSources().stream()

@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,28 @@ class OldCounterTest extends BackupScene {
 
         assertEquals("/queue/n-0000020000", next());
         assertTrue(client.create("/after", null).stat().czxid() - before > 50);
+    }
+
+    @Test
+    void oneRefusedJumpLeavesNoCounterOfItsBatchBehind() throws IOException {
+        List<Acl> acl = List.of(new Acl(Acl.ALL & ~Acl.ADMIN, "world", "anyone"));
+        Map<String, Integer> counts =
+                new TreeMap<>(Map.of("/q", 5, "/q/a", 365, "/q/b", 900, "/q/c", 7, "/q/d", 2_000));
+        client.create("/q", null, CreateOptions.PERSISTENT.withAcl(acl));
+        try (BackupWriter writer = new BackupWriter(file(), new BackupHeader("/q", 1, 0))) {
+            for (Map.Entry<String, Integer> znode : counts.entrySet()) {
+                writer.add(new ZnodeState(
+                        znode.getKey(), null, acl, NodeKind.PERSISTENT, 0, 0, 1, 1, 1, 0, 0, znode.getValue(), 0, 0));
+            }
+            writer.complete();
+        }
+
+        restore();
+
+        counts.forEach((path, count) -> {
+            assertTrue(SequenceCounter.of(client.get(path).stat()) >= count, path);
+            assertEquals(acl, client.getAcl(path), path);
+        });
     }
 
     @Test
