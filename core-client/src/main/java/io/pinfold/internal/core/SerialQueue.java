@@ -117,6 +117,7 @@ public final class SerialQueue implements Executor {
     }
 
     /** Returns whether tasks are left. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // turns never overlap
     private boolean runTurn() {
         boolean interrupted = Thread.interrupted(); // meant for the owner of the thread, not for a task
         boolean hasMore = true;
