@@ -44,11 +44,13 @@ class AcceptedPutsTest {
         WorkQueue<String> queue = open(producer);
         producer.exists("/");
         var unused = putMany(queue);
-        ensemble.faults().dropReplyOf(producer, OpType.MULTI).once();
+        CompletableFuture<Void> outage =
+                ensemble.faults().dropReplyOf(producer, OpType.MULTI).once();
 
         queue.close();
         producer.close();
 
+        assertTrue(outage.isDone());
         assertEquals(ITEMS, open(reader).size());
     }
 
