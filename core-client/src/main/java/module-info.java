@@ -48,6 +48,7 @@ module io.pinfold.client {
     exports io.pinfold.internal.core to
             io.pinfold.config,
             io.pinfold.election,
+            io.pinfold.groups,
             io.pinfold.locks,
             io.pinfold.queue,
             io.pinfold.watchdog;

@@ -1,7 +1,7 @@
 package io.pinfold.client;
 
-import io.pinfold.internal.LogThrottle;
-import io.pinfold.internal.shutdown.ActiveWork;
+import io.pinfold.internal.core.LogThrottle;
+import io.pinfold.internal.shutdown.Shutdown;
 import io.pinfold.mistakes.MistakeLog;
 import java.time.Duration;
 import java.util.List;
@@ -17,16 +17,16 @@ final class BlockedCallbackLog {
 
     private final String client;
     private final DefaultClientRuntime runtime;
-    private final ActiveWork work;
+    private final Shutdown shutdown;
     private final SerialCallbackExecutor ordered;
     /** Reading the stacks and leases of thousands of blocked threads would keep the loop from sending heartbeats. */
     private final LogThrottle throttle;
 
     /** Creates the log; {@code ordered} runs the client's watchers and completes its futures. */
-    BlockedCallbackLog(String client, DefaultClientRuntime runtime, ActiveWork work, SerialCallbackExecutor ordered) {
+    BlockedCallbackLog(String client, DefaultClientRuntime runtime, Shutdown shutdown, SerialCallbackExecutor ordered) {
         this.client = client;
         this.runtime = runtime;
-        this.work = work;
+        this.shutdown = shutdown;
         this.ordered = ordered;
         this.throttle = new LogThrottle(runtime::nanoTime);
     }
@@ -57,7 +57,7 @@ final class BlockedCallbackLog {
     }
 
     private void logOverdue(Thread thread, long suppressed) {
-        List<String> leases = work.leasesOf(thread);
+        List<String> leases = shutdown.leasesOf(thread);
         LOG.warn(
                 "callback-blocked client={} lease={} suppressed={} reason=a callback has not returned for {} s. Its"
                         + " recipe may be waiting for it, and keeps its leases. Move slow work to your own thread",

@@ -2,6 +2,7 @@ package io.pinfold.internal;
 
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.internal.core.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,7 +1,7 @@
 package io.pinfold.queue;
 
 import io.pinfold.client.ClientRuntime;
-import io.pinfold.internal.LogThrottle;
+import io.pinfold.internal.core.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

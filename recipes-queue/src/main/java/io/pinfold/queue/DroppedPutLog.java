@@ -2,7 +2,7 @@ package io.pinfold.queue;
 
 import io.pinfold.ClientClosedException;
 import io.pinfold.PinfoldException;
-import io.pinfold.internal.LogThrottle;
+import io.pinfold.internal.core.LogThrottle;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

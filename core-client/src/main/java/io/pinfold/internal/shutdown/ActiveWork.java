@@ -240,12 +240,7 @@ public final class ActiveWork {
                 : completedFuture(null);
     }
 
-    /**
-     * {@return the znodes of the leases under which a thread runs code} This visits all work of the client.
-     *
-     * @param thread any thread
-     */
-    public List<String> leasesOf(Thread thread) {
+    List<String> leasesOf(Thread thread) {
         return select(work -> work.threads().contains(thread)).stream()
                 .flatMap(entry -> entry.work.paths().stream())
                 .toList();

@@ -1,4 +1,4 @@
-package io.pinfold.internal;
+package io.pinfold.internal.core;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
