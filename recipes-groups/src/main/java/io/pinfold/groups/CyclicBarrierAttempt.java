@@ -8,6 +8,7 @@ import io.pinfold.OutcomeUnknownException;
 import io.pinfold.PinfoldException;
 import io.pinfold.ReadResult;
 import io.pinfold.TransactionFailedException;
+import io.pinfold.WatchEvent;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.CreateOptions;
@@ -72,6 +73,8 @@ final class CyclicBarrierAttempt {
     private boolean busy;
     /** Whether the session has ended, and the own znode with it. */
     private boolean lost;
+    /** Whether the last check has counted the parties of the own round, and found nothing to do. */
+    private boolean isCounted;
 
     private Subscription sessions = () -> {};
 
@@ -90,7 +93,7 @@ final class CyclicBarrierAttempt {
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
         this.async = client.async(executor);
         this.attempts = new Attempts(client.runtime(), executor);
-        this.view = new CyclicBarrierView(client, path, executor, this::checkState, this::viewFailed);
+        this.view = new CyclicBarrierView(client, path, executor, this::checkState, this::absorbs, this::viewFailed);
         this.guid = client.runtime().newGuid();
     }
 
@@ -136,8 +139,24 @@ final class CyclicBarrierAttempt {
         return new NoNodeException(path, "Another client deleted the barrier " + path);
     }
 
+    /** {@return whether an event cannot end the round} Counting all parties at each event would take the square of their number. */
+    private boolean absorbs(WatchEvent event) {
+        String name = ZnodePath.name(event.path());
+        if (!isCounted || !name.startsWith(round + "-")) {
+            return isCounted;
+        }
+        boolean isEarlyArrival = event.type() == WatchEvent.Type.NODE_CREATED
+                && CyclicBarrierView.isParty(name)
+                && seen.size() + 1 < parties;
+        if (isEarlyArrival) {
+            seen.add(event.path());
+        }
+        return isEarlyArrival;
+    }
+
     private void checkState() {
         changed = true;
+        isCounted = false;
         Optional<ReadResult.Data> barrier = view.barrier();
         if (busy || passed.isDone() || barrier.isEmpty()) {
             return;
@@ -222,6 +241,7 @@ final class CyclicBarrierAttempt {
         List<String> needed = paths.subList(0, Math.min(parties, paths.size()));
         seen.addAll(needed); // those that came later may leave without harm
         if (needed.size() < parties || !needed.get(parties - 1).equals(own)) {
+            isCounted = true;
             othersMissing.run();
         } else if (view.ensureRead(present.subList(0, parties)) && view.ensureRead(view.parties(round - 1))) {
             trip(needed, state, version);

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,7 @@ final class CyclicBarrierView implements WatchedChildren.Listener {
     private final AsyncClient async;
     private final WatchedChildren children;
     private final Runnable onChange;
+    private final Predicate<WatchEvent> absorbs;
     private final Consumer<PinfoldException> onFailure;
 
     /** The results of the last read, by the name of the child. */
@@ -72,16 +74,19 @@ final class CyclicBarrierView implements WatchedChildren.Listener {
     /** Whether a round has ended while a read was under way. */
     private boolean readAgain;
 
+    /** @param absorbs handles the arrival or departure of a child if it can, so that no change needs to be reported */
     CyclicBarrierView(
             RecipeClient client,
             String path,
             Executor executor,
             Runnable onChange,
+            Predicate<WatchEvent> absorbs,
             Consumer<PinfoldException> onFailure) {
         this.path = path;
         this.async = client.async(executor);
         this.children = new WatchedChildren(client, path, executor, this);
         this.onChange = onChange;
+        this.absorbs = absorbs;
         this.onFailure = onFailure;
     }
 
@@ -155,7 +160,9 @@ final class CyclicBarrierView implements WatchedChildren.Listener {
             read();
         } else if (event.type() != WatchEvent.Type.NODE_DATA_CHANGED) { // marks change together with the barrier
             hasUnreadDeparture |= event.type() == WatchEvent.Type.NODE_DELETED;
-            onChange.run();
+            if (!absorbs.test(event)) {
+                onChange.run();
+            }
         }
     }
 
@@ -223,7 +230,7 @@ final class CyclicBarrierView implements WatchedChildren.Listener {
         }
     }
 
-    private static boolean isParty(String name) {
+    static boolean isParty(String name) {
         return PARTY.matcher(name).matches();
     }
 }
