@@ -47,6 +47,19 @@ class ResizeTest {
     }
 
     @SimulatedTest
+    void largestSizeIsReadAndChangedBack(PinfoldClient client) throws Exception {
+        DistributedSemaphore semaphore = configured(client, "/printers", Integer.MAX_VALUE);
+        semaphore.acquire().close();
+        semaphore.resize(2);
+        semaphore.resize(Integer.MAX_VALUE);
+
+        assertEquals(Integer.MAX_VALUE, semaphore.inspect().size());
+        assertEquals(3, semaphore.permits(3).callWithLock(Permits::count));
+        semaphore.resize(2);
+        assertEquals(2, semaphore.inspect().size());
+    }
+
+    @SimulatedTest
     void sharedCountAlwaysApplies(PinfoldClient client) throws Exception {
         var builder = DistributedSemaphore.builder(client, "/printers").sharedCount("/count");
         builder.permits(4).build().acquire().close();
