@@ -113,7 +113,7 @@ public final class LeaseTracker {
     }
 
     /**
-     * Tracks a thread that waits without a timeout for locks that are not reentrant.
+     * Tracks a thread that waits for locks that are not reentrant.
      *
      * @param paths the paths of the locks
      * @param caller the {@linkplain Caller#blocking blocking} call that waits
@@ -168,7 +168,8 @@ public final class LeaseTracker {
             if (wait != null && wait.isBehind(lease) && isFirst(wait.caller, waitingForItself)) {
                 LOG.warn(
                         "lock-held-by-waiter path={} reason=a thread waits at {} while its own lease from {} is open."
-                                + " The lock is not reentrant: close that lease first, or use asJavaLock()."
+                                + " The lock is not reentrant: close that lease first, or use NamedLocks in both"
+                                + " places. Each asJavaLock() object is reentrant only by itself."
                                 + " Ignore this if another thread will close it",
                         lease.path,
                         wait.caller.line(),

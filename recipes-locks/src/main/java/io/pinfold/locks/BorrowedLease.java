@@ -1,21 +1,27 @@
 package io.pinfold.locks;
 
 import io.pinfold.Op;
+import io.pinfold.ZnodePath;
+import io.pinfold.client.ClientRuntime;
 import io.pinfold.framework.ForwardingLease;
 import io.pinfold.framework.LeaseLost;
 import io.pinfold.framework.LeaseState;
+import io.pinfold.framework.PlaceNames;
 import io.pinfold.framework.SharedFuture;
 import io.pinfold.internal.lease.EnclosingLease;
+import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The view that a {@link NestedRead} has of the outer lease. Closing it releases nothing. It counts as lost if the outer
+ * The view that a {@link NestedRead}, or a nested call of {@link NamedLocks}, has of the outer lease. Closing it releases nothing. It counts as lost if the outer
  * lease ends first, even by being closed. Thread-safe.
  */
 final class BorrowedLease extends ForwardingLease {
@@ -27,6 +33,21 @@ final class BorrowedLease extends ForwardingLease {
     BorrowedLease(EnclosingLease outer) {
         super(outer.lease());
         this.outer = outer;
+    }
+
+    /**
+     * {@return the leases with these names under which the calling code runs, by the path of their lock} It prefers a valid lease. A lost
+     * one counts too, because its znode can still block the lock.
+     */
+    static Map<String, EnclosingLease> enclosing(ClientRuntime runtime, PlaceNames names) {
+        return new LeaseRunner(runtime)
+                .enclosing()
+                .filter(outer -> names.sequence(ZnodePath.name(outer.path())).isPresent()
+                        && outer.lease().state() != LeaseState.RELEASED)
+                .collect(Collectors.toMap(
+                        outer -> ZnodePath.parent(outer.path()),
+                        outer -> outer,
+                        (first, next) -> first.lease().isOver() ? next : first));
     }
 
     LeasedWork outerWork() {

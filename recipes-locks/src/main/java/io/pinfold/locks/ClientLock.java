@@ -4,6 +4,7 @@ import io.pinfold.ZnodePath;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.framework.PlaceTerms;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * What {@link LockedWork} needs to know about one of Pinfold's own locks. Public classes delegate to one instead of
@@ -25,6 +26,11 @@ interface ClientLock<L> extends Acquirable<L> {
      */
     default Optional<L> acquireIfNested(ClientLock<L> self) throws InterruptedException {
         return Optional.empty();
+    }
+
+    /** {@return like {@link #acquireAsync}, for a caller that then blocks until the future is complete} */
+    default CompletableFuture<L> acquireForThisThread() {
+        return acquireAsync();
     }
 
     /** {@return whether a lease excludes the contenders with these terms} */

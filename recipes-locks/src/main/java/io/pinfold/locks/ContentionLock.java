@@ -29,14 +29,6 @@ final class ContentionLock<L extends Lease> implements ClientLock<L> {
         this.kind = kind;
     }
 
-    RecipeClient client() {
-        return client;
-    }
-
-    PlaceTerms options() {
-        return options;
-    }
-
     /**
      * The differences between the kinds of leases. Called by the caller's thread or, for futures, on the client's
      * callback executor.

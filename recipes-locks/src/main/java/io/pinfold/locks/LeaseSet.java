@@ -15,28 +15,45 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
  * The leases of a {@link LockSet}, which are acquired and released together. If one of them is lost, the set is lost.
- * The other locks remain held until the set is closed. Thread-safe.
+ * The other locks remain held until the set is closed. In a set of {@link NamedLocks}, a name takes the place of each path.
+ * Thread-safe.
  */
 public final class LeaseSet implements AutoCloseable {
     private final SortedMap<String, Lease> leases;
-    private final SharedFuture<LeaseLost> lost;
+    private final Supplier<SharedFuture<LeaseLost>> lost;
 
     LeaseSet(SortedMap<String, Lease> leases, Executor callbacks) {
-        this(leases, new SharedFuture<>());
-        // The callers of neither future wait for those of the other one.
-        this.leases
-                .values()
-                .forEach(lease ->
-                        SharedFuture.beforeCallers(lease.lost(), why -> callbacks.execute(() -> lost.settle(why))));
+        this(leases, firstLoss(List.copyOf(leases.values()), callbacks));
+        lost.get();
     }
 
-    private LeaseSet(SortedMap<String, Lease> leases, SharedFuture<LeaseLost> lost) {
+    private LeaseSet(SortedMap<String, Lease> leases, Supplier<SharedFuture<LeaseLost>> lost) {
         this.leases = Collections.unmodifiableSortedMap(new TreeMap<>(leases));
         this.lost = lost;
+    }
+
+    /** {@return a set that subscribes to its leases only on demand} A borrowed lease would otherwise retain every set of a long loop. */
+    static LeaseSet view(SortedMap<String, Lease> leases, Executor callbacks) {
+        return new LeaseSet(leases, firstLoss(List.copyOf(leases.values()), callbacks));
+    }
+
+    private static Supplier<SharedFuture<LeaseLost>> firstLoss(List<Lease> leases, Executor callbacks) {
+        SharedFuture<LeaseLost> lost = new SharedFuture<>();
+        AtomicBoolean subscribed = new AtomicBoolean();
+        return () -> {
+            if (!subscribed.getAndSet(true)) {
+                // The callers of neither future wait for those of the other one.
+                leases.forEach(lease ->
+                        SharedFuture.beforeCallers(lease.lost(), why -> callbacks.execute(() -> lost.settle(why))));
+            }
+            return lost;
+        };
     }
 
     /** {@return the same set with a wrapper around each lease} */
@@ -119,7 +136,7 @@ public final class LeaseSet implements AutoCloseable {
 
     /** {@return a future that completes when the first of the leases is lost, as {@link Lease#lost()} does} */
     public CompletableFuture<LeaseLost> lost() {
-        return lost;
+        return lost.get();
     }
 
     /** {@return operations that let a transaction fail unless all these leases are still in place} */

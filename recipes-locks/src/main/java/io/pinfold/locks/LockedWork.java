@@ -7,6 +7,7 @@ import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.Futures;
 import io.pinfold.internal.lease.CallerContext;
+import io.pinfold.internal.lease.EnclosingLease;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.internal.shutdown.Admission;
@@ -32,7 +33,7 @@ final class LockedWork {
                 if (own.isBlockedBy(held)) {
                     throw new IllegalStateException("This thread already holds the lock " + ZnodePath.parent(held)
                             + " and would wait for itself, because withLock is not reentrant. Pass the lease to the inner"
-                            + " code, or use one DistributedLock.asJavaLock() in both places");
+                            + " code, or use NamedLocks, which is reentrant");
                 }
             }
         }
@@ -59,8 +60,22 @@ final class LockedWork {
 
     static <L, T, E extends Exception> T call(Acquirable<L> lock, L granted, Computation<? super L, T, E> code)
             throws E {
+        return call(runtimeOf(lock), granted, code);
+    }
+
+    /** Runs code under a lease that the calling thread's enclosing work holds. */
+    static <E extends Exception> void runInside(
+            ClientRuntime runtime, EnclosingLease outer, Acquirable.Work<? super Lease, E> code) throws E {
+        LockedWork.<Lease, Boolean, E>call(runtime, new BorrowedLease(outer), lease -> {
+            code.run(lease);
+            return true;
+        });
+    }
+
+    private static <L, T, E extends Exception> T call(
+            @Nullable ClientRuntime runtime, L granted, Computation<? super L, T, E> code) throws E {
         List<Lease> leases = leasesOf(granted);
-        LeaseRunner runner = new LeaseRunner(runtimeOf(lock)).interruptOnLoss(true);
+        LeaseRunner runner = new LeaseRunner(runtime).interruptOnLoss(true);
         try (LeasedWork work = begin(runner, leases)) {
             runner.admission(Operation.LOCKED_WORK).ensureGranted(leases.get(0).path());
             return work.call(() -> code.call(granted));

@@ -1,12 +1,9 @@
 package io.pinfold.locks;
 
 import io.pinfold.PinfoldException;
-import io.pinfold.ZnodePath;
 import io.pinfold.framework.Lease;
-import io.pinfold.framework.LeaseState;
 import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.lease.EnclosingLease;
-import io.pinfold.internal.lease.LeaseRunner;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -45,15 +42,8 @@ final class NestedRead {
         }
     }
 
-    /** Prefers a valid lease. A lost one counts too, because its znode can still block the writer. */
     private static Optional<EnclosingLease> outerLease(ClientLock<?> lock, String directory) {
-        return new LeaseRunner(lock.runtime())
-                .enclosing()
-                .filter(outer -> ZnodePath.parent(outer.path()).equals(directory)
-                        && ReadWriteQueue.READERS
-                                .sequence(ZnodePath.name(outer.path()))
-                                .isPresent()
-                        && outer.lease().state() != LeaseState.RELEASED)
-                .reduce((first, next) -> first.lease().isOver() ? next : first);
+        return Optional.ofNullable(
+                BorrowedLease.enclosing(lock.runtime(), ReadWriteQueue.READERS).get(directory));
     }
 }

@@ -31,13 +31,13 @@ import org.jspecify.annotations.Nullable;
  * the lock within the process.
  */
 public final class ThreadOwnedLock implements Lock {
-    private final Acquirable<? extends Lease> distributed;
+    private final ClientLock<Lease> distributed;
     private final LongSupplier clock;
     private final String name;
     private final ThreadTurns local = new ThreadTurns();
     private @Nullable Lease lease;
 
-    ThreadOwnedLock(Acquirable<? extends Lease> distributed, LongSupplier clock, String name) {
+    ThreadOwnedLock(ClientLock<Lease> distributed, LongSupplier clock, String name) {
         this.distributed = distributed;
         this.clock = clock;
         this.name = name;
@@ -184,7 +184,7 @@ public final class ThreadOwnedLock implements Lock {
     private Lease acquireUninterruptibly() {
         while (true) {
             try {
-                return Blocking.getUninterruptibly(distributed.acquireAsync());
+                return Blocking.getUninterruptibly(distributed.acquireForThisThread());
             } catch (ExecutionException e) {
                 if (!(Failures.innermost(e) instanceof LeaseLostException)) {
                     throw Failures.rethrown(e);

@@ -79,7 +79,22 @@ final class TrackedAcquirable<L extends AutoCloseable> implements ClientLock<L> 
 
     @Override
     public Optional<L> tryAcquire(Duration timeout) throws InterruptedException {
-        return untracked.tryAcquire(timeout).map(tracking(blockingCaller()));
+        Caller caller = blockingCaller();
+        LeaseTracker.Entry wait = tracker.waiting(locks, caller, runtime.nanoTime());
+        try {
+            return untracked.tryAcquire(timeout).map(tracking(caller));
+        } finally {
+            wait.end();
+        }
+    }
+
+    @Override
+    public CompletableFuture<L> acquireForThisThread() {
+        Caller caller = blockingCaller();
+        CompletableFuture<L> attempt = untracked.acquireAsync();
+        LeaseTracker.Entry wait = tracker.waiting(locks, caller, runtime.nanoTime());
+        attempt.whenComplete((lease, failure) -> wait.end());
+        return map(attempt, tracking(caller), release);
     }
 
     @Override

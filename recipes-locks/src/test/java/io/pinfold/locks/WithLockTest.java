@@ -129,7 +129,7 @@ class WithLockTest {
                     } else {
                         Exception refusal =
                                 assertThrows(IllegalStateException.class, () -> inner.withLock(lease -> {}));
-                        assertTrue(refusal.getMessage().contains("asJavaLock()"));
+                        assertTrue(refusal.getMessage().contains("NamedLocks"));
                     }
                 });
             }

@@ -49,6 +49,10 @@ public final class Sample {
                     "transfers between the same accounts in both directions, under both locks",
                     (environment, say) -> LockSetSample.run(environment.servers(), environment::endSession, say)),
             new Sample(
+                    "named-locks",
+                    "a lock for each customer, which nested calls take again",
+                    (environment, say) -> NamedLocksSample.run(environment.servers(), environment::endSession, say)),
+            new Sample(
                     "java-lock",
                     "a distributed lock as a reentrant java.util.concurrent Lock",
                     (environment, say) -> JavaLockSample.run(environment.servers(), environment::endSession, say)),

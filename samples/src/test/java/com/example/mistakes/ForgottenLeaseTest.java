@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -159,6 +160,29 @@ class ForgottenLeaseTest {
                 assertEquals(List.of("lock-held-by-waiter path=/own"), warnings(ensemble));
                 own.forceRelease(own.inspect().holder().orElseThrow());
             }
+        });
+    }
+
+    @Test
+    void waitForItselfIsAlsoReportedWithATimeoutOrASecondJavaLock() throws Exception {
+        SimulatedEnsemble.run(1, 1, ensemble -> {
+            PinfoldClient client = ensemble.client("a");
+            DistributedLock timed = DistributedLock.at(client, "/timed");
+            DistributedLock java = DistributedLock.at(client, "/java");
+            ensemble.start(
+                    "timed", () -> timed.withLock(outer -> timed.tryWithLock(Duration.ofSeconds(15), inner -> {})));
+            ensemble.start("java", () -> {
+                Lock outer = java.asJavaLock();
+                outer.lock();
+                Lock inner = java.asJavaLock();
+                inner.lock();
+                inner.unlock();
+                Reference.reachabilityFence(outer);
+            });
+
+            assertEquals(
+                    List.of("lock-held-by-waiter path=/java", "lock-held-by-waiter path=/timed"), warnings(ensemble));
+            java.forceRelease(java.inspect().holder().orElseThrow());
         });
     }
 

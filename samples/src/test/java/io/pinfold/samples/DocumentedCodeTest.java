@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.example.CallPayments;
 import com.example.ChangeSettings;
 import com.example.ChangeSettingsAsync;
+import com.example.ChargeCustomers;
 import com.example.CloseTheDay;
 import com.example.CountHits;
 import com.example.CountHitsAsync;
@@ -196,6 +197,12 @@ class DocumentedCodeTest {
         expect("Printing a report on 1 printer", "Printing a book on 3 printers");
         run(PrintReportsAsync::main);
         expect("Printed the report");
+    }
+
+    @Test
+    void namedLocks() throws Exception {
+        run(ChargeCustomers::main);
+        expect("Transfer with token \\d+", "Fee with token \\d+");
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.JobGuard;
 import io.pinfold.locks.LockSet;
+import io.pinfold.locks.NamedLocks;
 import io.pinfold.queue.PutOptions;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.queue.WorkQueueBuilder;
@@ -34,6 +35,7 @@ enum RecipeUser implements RunnerUser {
     DOWNGRADED(true),
     SEMAPHORE(true),
     LOCK_SET(true),
+    NAMED_LOCKS(true),
     JOB(true),
     UNINTERRUPTED_JOB(false),
     HANDLER(false),
@@ -168,6 +170,13 @@ enum RecipeUser implements RunnerUser {
                         started,
                         () -> LockSet.of(client, root + "/a", root + "/b")
                                 .withLock(leases -> started.run(leases.lease(root + "/b"), code)));
+            case NAMED_LOCKS -> {
+                NamedLocks locks = NamedLocks.at(client, root);
+                inThread(
+                        started,
+                        () -> locks.withLock(
+                                "a", outer -> locks.withLock(List.of("a"), set -> started.run(set.lease("a"), code))));
+            }
             default -> throw new AssertionError(this);
         }
     }

@@ -32,6 +32,7 @@ import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.JobGuard;
 import io.pinfold.locks.LockSet;
+import io.pinfold.locks.NamedLocks;
 import io.pinfold.queue.PutOptions;
 import io.pinfold.queue.WorkQueue;
 import java.time.Duration;
@@ -173,6 +174,11 @@ final class Uses {
                 "lock set for each entity",
                 (client, other) ->
                         i -> LockSet.of(client, "/from/" + i, "/to/" + i).withLock(leases -> {}));
+        uses.put("named lock for each entity", (client, other) -> {
+            NamedLocks locks = NamedLocks.at(client, "/customers");
+            return i ->
+                    locks.withLock("from-" + i, outer -> locks.withLock(List.of("from-" + i, "to-" + i), leases -> {}));
+        });
     }
 
     private static void addSharedLocks(Map<String, Use> uses) {

@@ -30,6 +30,7 @@ import io.pinfold.locks.DistributedLock;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.LockSet;
+import io.pinfold.locks.NamedLocks;
 import io.pinfold.queue.Consumption;
 import io.pinfold.queue.Delivery;
 import io.pinfold.queue.WorkQueue;
@@ -189,6 +190,24 @@ final class TimedCalls {
                 "DistributedSemaphore",
                 client -> DistributedSemaphore.builder(client, PATH).permits(2).build());
         acquirable("LockSet", client -> LockSet.of(client, "/a", "/b"));
+        Setup<NamedLocks> named = client -> NamedLocks.at(client, PATH);
+        List<String> names = List.of("a", "b");
+        waits(
+                "NamedLocks.tryWithLock(String,Duration,Work)",
+                named,
+                locks -> locks.tryWithLock("a", TIMEOUT, lease -> {}));
+        waits(
+                "NamedLocks.tryWithLock(Collection,Duration,Work)",
+                named,
+                locks -> locks.tryWithLock(names, TIMEOUT, set -> {}));
+        waits(
+                "NamedLocks.tryCallWithLock(String,Duration,Computation)",
+                named,
+                locks -> locks.tryCallWithLock("a", TIMEOUT, lease -> true));
+        waits(
+                "NamedLocks.tryCallWithLock(Collection,Duration,Computation)",
+                named,
+                locks -> locks.tryCallWithLock(names, TIMEOUT, set -> true));
         acquirable(
                 "Acquirable",
                 client -> DistributedReadWriteLock.at(client, PATH).read());

@@ -29,7 +29,7 @@ public record Problem(String name, String cause, String remedy) {
                 (waiter.who().isEmpty() ? "session " + waiter.sessionText() : waiter.who())
                         + " both holds and waits at this path; a thread that does both blocks itself forever,"
                         + " but this is normal for two threads",
-                "release the first lease before acquiring another, or use asJavaLock(), which is reentrant");
+                "release the first lease before acquiring another, or use NamedLocks in both places, which is reentrant");
     }
 
     /** {@return the problem of a holder whose client has not been heard for more than half of its session timeout} */
