@@ -29,6 +29,7 @@ import io.pinfold.internal.ClosedClient;
 import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.OwnWrites;
 import io.pinfold.internal.SyncedRead;
+import io.pinfold.internal.core.BoundedLookback;
 import io.pinfold.internal.core.InlineBudget;
 import io.pinfold.internal.core.PartialListingCalls;
 import java.time.Duration;
@@ -239,7 +240,9 @@ final class ContenderCalls implements ContenderActions {
     @Override
     public void listPlacesUpTo(String name, int round) {
         String directory = placeOptions.directory();
-        if (acceptsWindows() && !mixedDirectories.contains(directory)) {
+        if (placeOptions.ranking() instanceof BoundedLookback ranking) {
+            takeListing(listings.listUpTo(directory, name, SharedListings.WINDOW + ranking.lookback()), round);
+        } else if (acceptsWindows() && !mixedDirectories.contains(directory)) {
             takeListing(listings.listUpTo(directory, name), round);
         } else {
             listPlaces(round);
@@ -290,7 +293,7 @@ final class ContenderCalls implements ContenderActions {
         if (!name.equals(predecessor)) {
             predecessor = name;
             predecessorWatcher = event -> steps.execute(() -> onPredecessorEvent(name, event));
-            predecessorPlace = places.find(name);
+            predecessorPlace = placeOptions.ranking() instanceof BoundedLookback ? null : places.find(name);
         }
         async.get(path(name), predecessorWatcher)
                 .whenComplete((node, failure) -> steps.execute(() -> onPredecessorRead(name, node, failure)));

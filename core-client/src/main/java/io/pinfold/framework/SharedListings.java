@@ -44,13 +44,17 @@ final class SharedListings {
         /** How many contenders share the window of the youngest children. */
         private int newcomers;
 
-        CompletableFuture<PlaceListing> add(String last) {
+        /** The largest window that was requested. */
+        private int window;
+
+        CompletableFuture<PlaceListing> add(String last, int size) {
+            window = Math.max(window, size);
             newcomers += last.equals(YOUNGEST) ? 1 : 0;
             return answers.computeIfAbsent(last, key -> new CompletableFuture<>());
         }
 
         int limit(String last) {
-            return last.equals(YOUNGEST) ? WINDOW - 1 + newcomers : WINDOW;
+            return last.equals(YOUNGEST) ? window - 1 + newcomers : window;
         }
     }
 
@@ -78,18 +82,23 @@ final class SharedListings {
      * @param last the child at which the window ends, or {@link PartialListingCalls#YOUNGEST}
      */
     CompletableFuture<PlaceListing> listUpTo(String directory, String last) {
+        return listUpTo(directory, last, WINDOW);
+    }
+
+    /** {@return like {@link #listUpTo(String, String)}, with a window of at least this size} */
+    CompletableFuture<PlaceListing> listUpTo(String directory, String last, int size) {
         lock.lock();
         try {
             Batch waiting = next.get(directory);
             if (waiting != null) {
-                return waiting.add(last);
+                return waiting.add(last, size);
             }
             next.put(directory, new Batch());
         } finally {
             lock.unlock();
         }
         Batch alone = new Batch();
-        CompletableFuture<PlaceListing> answer = alone.add(last);
+        CompletableFuture<PlaceListing> answer = alone.add(last, size);
         send(directory, alone, false);
         return answer;
     }

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A number of equal permits for processes on a network. First come, first served.
+ * A number of equal permits for processes on a network.
  *
  * <pre>{@code
  * DistributedSemaphore reports = DistributedSemaphore.builder(client, "/limits/reports").permits(8).build();
@@ -31,8 +31,10 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p><b>Guarantee.</b> The permits that are held never exceed the size, except for those granted before the semaphore
- * was made smaller. A caller gets several permits at once: it never holds some while it waits for more. Callers that
- * want few permits do not overtake those that want many. Holders learn of a loss like those of a {@link
+ * was made smaller. A caller gets several permits at once: it never holds some while it waits for more. Callers of one
+ * permit overtake each other only if a permit remains for each earlier one. All other callers, including those of Curator and of
+ * 1.2.0, neither overtake nor are overtaken. A fencing token exceeds those of all acquisitions that returned before this one began.
+ * Holders learn of a loss like those of a {@link
  * DistributedLock}, before the server can grant the permits to another client.
  *
  * <p><b>Size.</b> The first user stores the size with the semaphore. A process with another configured size gets a
@@ -94,7 +96,8 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
      *
      * <p>Acquiring fails with {@link IllegalArgumentException} if the semaphore has fewer permits, with {@link
      * SizeMismatchException} if the stored size was never changed and differs from the configured one, and with
-     * {@link IllegalStateException} if no size is known or the znode has other data.
+     * {@link IllegalStateException} if no size is known or the znode has other data. It fails with {@link
+     * io.pinfold.BadArgumentsException} if the permits do not fit into one request, which takes about 9,000 by default.
      *
      * @param count the number of permits, at least 1
      */
@@ -131,7 +134,7 @@ public final class DistributedSemaphore implements Acquirable<Permits> {
     }
 
     /**
-     * Acquires a permit if one is free and no other client waits. While others are being served, it waits up to a
+     * Acquires a permit if one is free that no earlier waiter needs. While others are being served, it waits up to a
      * second for its turn.
      *
      * @return the permit, or empty

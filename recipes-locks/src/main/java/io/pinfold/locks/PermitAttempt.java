@@ -1,9 +1,9 @@
 package io.pinfold.locks;
 
+import io.pinfold.BadArgumentsException;
 import io.pinfold.CreateMode;
 import io.pinfold.ErrorCode;
 import io.pinfold.LeaseLostException;
-import io.pinfold.NoNodeException;
 import io.pinfold.Op;
 import io.pinfold.PinfoldException;
 import io.pinfold.TransactionFailedException;
@@ -12,18 +12,17 @@ import io.pinfold.client.AsyncClient;
 import io.pinfold.client.Node;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.Session;
-import io.pinfold.client.Watcher;
 import io.pinfold.framework.Contention;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.LeasedNodes;
-import io.pinfold.framework.LivePlaces;
 import io.pinfold.framework.PendingAcquire;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.Attempts;
 import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.OwnWrites;
+import io.pinfold.internal.core.MaxRequestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,24 +33,26 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to acquire permits. As in Apache Curator's layout, the callers first queue for a lock. Only its holder
- * counts the granted permits, waits until enough are free, and creates its own in one transaction. The
- * transaction also checks that the caller still holds the lock.
+ * One attempt to acquire permits. As in Apache Curator's layout, the callers first queue for a lock. Its holder {@linkplain
+ * FreePermits waits until enough permits are free}, and creates its own in one transaction, which also checks that the caller still
+ * holds the lock. Several callers of a single permit can {@linkplain SinglePermitRanking hold the lock together}.
  *
  * <pre>{@code
- *   AGREEING -> QUEUEING -> READING <-> FULL
- *      ^                       |
- *      |                       v
+ *   AGREEING -> QUEUEING -> COUNTING
+ *      ^                     |    ^
+ *      |                     v    |
  *      +------------------- CREATING -> OVER
  * }</pre>
  *
  * <p>Confined to its executor, except for {@code pending}.
  */
-final class PermitAttempt {
+final class PermitAttempt implements FreePermits.Caller {
     /** How long a caller with an expired timeout may still wait for its turn while enough permits seem to be free. */
     private static final Duration TURN = Duration.ofSeconds(1);
-    /** How long a full semaphore must remain unchanged before the server has to confirm all its permits. */
-    private static final Duration CONFIRM_AFTER = Duration.ofSeconds(1);
+    /** Bounds the listing of the queue that each caller of a single permit needs. */
+    private static final int MAX_COUNTING_CALLERS = 1000;
+    /** The bytes of a permit's creation with its name and the shortest ACL, but without its directory and its data. */
+    private static final int MIN_CREATION_BYTES = 88;
 
     private static final Set<ErrorCode> CONFLICTS =
             Set.of(ErrorCode.NO_NODE, ErrorCode.NODE_EXISTS, ErrorCode.BAD_VERSION);
@@ -61,10 +62,8 @@ final class PermitAttempt {
         AGREEING,
         /** Other callers come first. */
         QUEUEING,
-        /** This caller is the first; the size and the granted permits are being read. */
-        READING,
-        /** Not enough permits are free; the size and the granted permits are watched. */
-        FULL,
+        /** This caller holds the lock of the queue, and waits until enough permits are free. */
+        COUNTING,
         /** The transaction is under way. */
         CREATING,
         /** The caller has its answer, and there is nothing left to clean up. */
@@ -77,17 +76,17 @@ final class PermitAttempt {
     private final SerialExecutor executor;
     private final AsyncClient async;
     private final Attempts attempts;
-    private final LivePlaces livePlaces;
     private final PendingAcquire<Permits> pending;
-    private final Watcher watcher = event -> changed();
 
     private Step step = Step.AGREEING;
     private boolean withdrawn;
-    /** Whether anything has changed since the current read was sent. */
-    private boolean stale;
+    /** Whether the caller has had to wait for other waiters since it last entered the queue. */
+    private boolean hasWaited;
+
+    private @Nullable FreePermits free;
 
     private @Nullable CompletableFuture<Optional<Lease>> queueing;
-    /** Held by the first caller in the queue; the permits are other znodes. */
+    /** Held by a caller that may count; the permits are other znodes. */
     private @Nullable Lease queueLock;
 
     private PermitAttempt(RecipeClient client, SemaphoreOptions options, int wanted) {
@@ -97,7 +96,6 @@ final class PermitAttempt {
         this.executor = new SerialExecutor(client.runtime().callbackExecutor());
         this.async = client.async(executor);
         this.attempts = new Attempts(client.runtime(), executor);
-        this.livePlaces = LivePlaces.of(client);
         this.pending = new PendingAcquire<Permits>(client, options.path(), Lease::close, this::withdraw).observed();
     }
 
@@ -124,12 +122,13 @@ final class PermitAttempt {
         }
         step = Step.AGREEING;
         attempts.cancel(); // also a retry that would start the same step again
-        attempts.await(new SemaphoreSizeStore(async, options).readOrCreate()).whenComplete((stored, failure) -> {
-            if (stored != null) {
+        attempts.await(new SemaphoreSizeStore(async, options).readOrCreate()).whenComplete((size, failure) -> {
+            if (size != null) {
                 pending.answered();
                 guarded(() -> {
-                    check(stored);
-                    enqueue(stored);
+                    check(size.stored());
+                    requireOneRequest();
+                    enqueue(size);
                 });
             } else if (Failures.innermost(failure) instanceof PinfoldException cause) {
                 setback(cause, this::agree);
@@ -147,40 +146,68 @@ final class PermitAttempt {
         }
     }
 
+    /** Refuses a number of permits before it blocks the queue or fills the heap. The client still checks the exact length. */
+    private void requireOneRequest() {
+        int limit = client.runtime()
+                .shared(MaxRequestSize.class, () -> new MaxRequestSize(Integer.MAX_VALUE))
+                .bytes();
+        int perPermit = options.leases().length() + options.owner().length + MIN_CREATION_BYTES;
+        if (wanted > limit / perPermit) {
+            throw new BadArgumentsException(
+                    options.path(),
+                    "Cannot acquire " + wanted + " permits of " + options.path()
+                            + " at once. Each is a znode, and at most "
+                            + limit / perPermit + " of them fit into a request of " + limit
+                            + " bytes. Let one permit stand for a larger amount");
+        }
+    }
+
     // The queue.
 
-    private void enqueue(SemaphoreSize.Stored stored) {
+    private void enqueue(SemaphoreSizeStore.VersionedSize size) {
         if (isOver()) {
             return;
         }
         step = Step.QUEUEING;
         attempts.cancel();
-        Contention entered = Contention.enter(client, options.queue());
+        hasWaited = false;
+        free = new FreePermits(client, options, wanted, async, attempts, size, this);
+        SinglePermitRanking ranking =
+                new SinglePermitRanking(Math.min(size.stored().now(), MAX_COUNTING_CALLERS));
+        boolean mayPass = wanted == 1 && ranking.lookback() > 1;
+        Contention entered =
+                Contention.enter(client, mayPass ? options.queueForSinglePermit(ranking) : options.queue());
         entered.onRefused(pending::delayed);
-        entered.onQueued(() -> executor.execute(() -> compareWithSize(stored)));
+        entered.onQueued(() -> executor.execute(this::onBehindOthers));
         CompletableFuture<Optional<Lease>> place = entered.toFuture(held -> held);
         queueing = place;
-        place.whenComplete((held, failure) -> executor.execute(() -> queued(place, held, failure)));
+        place.whenComplete((held, failure) -> executor.execute(() -> queued(place, ranking.earlier(), held, failure)));
     }
 
     /**
      * Other callers come first, perhaps only while they create their permits: lets the caller's timeout end the wait at
      * once if not enough permits are free, and otherwise a little later.
      */
-    private void compareWithSize(SemaphoreSize.Stored stored) {
-        async.children(options.leases(), null)
-                .thenCompose(children -> areFree(stored, children.names(), false))
-                .whenComplete((free, failure) -> {
-                    if (Boolean.FALSE.equals(free)) {
-                        pending.queued();
-                    } else {
-                        client.runtime().schedule(TURN, pending::queued);
-                    }
-                });
+    @Override
+    public void onBehindOthers() {
+        if (hasWaited) {
+            return;
+        }
+        hasWaited = true;
+        free.seemFree().whenComplete((seemFree, failure) -> {
+            if (Boolean.FALSE.equals(seemFree)) {
+                pending.queued();
+            } else {
+                client.runtime().schedule(TURN, pending::queued);
+            }
+        });
     }
 
     private void queued(
-            CompletableFuture<Optional<Lease>> place, @Nullable Optional<Lease> held, @Nullable Throwable failure) {
+            CompletableFuture<Optional<Lease>> place,
+            List<String> earlier,
+            @Nullable Optional<Lease> held,
+            @Nullable Throwable failure) {
         if (place != queueing) {
             if (held != null) {
                 held.ifPresent(Lease::close); // granted before the cancellation, but reported after it
@@ -194,12 +221,15 @@ final class PermitAttempt {
             Lease mine = held.orElseThrow();
             queueLock = mine;
             mine.lost().thenRun(() -> executor.execute(() -> queueLockLost(mine)));
-            readState();
+            if (!isOver()) {
+                step = Step.COUNTING;
+                free.begin(earlier, hasWaited);
+            }
         }
     }
 
     private void queueLockLost(Lease lost) {
-        if (queueLock == lost && (step == Step.READING || step == Step.FULL)) {
+        if (queueLock == lost && step == Step.COUNTING) {
             queueAgain();
         }
     }
@@ -211,118 +241,56 @@ final class PermitAttempt {
 
     // With the lock of the queue.
 
-    private void readState() {
-        if (isOver()) {
-            return;
-        }
-        step = Step.READING;
-        stale = false;
-        attempts.cancel();
-        CompletableFuture<Node> size = async.get(options.size().path(), watcher);
-        CompletableFuture<Optional<List<String>>> granted = Failures.ifRefused(
-                async.children(options.leases(), watcher).thenApply(children -> Optional.of(children.names())),
-                ErrorCode.NO_NODE,
-                Optional.empty());
-        attempts.await(size.thenCombine(granted, PermitState::new)).whenComplete((seen, failure) -> {
-            if (seen != null) {
-                guarded(() -> judge(seen));
-            } else {
-                stateNotRead(Failures.causeOf(failure));
-            }
-        });
-    }
-
-    /** @param granted the names of the permits; empty if their directory is missing */
-    private record PermitState(Node size, Optional<List<String>> granted) {}
-
-    private void stateNotRead(PinfoldException cause) {
-        if (cause instanceof NoNodeException) {
-            queueAgain(); // another client deleted the size
-        } else {
-            setback(cause, this::readStateAgain);
-        }
-    }
-
-    private void readStateAgain() {
+    private void countAgain() {
         Lease mine = queueLock;
         if (mine == null || mine.state() == LeaseState.LOST) {
             queueAgain();
         } else {
-            readState();
+            free.retry();
         }
     }
 
-    private void judge(PermitState seen) {
-        SemaphoreSize.Stored stored = options.size().read(seen.size().data());
-        if (stored == null) {
-            queueAgain();
-            return;
-        }
-        check(stored); // a caller that waits for more permits than exist would block all others
-        compareWithGranted(seen, stored, false);
-    }
-
-    private void compareWithGranted(PermitState seen, SemaphoreSize.Stored stored, boolean isConfirmed) {
-        List<String> granted = seen.granted().orElse(List.of());
-        attempts.await(areFree(stored, granted, isConfirmed)).whenComplete((free, failure) -> {
-            if (free == null) {
-                setback(Failures.causeOf(failure), this::readStateAgain);
-            } else if (free) {
-                createPermits(seen);
+    @Override
+    public SemaphoreSize.@Nullable Stored decode(Node node) {
+        try {
+            SemaphoreSize.Stored stored = options.size().read(node.data());
+            if (stored == null) {
+                queueAgain();
             } else {
-                pending.queued(); // ends the wait of a caller without patience
-                attempts.succeeded();
-                step = Step.FULL;
-                if (stale) {
-                    readState();
-                } else if (!isConfirmed && !pending.isDone()) {
-                    confirmLater(seen, stored);
-                }
+                check(stored); // a caller that waits for more permits than exist would block all others
             }
-        });
-    }
-
-    /** A permit that the client remembers may have been replaced by a persistent znode, and no further event would follow. */
-    private void confirmLater(PermitState seen, SemaphoreSize.Stored stored) {
-        attempts.later(CONFIRM_AFTER, () -> {
-            step = Step.READING;
-            compareWithGranted(seen, stored, true);
-        });
-    }
-
-    /**
-     * {@return a future of whether enough permits are free} Znodes with such names that no process has do not count.
-     *
-     * @param isConfirmed whether the server must confirm each permit, even if the client knew it a moment ago
-     */
-    private CompletableFuture<Boolean> areFree(SemaphoreSize.Stored stored, List<String> granted, boolean isConfirmed) {
-        List<String> names = granted.stream()
-                .filter(name -> SemaphoreOptions.LEASE_NAMES.sequence(name).isPresent())
-                .toList();
-        if (names.size() + wanted <= stored.now()) {
-            return CompletableFuture.completedFuture(true);
+            return stored;
+        } catch (IllegalStateException | IllegalArgumentException wrongUse) {
+            fail(wrongUse);
+            return null;
         }
-        CompletableFuture<List<String>> held = isConfirmed
-                ? livePlaces.among(async, options.leases(), names)
-                : livePlaces.lately(async, options.leases(), names);
-        return held.thenApply(places -> places.size() + wanted <= stored.now());
     }
 
-    private void changed() {
-        stale = true;
-        if (step == Step.FULL) {
-            readState();
-        }
+    @Override
+    public void onSizeMissing() {
+        queueAgain();
+    }
+
+    @Override
+    public void onFailure(PinfoldException cause) {
+        setback(cause, this::countAgain);
+    }
+
+    @Override
+    public boolean onFull() {
+        pending.queued(); // ends the wait of a caller whose timeout has passed
+        return !pending.isDone();
     }
 
     /** Creates the permits if the size has not changed since it was read. */
-    private void createPermits(PermitState seen) {
+    @Override
+    public void onRoom(int sizeVersion, boolean isDirectoryMissing) {
         Lease mine = queueLock;
         if (mine == null) {
             throw new IllegalStateException("Creating permits without the lock of the queue");
         }
         step = Step.CREATING;
-        stopWatching();
+        free.stop();
         Session session = client.session();
         String prefix = SemaphoreOptions.LEASE_NAMES.request(client.runtime().newGuid());
         Op creation = new Op.Create(
@@ -332,10 +300,10 @@ final class PermitAttempt {
                 CreateMode.EPHEMERAL_SEQUENTIAL,
                 -1);
         List<Op> ops = new ArrayList<>(Collections.nCopies(wanted, creation));
-        if (seen.granted().isEmpty()) {
+        if (isDirectoryMissing) {
             ops.add(0, new Op.Create(options.leases(), null, options.acl(), CreateMode.CONTAINER, -1));
         }
-        ops.add(Op.check(options.size().path(), seen.size().version()));
+        ops.add(Op.check(options.size().path(), sizeVersion));
         new GuardedCreation(client, async, mine, options.leases(), prefix, ops)
                 .start()
                 .whenComplete((made, failure) -> executor.execute(() -> {
@@ -353,8 +321,8 @@ final class PermitAttempt {
             permits.close();
             queueAgain();
         } else {
+            leave(); // first, so that the node in the queue is gone before the caller's next attempt
             pending.grant(permits);
-            leave();
         }
     }
 
@@ -365,9 +333,10 @@ final class PermitAttempt {
         if (cause instanceof LeaseLostException) {
             queueAgain();
         } else if (cause instanceof TransactionFailedException && CONFLICTS.contains(cause.code())) {
-            readState(); // the container was deleted or created, or the size changed
+            step = Step.COUNTING;
+            free.refreshAfterConflict();
         } else {
-            setback(cause, this::readStateAgain);
+            setback(cause, this::countAgain);
         }
     }
 
@@ -384,7 +353,7 @@ final class PermitAttempt {
             fail(OwnWrites.reported(cause));
             return;
         }
-        step = step == Step.CREATING ? Step.READING : step;
+        step = step == Step.CREATING ? Step.COUNTING : step;
         attempts.cancel();
         attempts.retrySoon(again);
     }
@@ -393,7 +362,7 @@ final class PermitAttempt {
     private void guarded(Runnable decision) {
         try {
             decision.run();
-        } catch (IllegalStateException | IllegalArgumentException wrongUse) {
+        } catch (IllegalStateException | IllegalArgumentException | BadArgumentsException wrongUse) {
             fail(wrongUse);
         }
     }
@@ -423,18 +392,11 @@ final class PermitAttempt {
     }
 
     private void releaseQueueLock() {
-        stopWatching();
         Lease mine = queueLock;
         queueLock = null;
         if (mine != null) {
+            free.stop();
             mine.close();
-        }
-    }
-
-    private void stopWatching() {
-        if (queueLock != null) {
-            async.removeWatcher(options.size().path(), watcher);
-            async.removeWatcher(options.leases(), watcher);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.pinfold.ErrorCode;
 import io.pinfold.NoNodeException;
 import io.pinfold.NodeExistsException;
 import io.pinfold.PinfoldException;
+import io.pinfold.Stat;
 import io.pinfold.client.AsyncClient;
 import io.pinfold.client.CreateOptions;
 import io.pinfold.client.Node;
@@ -18,23 +19,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads, stores and changes the size of a semaphore by compare-and-set. Immutable. */
 record SemaphoreSizeStore(AsyncClient async, SemaphoreOptions options) {
+    /** A stored size, and the version of its znode. */
+    record VersionedSize(Stored stored, int version) {}
+
     /** {@return the stored size; stores the configured one first if there is none} */
-    CompletableFuture<Stored> readOrCreate() {
+    CompletableFuture<VersionedSize> readOrCreate() {
         return IdempotentWrite.repeat(() -> store(OptionalInt.empty()));
     }
 
     /** {@return a future that completes when a size is stored} */
-    CompletableFuture<Stored> change(int to) {
+    CompletableFuture<VersionedSize> change(int to) {
         return IdempotentWrite.repeat(() -> store(OptionalInt.of(to)));
     }
 
     /** Stores a size unless it is stored already. Without one, any stored size stays. */
-    private CompletableFuture<Stored> store(OptionalInt wanted) {
+    private CompletableFuture<VersionedSize> store(OptionalInt wanted) {
         return Failures.ifRefused(async.get(size().path(), null), ErrorCode.NO_NODE, null)
                 .thenCompose(node -> {
                     Stored stored = node == null ? null : size().read(node.data());
                     return stored != null && stored.now() == wanted.orElse(stored.now())
-                            ? CompletableFuture.completedFuture(stored)
+                            ? CompletableFuture.completedFuture(new VersionedSize(stored, node.version()))
                             : write(node, size().write(wanted.orElseGet(size()::toBegin), stored), wanted);
                 });
     }
@@ -44,14 +48,15 @@ record SemaphoreSizeStore(AsyncClient async, SemaphoreOptions options) {
     }
 
     /** Writes the size, and starts again after a concurrent change. */
-    private CompletableFuture<Stored> write(@Nullable Node before, byte[] data, OptionalInt wanted) {
+    private CompletableFuture<VersionedSize> write(@Nullable Node before, byte[] data, OptionalInt wanted) {
         CompletableFuture<?> write = before == null
                 ? async.create(
                         size().path(),
                         data,
                         CreateOptions.PERSISTENT.withAcl(options.acl()).withParents())
                 : async.set(size().path(), data, before.version());
-        return write.thenApply(done -> Objects.requireNonNull(size().read(data)))
+        int version = before == null ? 0 : Stat.nextVersion(before.version());
+        return write.thenApply(done -> new VersionedSize(Objects.requireNonNull(size().read(data)), version))
                 .exceptionallyCompose(failure -> {
                     PinfoldException cause = Failures.causeOf(failure);
                     return isOvertaken(cause) ? store(wanted) : CompletableFuture.failedFuture(cause);

@@ -68,6 +68,7 @@ final class RecipesCommand implements Callable<Integer> {
                 return 0;
             }
             FirstLockTrial.measure(comparison);
+            SemaphoreTrial.measure(comparison);
             ElectionTrials.measure(comparison);
             QueueTrials.measure(comparison);
             PendingCallsTrial.measure(comparison);

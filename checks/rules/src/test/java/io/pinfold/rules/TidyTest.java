@@ -102,6 +102,7 @@ class TidyTest {
                             "SlowLink.java",
                             "SlowTrials.java",
                             "IdlePutTrial.java",
+                            "SemaphoreTrial.java",
                             "KeyedQueueTrial.java",
                             // applications of users, whose work takes time
                             "ShopInstance.java",

@@ -14,6 +14,7 @@ import io.pinfold.testing.sim.oracle.SimEvent;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -62,11 +63,16 @@ public final class PinfoldClientWorkload {
      */
     public static PinfoldClient client(
             SimContext context, String name, SimClientEnvironment environment, Duration sessionTimeout) {
+        // Scattered delays let the calls that were lost with one connection return in another order, with other work in
+        // between.
+        RetryPolicy retry = context.below(name + ".retry", 3) == 0
+                ? attempt -> Optional.of(Duration.ofMillis((long) (200 * attempt.random())))
+                : RetryPolicy.exponential(Duration.ofMillis(5), Duration.ofMillis(200));
         return PinfoldClient.builder(SimClientEnvironment.connectString(context))
                 .name(name)
                 .sessionTimeout(sessionTimeout)
                 .operationTimeout(Duration.ofSeconds(5))
-                .retry(RetryPolicy.exponential(Duration.ofMillis(5), Duration.ofMillis(200)))
+                .retry(retry)
                 .build(environment);
     }
 

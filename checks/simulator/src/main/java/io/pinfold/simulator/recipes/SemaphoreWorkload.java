@@ -30,11 +30,15 @@ final class SemaphoreWorkload implements RecipeWorkload {
     /** Whether the number of permits changes. */
     private final boolean resized;
 
+    /** Whether all programs want a single permit, so that they count at the same time. */
+    private final boolean singles;
+
     private int given;
 
     SemaphoreWorkload(WorkloadContext context) {
         this.context = context;
-        for (int i = 0; i < PROGRAMS; i++) {
+        singles = context.mistake() == null && context.environment().below("permits.singles", 2) == 0;
+        for (int i = 0; i < (singles ? 2 * PROGRAMS : PROGRAMS); i++) {
             programs.add(new AcquiringProgram<>(context, "worker" + i, PATH, Acquisition::new));
         }
         int curators = Math.max(0, context.environment().below("permits.curators", 4) - 1);
@@ -82,7 +86,7 @@ final class SemaphoreWorkload implements RecipeWorkload {
 
         Acquisition(ProgramRun run) {
             this.run = run;
-            this.count = 1 + run.below("count", SIZE);
+            this.count = singles ? 1 : 1 + run.below("count", SIZE);
             this.semaphore = DistributedSemaphore.builder(run.client(), PATH)
                     .permits(SIZE)
                     .build();

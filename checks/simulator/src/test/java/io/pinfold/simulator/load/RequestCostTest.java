@@ -39,7 +39,7 @@ class RequestCostTest {
                 row("read-write lock", LeaseLoads::readWriteLock, 5, 5.5),
                 row("idle queue", QueueLoads::idleConsumers, 5, 13),
                 row("lock set", LeaseLoads::lockSet, 5, 12),
-                row("full semaphore", LeaseLoads::fullSemaphore, 20, 20.5),
+                row("full semaphore", LeaseLoads::fullSemaphore, 20, 22),
                 row("election", LeaseLoads::election, 5, 6.5),
                 row("job", LeaseLoads::job, 5, 7),
                 row("counter", ValueLoads::counter, 5, 11),
