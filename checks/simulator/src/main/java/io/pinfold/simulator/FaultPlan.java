@@ -15,6 +15,8 @@ public record FaultPlan(long seed, EnsembleSetup setup, List<Fault> faults) {
     private static final long HEAL_MILLIS = 14_000;
     /** The index of the callback delay; older plans end before it. */
     private static final int LATE_PLACE = 11;
+    /** The index of the limit of a turn; older plans end before it. */
+    private static final int TURN_LIMIT_INDEX = 12;
 
     /** Copies the list. */
     public FaultPlan {
@@ -63,6 +65,8 @@ public record FaultPlan(long seed, EnsembleSetup setup, List<Fault> faults) {
                 .append(setup.driftPpm())
                 .append(' ')
                 .append(setup.lateMicros())
+                .append(' ')
+                .append(setup.turnLimit())
                 .append('\n');
         faults.forEach(fault -> text.append(fault.line()).append('\n'));
         return text.toString();
@@ -108,6 +112,7 @@ public record FaultPlan(long seed, EnsembleSetup setup, List<Fault> faults) {
                 numbers[8],
                 numbers[9],
                 numbers[10],
-                words.length > LATE_PLACE ? numbers[LATE_PLACE] : 0);
+                words.length > LATE_PLACE ? numbers[LATE_PLACE] : 0,
+                words.length > TURN_LIMIT_INDEX ? numbers[TURN_LIMIT_INDEX] : 0);
     }
 }

@@ -89,17 +89,19 @@ public final class FaultPlanner {
         int spares = voters > 1 && oneIn(4) ? 2 : 0;
         boolean tiny = oneIn(3);
         return new EnsembleSetup(
-                voters,
-                spares,
-                tiny ? 1 : oneIn(2) ? 4000 : 100_000,
-                tiny ? 1 : 20_000,
-                oneIn(2) ? 2000 : 20_000,
-                oneIn(4) ? 50 : 3L << 30,
-                20 << below(5),
-                1 + below(3),
-                16 << 10 + below(3),
-                oneIn(2) ? 0 : 1000,
-                lateMicros());
+                        voters,
+                        spares,
+                        tiny ? 1 : oneIn(2) ? 4000 : 100_000,
+                        tiny ? 1 : 20_000,
+                        oneIn(2) ? 2000 : 20_000,
+                        oneIn(4) ? 50 : 3L << 30,
+                        20 << below(5),
+                        1 + below(3),
+                        16 << 10 + below(3),
+                        oneIn(2) ? 0 : 1000,
+                        lateMicros(),
+                        0)
+                .withTurnLimitOf(seed);
     }
 
     /** A third of the seeds have delayed callbacks; drawn independently of the rest. */

@@ -55,7 +55,8 @@ final class FollowerSimulation {
             ZooKeeperBug ensembleBug,
             Workload.Maker maker,
             @Nullable Consumer<String> listener) {
-        EnsembleSetup setup = EnsembleSetup.of(1 + (int) Math.floorMod(seed, 3L));
+        EnsembleSetup setup =
+                EnsembleSetup.of(1 + (int) Math.floorMod(seed, 3L)).withTurnLimitOf(seed);
         try (FollowedCluster followed = new FollowedCluster(seed, setup, bug, ensembleBug)) {
             if (listener != null) {
                 followed.cluster().narrate(listener);

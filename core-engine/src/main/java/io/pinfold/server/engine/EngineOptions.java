@@ -16,7 +16,7 @@ package io.pinfold.server.engine;
  * @param snapshotEvery transactions between two snapshots; 0 for no snapshots
  * @param policy what clients may do
  * @param maxSessions sessions of the whole cluster; beyond that, no client gets a new one here
- * @param ephemeralsAtOnce ephemeral znodes that one transaction deletes when their session ends
+ * @param turnLimits how much work one turn may do
  */
 public record EngineOptions(
         int memberId,
@@ -32,7 +32,4 @@ public record EngineOptions(
         int snapshotEvery,
         Policy policy,
         int maxSessions,
-        int ephemeralsAtOnce) {
-    /** This many take a few milliseconds. */
-    public static final int EPHEMERALS_AT_ONCE = 2_000;
-}
+        TurnLimits turnLimits) {}

@@ -54,8 +54,10 @@ final class LeaderSessions {
         this.proposer = proposer;
         this.begunNanos = now;
         this.returnedNanos = now;
-        this.closer = new StepwiseSessionCloser(tree, preparer, options.ephemeralsAtOnce());
-        this.tracker = new SessionTracker(options.tickMillis() * NANOS_PER_MILLI);
+        this.closer =
+                new StepwiseSessionCloser(tree, preparer, options.turnLimits().ephemerals());
+        this.tracker = new SessionTracker(
+                options.tickMillis() * NANOS_PER_MILLI, options.turnLimits().sessions());
         tree.sessions().forEach((id, timeoutMillis) -> tracker.add(id, timeoutMillis * NANOS_PER_MILLI, now));
     }
 

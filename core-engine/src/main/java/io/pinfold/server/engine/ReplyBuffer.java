@@ -101,6 +101,11 @@ final class ReplyBuffer {
         }
     }
 
+    /** {@return how many connections have something to send at the end of this turn} */
+    int touchedConnections() {
+        return dirty.size();
+    }
+
     private JuteWriter lend() {
         JuteWriter last = spare.pollLast();
         if (last == null) {

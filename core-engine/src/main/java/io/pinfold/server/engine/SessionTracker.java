@@ -16,12 +16,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionTracker {
     private final long tickNanos;
+    private final int maxChecks;
     /** Never iterated, because its order is not deterministic. */
     private final Map<Long, SessionLease> byId = new HashMap<>();
 
     private final TreeMap<Long, LinkedHashSet<SessionLease>> byTick = new TreeMap<>();
 
-    SessionTracker(long tickNanos) {
+    /** @param maxChecks how many sessions one call of {@link #expire} checks */
+    SessionTracker(long tickNanos, int maxChecks) {
+        this.maxChecks = maxChecks;
         this.tickNanos = tickNanos;
     }
 
@@ -56,9 +59,12 @@ final class SessionTracker {
         return byTick.isEmpty() ? Long.MAX_VALUE : byTick.firstKey() * tickNanos;
     }
 
-    /** Reports the expired sessions that are not already closing, for as long as the caller has room for them. */
+    /**
+     * Reports expired sessions that are not already closing, for as long as the caller has room for them. If sessions are left unchecked, the
+     * deadline stays in the past, so the next turn continues with them.
+     */
     void expire(long now, BooleanSupplier hasRoom, Consumer<SessionLease> expired) {
-        while (nextDeadlineNanos() <= now && hasRoom.getAsBoolean()) {
+        for (int checks = 0; checks < maxChecks && nextDeadlineNanos() <= now && hasRoom.getAsBoolean(); checks++) {
             SessionLease lease = byTick.firstEntry().getValue().iterator().next();
             unfile(lease);
             if (lease.closing) {

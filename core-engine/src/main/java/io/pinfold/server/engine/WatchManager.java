@@ -57,6 +57,7 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     private final ClientMemory memory;
     private final RefusedWatches refused;
     private final Limits limits;
+    private final TurnLimits turnLimits;
     private final WatchIndex<Connection> index;
     private final RecentChanges recent = new RecentChanges();
 
@@ -73,6 +74,9 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     /** How many more watches of closed connections this turn may remove. */
     private int allowance = SWEPT_AT_ONCE;
 
+    /** The events of this turn, with those that an access control list has withheld. */
+    private long eventsOfTurn;
+
     private long now;
     private long nextFreeingNanos = Long.MIN_VALUE;
 
@@ -84,6 +88,7 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
         this.memory = memory;
         this.refused = new RefusedWatches(replies);
         this.limits = context.limits();
+        this.turnLimits = context.options().turnLimits();
     }
 
     WatchIndex<Connection> index() {
@@ -165,10 +170,17 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
     boolean endOfTurn() {
         sweep();
         allowance = SWEPT_AT_ONCE;
+        eventsOfTurn = 0;
         return index.isSweeping();
     }
 
     // ---- events ----
+
+    /** {@return whether this turn has caused so many events that further transactions should wait for the next one} */
+    boolean needsPause() {
+        return eventsOfTurn >= turnLimits.events()
+                && eventsOfTurn >= (long) turnLimits.eventsPerConnection() * replies.touchedConnections();
+    }
 
     /** {@return the latest changes, for operators} */
     RecentChanges recent() {
@@ -210,6 +222,7 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
         index.hidden(path, new EventSink<>() {
             @Override
             public boolean mayHear(Connection connection, WatchEvent.Type type) {
+                eventsOfTurn++;
                 return authorizer.permits(before, Acl.READ, connection.identities) && !mayRead(connection, node);
             }
 
@@ -222,6 +235,7 @@ final class WatchManager implements TreeListener, EventSink<Connection> {
 
     @Override
     public boolean mayHear(Connection connection, WatchEvent.Type type) {
+        eventsOfTurn++;
         List<Acl> acl = type == NODE_CHILDREN_CHANGED ? parentAcl : nodeAcl;
         return authorizer.permits(acl, Acl.READ, connection.identities);
     }

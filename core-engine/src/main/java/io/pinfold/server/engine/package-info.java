@@ -60,5 +60,38 @@
  * </ul>
  *
  * <p>Sessions do not expire while the member itself delays their requests or replies.
+ *
+ * <h2>The length of a turn</h2>
+ *
+ * <p>A leader sends nothing until its turn ends, and its followers take a long silence for its failure. So a new loop needs a bound, and
+ * a place in one of these lists. The following work is bounded, and the rest continues in the next turn without further input:
+ *
+ * <ul>
+ *   <li>The expiry of sessions: 1,000 checks ({@link io.pinfold.server.engine.TurnLimits}), and 10,000 znodes or sessions whose deletion
+ *       is not applied yet.
+ *   <li>Applying transactions: until the turn has 100,000 events, or 100 for each connection that it sends to if that is more. A member
+ *       that follows ZooKeeper never pauses; its adapter passes on 500 changes in a turn.
+ *   <li>Reads that wait for their turn, and writes that wait for a decision: see the fair shares.
+ *   <li>Containers and times to live: 2,000 checks. The watches of closed connections: 10,000.
+ *   <li>Taking a snapshot: 500 znodes, or 16 blocks while former states pile up. Receiving one: the blocks that have arrived.
+ *   <li>Sending entries or a snapshot to a peer: its window. Draining TLS clients: the window of the {@code Drain}.
+ *   <li>The lists for operators: a millisecond, which {@code core-server} measures.
+ * </ul>
+ *
+ * <p>Only the limit of some resource bounds the following work:
+ *
+ * <ul>
+ *   <li>The input of a turn, with the reads that are answered at once: what the sockets deliver, and a share for each connection.
+ *   <li>One request: its size. A listing has all children, and {@code getEphemerals} checks all ephemeral znodes of the session.
+ *   <li>One transaction, which is never divided: its operations or 2,000 ephemeral znodes, times the watchers of each.
+ *   <li>Transactions without events: those that are committed and in memory. After a start or a pause, that can be 32 MiB.
+ *   <li>Sending the replies of a turn; closing all connections without a leader or after a snapshot; registering them with a new leader;
+ *       beginning a drain; checking paused connections and overdue handshakes: the connections.
+ *   <li>Sending requests again, or deciding those that were held, after a change of leader: the waiting requests.
+ *   <li>A new leader takes over all sessions, and {@code docs/operations/limits.md} says up to which number that is quick.
+ *   <li>Freeing the room of fired watches once a minute, growing the table of watches, and removing those of closed connections when a
+ *       new one would be refused otherwise: the watches.
+ *   <li>Replacing the tree by a received snapshot: the znodes. If both do not fit into memory, the turn loads the snapshot from the disk.
+ * </ul>
  */
 package io.pinfold.server.engine;

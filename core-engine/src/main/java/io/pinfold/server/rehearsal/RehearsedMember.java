@@ -10,6 +10,7 @@ import io.pinfold.server.engine.Engine;
 import io.pinfold.server.engine.EngineOptions;
 import io.pinfold.server.engine.EngineStart;
 import io.pinfold.server.engine.Policy;
+import io.pinfold.server.engine.TurnLimits;
 import io.pinfold.server.storage.DiskCommand;
 import io.pinfold.server.storage.DiskResult;
 import io.pinfold.server.tree.DataTree;
@@ -37,7 +38,7 @@ final class RehearsedMember extends EngineMember {
                 0,
                 Policy.DEFAULT,
                 Integer.MAX_VALUE,
-                EngineOptions.EPHEMERALS_AT_ONCE);
+                TurnLimits.DEFAULT);
         ReplicaOptions replica = ReplicaOptions.defaults(id, id, () -> 0);
         this.engine = new Engine(options, this, new EngineStart(new DataTree(), recovered, replica), 0, 0);
     }

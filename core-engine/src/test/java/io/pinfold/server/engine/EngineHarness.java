@@ -29,6 +29,7 @@ final class EngineHarness extends InMemoryEffects {
     final List<byte[]> snapshotBlocks = new ArrayList<>();
     Set<AuditLine.Kind> auditing = Set.of(AuditLine.Kind.values());
     final DataTree tree;
+    final ReplicatedLog replicatedLog;
     final Engine engine;
     /** What session ids are made of. */
     long random;
@@ -40,6 +41,7 @@ final class EngineHarness extends InMemoryEffects {
     /** Whether a test makes requests fail in ways that no code expects. */
     boolean failuresExpected;
 
+    private boolean wantsTurn;
     private int unansweredBlocks;
     private long saved;
     private long appendedZxid;
@@ -49,18 +51,25 @@ final class EngineHarness extends InMemoryEffects {
     }
 
     EngineHarness(DataTree tree, long epoch, EngineOptions options) {
+        this(tree, epoch, options, List.of(options.memberId()));
+    }
+
+    /** @param voters members without addresses; the engine takes another such member for a ZooKeeper ensemble */
+    EngineHarness(DataTree tree, long epoch, EngineOptions options, List<Integer> voters) {
         this.tree = tree;
-        ClusterMembership alone =
-                ClusterMembership.of(List.of(new ClusterMember(options.memberId(), 1, false, "", 0, 0, "")));
+        this.replicatedLog = new ReplicatedLog(tree.lastZxid(), 0);
+        ClusterMembership members = ClusterMembership.of(voters.stream()
+                .map(id -> new ClusterMember(id, 1, false, "", 0, 0, ""))
+                .toList());
         UUID cluster = new UUID(1, 1);
         RecoveredReplica replica = new RecoveredReplica(
                 cluster,
                 true,
                 true,
                 new Vote(epoch - 1, 1),
-                alone,
+                members,
                 true,
-                new ReplicatedLog(tree.lastZxid(), 0),
+                replicatedLog,
                 0,
                 ClusterMembership.of(List.of()),
                 false);
@@ -91,7 +100,7 @@ final class EngineHarness extends InMemoryEffects {
                 0,
                 Policy.DEFAULT,
                 Integer.MAX_VALUE,
-                EngineOptions.EPHEMERALS_AT_ONCE);
+                TurnLimits.DEFAULT);
     }
 
     static EngineOptions options(int maxSessions) {
@@ -117,7 +126,7 @@ final class EngineHarness extends InMemoryEffects {
                 0,
                 policy,
                 maxSessions,
-                EngineOptions.EPHEMERALS_AT_ONCE);
+                TurnLimits.DEFAULT);
     }
 
     // ---- environment ----
@@ -125,6 +134,19 @@ final class EngineHarness extends InMemoryEffects {
     /** Ends the turn without anything having become durable. */
     void turn() {
         endTurn(engine);
+    }
+
+    /** Ends exactly one turn. {@return whether the engine has asked for another one} */
+    boolean singleTurn() {
+        wantsTurn = false;
+        engine.endOfTurn();
+        return wantsTurn;
+    }
+
+    @Override
+    public void turnAgain() {
+        super.turnAgain();
+        wantsTurn = true;
     }
 
     /** Ends the turn, makes everything durable that was appended, and ends that turn, too. */

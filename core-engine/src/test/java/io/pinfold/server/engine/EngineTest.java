@@ -276,7 +276,7 @@ class EngineTest {
                         0,
                         Policy.DEFAULT,
                         Integer.MAX_VALUE,
-                        EngineOptions.EPHEMERALS_AT_ONCE));
+                        TurnLimits.DEFAULT));
         Client client = small.session();
         client.send(new Request.SetData("/", new byte[4000], -1));
         client.send(new Request.SetData("/", new byte[5000], -1));
@@ -300,7 +300,7 @@ class EngineTest {
                 0,
                 Policy.DEFAULT,
                 Integer.MAX_VALUE,
-                EngineOptions.EPHEMERALS_AT_ONCE);
+                TurnLimits.DEFAULT);
     }
 
     @Test

@@ -256,7 +256,7 @@ class FairSharesTest {
                         0,
                         Policy.DEFAULT,
                         Integer.MAX_VALUE,
-                        EngineOptions.EPHEMERALS_AT_ONCE));
+                        TurnLimits.DEFAULT));
         List<Client> clients = IntStream.range(0, 150)
                 .mapToObj(i -> server.session("10.0.0.2"))
                 .toList();

@@ -214,7 +214,7 @@ class RestoredWatchesTest {
                 0,
                 Policy.DEFAULT,
                 Integer.MAX_VALUE,
-                EngineOptions.EPHEMERALS_AT_ONCE);
+                TurnLimits.DEFAULT);
         return new EngineHarness(new DataTree(), 1, large);
     }
 

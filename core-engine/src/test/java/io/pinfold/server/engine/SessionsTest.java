@@ -502,6 +502,6 @@ class SessionsTest {
                 0,
                 Policy.DEFAULT,
                 Integer.MAX_VALUE,
-                EngineOptions.EPHEMERALS_AT_ONCE);
+                TurnLimits.DEFAULT);
     }
 }

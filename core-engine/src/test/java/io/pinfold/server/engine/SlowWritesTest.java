@@ -130,7 +130,7 @@ class SlowWritesTest {
                 0,
                 Policy.DEFAULT,
                 Integer.MAX_VALUE,
-                EngineOptions.EPHEMERALS_AT_ONCE);
+                TurnLimits.DEFAULT);
         return new EngineHarness(new DataTree(), 1, options);
     }
 

@@ -42,7 +42,7 @@ class SnapshotTakerTest {
                         transactions,
                         Policy.DEFAULT,
                         Integer.MAX_VALUE,
-                        EngineOptions.EPHEMERALS_AT_ONCE));
+                        TurnLimits.DEFAULT));
     }
 
     @Test

@@ -175,7 +175,7 @@ class StepwiseSessionCloserTest {
 
     @Test
     void closedSessionLeavesNothingBehind() {
-        SessionTracker expiry = new SessionTracker(1_000);
+        SessionTracker expiry = new SessionTracker(1_000, 1);
         expiry.add(1, 1_000_000, 0);
         expiry.renew(expiry.find(1), 5_000_000, 0);
         expiry.remove(1);

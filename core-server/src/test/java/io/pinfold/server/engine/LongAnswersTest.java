@@ -67,7 +67,7 @@ class LongAnswersTest {
                     0,
                     Policy.DEFAULT,
                     Integer.MAX_VALUE,
-                    EngineOptions.EPHEMERALS_AT_ONCE));
+                    TurnLimits.DEFAULT));
 
     @BeforeAll
     void connectClients() {

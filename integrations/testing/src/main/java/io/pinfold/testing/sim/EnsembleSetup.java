@@ -15,6 +15,8 @@ package io.pinfold.testing.sim;
  * @param driftPpm the maximum difference in speed between a member's clock and simulated time, in millionths
  * @param lateMicros the longest delay of a client's callback until it gets a thread of its process, in microseconds; 0
  *     for no delays
+ * @param turnLimit the number of sessions that a member checks in one turn, and of events after which it pauses; 0 for a
+ *     server's limits, which no simulated run reaches
  */
 public record EnsembleSetup(
         int voters,
@@ -27,15 +29,16 @@ public record EnsembleSetup(
         int snapshotsKept,
         int segmentBytes,
         int driftPpm,
-        int lateMicros) {
+        int lateMicros,
+        int turnLimit) {
     /** {@return an ensemble with ordinary limits} */
     public static EnsembleSetup of(int voters) {
-        return new EnsembleSetup(voters, 0, 4000, 20_000, 20_000, 3L << 30, 100, 2, 32 << 10, 500, 0);
+        return new EnsembleSetup(voters, 0, 4000, 20_000, 20_000, 3L << 30, 100, 2, 32 << 10, 500, 0, 0);
     }
 
     /** {@return the same setup with three voters and two spare members} */
     public EnsembleSetup withThreeAndTwo() {
-        return with(3, 2, lateMicros);
+        return with(3, 2, lateMicros, turnLimit);
     }
 
     /**
@@ -44,15 +47,25 @@ public record EnsembleSetup(
      * @param count the number of spare members
      */
     public EnsembleSetup withSpares(int count) {
-        return with(voters, count, lateMicros);
+        return with(voters, count, lateMicros, turnLimit);
     }
 
     /** {@return the same setup without delays of clients' callbacks} */
     public EnsembleSetup punctual() {
-        return with(voters, spares, 0);
+        return with(voters, spares, 0, turnLimit);
     }
 
-    private EnsembleSetup with(int newVoters, int newSpares, int newLateMicros) {
+    /**
+     * {@return the same setup with the limit of a turn that a seed draws} A third of the seeds get 1, 2 or 4.
+     *
+     * @param seed the seed of the run
+     */
+    public EnsembleSetup withTurnLimitOf(long seed) {
+        int drawn = (int) Long.remainderUnsigned(SimCluster.mix(seed, "turn", 0), 9);
+        return with(voters, spares, lateMicros, drawn < 3 ? 1 << drawn : 0);
+    }
+
+    private EnsembleSetup with(int newVoters, int newSpares, int newLateMicros, int newTurnLimit) {
         return new EnsembleSetup(
                 newVoters,
                 newSpares,
@@ -64,7 +77,8 @@ public record EnsembleSetup(
                 snapshotsKept,
                 segmentBytes,
                 driftPpm,
-                newLateMicros);
+                newLateMicros,
+                newTurnLimit);
     }
 
     public int members() {
