@@ -4,6 +4,7 @@ import static io.pinfold.server.storage.Entries.SMALL;
 import static io.pinfold.server.storage.Entries.range;
 import static io.pinfold.server.storage.Entries.replayed;
 import static io.pinfold.server.storage.Entries.shown;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -68,6 +69,39 @@ class SplitDiskTest {
         append(null, 3 * MANY + 1, 4 * MANY);
         assertEquals(0, files(other, Files::exists));
         assertEquals(0, files(data, Files::isSymbolicLink));
+    }
+
+    @Test
+    void logWithoutAnIdMovesToAnotherDirectory() throws IOException {
+        append(logs, 1, MANY);
+        removeIds();
+        Path other = top.resolve("other");
+
+        assertDoesNotThrow(() -> append(other, MANY + 1, MANY + 100));
+
+        assertEquals(0, files(logs, file -> true));
+        assertEquals(files(data, Files::isSymbolicLink), files(other, Files::isRegularFile));
+    }
+
+    @Test
+    void logWithoutAnIdIsNotConfusedWithAnOlderCopyOfIt() throws IOException {
+        append(logs, 1, 10);
+        Path copy = Files.createDirectory(top.resolve("copy"));
+        Path file = logFiles(logs).get(0);
+        Files.copy(file, copy.resolve(file.getFileName()));
+        append(logs, 11, 20);
+        removeIds();
+
+        StorageException refusal = assertThrows(StorageException.class, () -> SplitDisk.check(data, copy));
+
+        assertTrue(refusal.getMessage().contains("rename the directory that has the wrong one"), refusal::getMessage);
+    }
+
+    /** Leaves the directories as releases did that wrote no ID. */
+    private void removeIds() throws IOException {
+        Files.delete(data.resolve(LogOwner.ID));
+        Files.delete(logs.resolve(LogOwner.ID));
+        Files.writeString(logs.resolve(LogPlace.OWNER), data + "\n");
     }
 
     @Test

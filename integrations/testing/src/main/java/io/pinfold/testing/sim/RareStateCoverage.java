@@ -33,21 +33,12 @@ public final class RareStateCoverage {
         return missing;
     }
 
-    /** {@return the count of each state, the rarest first} */
-    public String describe() {
-        return describe(RareState.values().length);
-    }
-
-    /** {@return the ten rarest states} */
+    /** {@return the ten rarest states, with their counts} */
     public String rarest() {
-        return describe(10);
-    }
-
-    private String describe(int most) {
         StringBuilder text = new StringBuilder();
         counts.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue())
-                .limit(most)
+                .limit(10)
                 .forEach(entry -> text.append(text.length() == 0 ? "" : ", ")
                         .append(entry.getKey())
                         .append('=')

@@ -30,10 +30,6 @@ final class SimFile {
         return size;
     }
 
-    boolean isForced() {
-        return unforced.isEmpty() && size == durableSize;
-    }
-
     int read(int position, byte[] into, int offset, int length) throws IOException {
         int count = Math.max(0, Math.min(length, size - position));
         Integer bad = unreadable.ceiling(position / SECTOR);

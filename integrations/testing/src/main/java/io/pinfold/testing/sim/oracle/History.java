@@ -17,7 +17,9 @@ public final class History {
     private final Map<Long, ConnectionHistory> conversations = new HashMap<>();
     private final TreeMap<Long, SessionHistory> sessions = new TreeMap<>();
     private long questions;
+    /** The highest zxid that any client has seen in a reply or an event. */
     private long highestSeen;
+
     private boolean diskSpaceWasLow;
 
     private Model.@Nullable Step newStep;
@@ -53,11 +55,6 @@ public final class History {
         return matches;
     }
 
-    /** {@return the highest zxid that any client has seen in a reply or an event} */
-    long highestSeen() {
-        return highestSeen;
-    }
-
     /** {@return whether a leader may have refused to create or change znodes for lack of disk space} */
     boolean diskSpaceWasLow() {
         return diskSpaceWasLow;
@@ -75,10 +72,6 @@ public final class History {
     long earliest(RequestRecord request) {
         SessionHistory sessionHistory = sessions.get(request.connectionHistory.session);
         return Math.max(request.seenBefore, sessionHistory == null ? 0 : sessionHistory.begunZxid);
-    }
-
-    Iterable<SessionHistory> sessions() {
-        return sessions.values();
     }
 
     @Nullable
