@@ -9,11 +9,19 @@ import static io.pinfold.server.engine.SharedMemory.WATCH_BYTES;
  * The current limits of one member. They follow one rule: growth beyond the budget is refused, and nothing is taken back. Whatever
  * sessions, watches and connections need beyond their base shares is a loan from the data's share, and lowers the data limit. Immutable.
  *
+ * <p>A connection counts as 3 KiB, and a session or a watch as 256 bytes. A producer that builds up a backlog is refused earlier while memory
+ * is lent, but it cannot displace the clients of another application. If an operator sets a data limit below the default, nothing is lent:
+ * half of the memory that this frees goes to the base share of watches, and a quarter each to those of sessions and connections.
+ *
  * <p>There are two reserves for watches, whose weight {@code WatchLedger} counts. The one for failover is half of the base limit, and in an
  * ensemble also half a watch for each borrowed one. It serves restored watches, those that a client sets within a session timeout after it
  * has moved, and fired ones whose room was freed. Its borrowed part is closed to the data, to new sessions and to new watches, but not to
  * connections, because a failover needs those too. The reserve for locks is a further sixteenth of the base limit. Connections with at most
  * 64 watches can use both reserves, for paths of up to 1,000 characters; see {@link WatchManager}.
+ *
+ * <p>The alarm for a failover assumes that another member with the same load fails. It is raised if this member's share of those connections
+ * and watches would not fit, or if all those watches would leave no memory for the data to grow. Restored watches can still be refused if
+ * the data has grown into borrowed memory while their client was away; see {@link RefusedWatches}.
  *
  * <p>The data has a reserve of a sixteenth of its limit, which {@code DataBudget} divides. A write may use it if it adds at most 8 KiB, and
  * either changes only ephemeral znodes and containers, or checks or deletes an ephemeral znode without increasing the number of persistent
