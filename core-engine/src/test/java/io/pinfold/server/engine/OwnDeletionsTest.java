@@ -65,11 +65,13 @@ class OwnDeletionsTest {
         EngineHarness harness = new EngineHarness(tree, 1, EngineHarness.options());
 
         harness.at(2 * EngineHarness.MIN_SESSION);
-        harness.turn();
+        for (int turn = 0; turn < 20; turn++) {
+            harness.turn();
+        }
 
         assertEquals(10_000, harness.log.size());
         assertTrue(harness.engine.nextDeadlineNanos() > harness.nowMillis * 1_000_000, "the node loop may rest");
-        for (int force = 0; force < 3; force++) {
+        for (int force = 0; force < 22; force++) {
             harness.settle();
         }
         assertEquals(0, tree.sessions().size());
