@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.security.PrivilegedActionException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import javax.security.auth.login.LoginException;
@@ -60,8 +59,8 @@ public final class KerberosClient implements SaslExchange {
 
     @Override
     public void prepareAll(List<ServerAddress> servers) {
-        List<Callable<String>> services = servers.stream()
-                .<Callable<String>>map(server -> () -> service(server))
+        List<KerberosTickets.ServiceName> services = servers.stream()
+                .<KerberosTickets.ServiceName>map(server -> () -> service(server))
                 .toList();
         tickets.execute(() -> tickets.keepSpares(services));
     }

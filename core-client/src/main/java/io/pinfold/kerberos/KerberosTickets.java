@@ -2,6 +2,7 @@ package io.pinfold.kerberos;
 
 import static java.util.Objects.requireNonNull;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.PrivilegedActionException;
@@ -12,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -52,9 +52,9 @@ public final class KerberosTickets implements AutoCloseable {
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, KerberosTickets::newThread);
     private final Set<String> services = new LinkedHashSet<>();
     /** The spare tickets that the present subject has not been asked for yet. A task for the first one is queued or running. */
-    private final Queue<Callable<String>> missingSpares = new ArrayDeque<>();
+    private final Queue<ServiceName> missingSpares = new ArrayDeque<>();
 
-    private List<Callable<String>> spares = List.of();
+    private List<ServiceName> spares = List.of();
     private @Nullable Subject subject;
     private boolean isRenewing;
     private long pauseMillis;
@@ -130,12 +130,13 @@ public final class KerberosTickets implements AutoCloseable {
         return result;
     }
 
-    /**
-     * Gets tickets for services that may be needed later, now and after each renewal.
-     *
-     * @param names each returns the name of a service, and may block on DNS
-     */
-    void keepSpares(List<Callable<String>> names) {
+    /** The name of a service, which may have to be looked up in DNS. */
+    interface ServiceName {
+        String resolve() throws IOException;
+    }
+
+    /** Gets tickets for services that may be needed later, now and after each renewal. */
+    void keepSpares(List<ServiceName> names) {
         spares = names;
         fetchSpares();
     }
@@ -150,10 +151,10 @@ public final class KerberosTickets implements AutoCloseable {
     }
 
     private void fetchNextSpare() {
-        Callable<String> name = missingSpares.remove();
+        ServiceName name = missingSpares.remove();
         try {
-            fetch(requireNonNull(subject), name.call());
-        } catch (Exception e) {
+            fetch(requireNonNull(subject), name.resolve());
+        } catch (IOException | PrivilegedActionException | RuntimeException e) {
             // Its server may be retired. An attempt to connect to it asks again, and reports the reason.
         }
         if (!missingSpares.isEmpty()) {
