@@ -82,7 +82,8 @@ final class Beginner {
                         "acquired twice",
                         "lock-held-by-waiter path=/twice reason=a thread waits at *(Beginner.java:*) while its"
                                 + " own lease from *(Beginner.java:*) is open. The lock is not reentrant: close that lease"
-                                + " first, or use asJavaLock(). Ignore this if another thread will close it",
+                                + " first, or use NamedLocks in both places. Each asJavaLock() object is reentrant only by"
+                                + " itself. Ignore this if another thread will close it",
                         client -> {
                             DistributedLock lock = DistributedLock.at(client, "/twice");
                             try (Lease outer = lock.acquire();
