@@ -1,12 +1,13 @@
 package io.pinfold.locks;
 
+import io.pinfold.ErrorCode;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.mistakes.MistakeLog;
 import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Logs why a job does not run as its caller may expect, once for each cause and each job of a client. Thread-safe. */
+/** Logs why a job does not behave as its caller may expect, once for each cause and each job of a client. Thread-safe. */
 final class JobLog {
     private static final MistakeLog LOG = new MistakeLog(JobGuard.class);
 
@@ -21,6 +22,16 @@ final class JobLog {
     void wrongClock(String path, WrongClock cause, JobRecord record, Instant now) {
         if (reported.add(cause + path)) {
             LOG.warn("job-clock-wrong path={} reason={}", path, cause.reason(record, now));
+        }
+    }
+
+    void failureNotStored(String path, ErrorCode code) {
+        if (reported.add(code + path)) {
+            LOG.warn(
+                    "job-failure-not-stored path={} code={} reason=the server refused this znode, so pinfold why may"
+                            + " not show that the job has failed",
+                    path,
+                    code);
         }
     }
 

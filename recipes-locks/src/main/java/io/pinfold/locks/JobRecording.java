@@ -35,6 +35,14 @@ import org.jspecify.annotations.Nullable;
 final class JobRecording {
     private static final int CHECK = 0;
 
+    /**
+     * The znode of a job.
+     *
+     * @param last the record of the last completed slot
+     * @param children the number of its children
+     */
+    record JobNode(Optional<JobRecord> last, int children) {}
+
     private final RecipeClient client;
     private final JobOptions options;
     private final SerialExecutor executor;
@@ -48,15 +56,19 @@ final class JobRecording {
     }
 
     /**
-     * {@return the record of the last completed slot} Creates the znode if it is missing, because it must outlive all
+     * {@return the job's znode} Creates it if it is missing, because it must outlive all
      * runs.
      */
-    CompletableFuture<Optional<JobRecord>> read() {
+    CompletableFuture<JobNode> read() {
         return Failures.onRefusal(
-                async.get(options.path(), null).thenApply(JobRecord::read), ErrorCode.NO_NODE, this::create);
+                async.get(options.path(), null)
+                        .thenApply(node ->
+                                new JobNode(JobRecord.read(node), node.stat().numChildren())),
+                ErrorCode.NO_NODE,
+                this::create);
     }
 
-    /** Like {@link #read}, but creates nothing. */
+    /** {@return the record of the last completed slot} Unlike {@link #read}, it creates nothing. */
     CompletableFuture<Optional<JobRecord>> readIfPresent() {
         return Failures.ifRefused(
                 async.get(options.path(), null).thenApply(JobRecord::read), ErrorCode.NO_NODE, Optional.empty());
@@ -168,7 +180,7 @@ final class JobRecording {
                         : CompletableFuture.failedFuture(lost));
     }
 
-    private CompletableFuture<Optional<JobRecord>> create() {
+    private CompletableFuture<JobNode> create() {
         return async.create(
                         options.path(),
                         null,
@@ -178,7 +190,7 @@ final class JobRecording {
                     boolean settled = cause == null
                             || cause instanceof NodeExistsException
                             || cause instanceof OutcomeUnknownException;
-                    return settled ? read() : CompletableFuture.<Optional<JobRecord>>failedFuture(cause);
+                    return settled ? read() : CompletableFuture.<JobNode>failedFuture(cause);
                 })
                 .thenCompose(Function.identity());
     }

@@ -27,16 +27,24 @@ public final class JobRun implements AutoCloseable {
     private final long slot;
     private final Lease lease;
     private final JobRecording recording;
+    private final JobFailureStore failures;
     private final long startNanos;
     private final AtomicReference<@Nullable CompletableFuture<Void>> recorded = new AtomicReference<>();
     private final AtomicReference<@Nullable CompletableFuture<Void>> closed = new AtomicReference<>();
 
-    JobRun(RecipeClient client, JobOptions options, long slot, Lease lease, JobRecording recording) {
+    JobRun(
+            RecipeClient client,
+            JobOptions options,
+            long slot,
+            Lease lease,
+            JobRecording recording,
+            JobFailureStore failures) {
         this.client = client;
         this.options = options;
         this.slot = slot;
         this.lease = lease;
         this.recording = recording;
+        this.failures = failures;
         this.startNanos = client.runtime().nanoTime();
         if (options.atMostOnce()) {
             recorded.set(CompletableFuture.completedFuture(null));
@@ -66,8 +74,8 @@ public final class JobRun implements AutoCloseable {
     /**
      * Records the slot as completed, so that it is never run again. The transaction also checks that this run still
      * holds its lease. Waits for the server, also while it refuses the record, for example because a quota is full:
-     * {@link io.pinfold.framework.StalledWork} lists it then. Has no effect if it is called again, or if the job runs
-     * at most once, because then the slot was recorded at the start.
+     * {@link io.pinfold.framework.StalledWork} lists it then. Records nothing if it is called again, or if the job runs
+     * at most once, because then the slot was recorded at the start. It also deletes an earlier {@link JobFailure}.
      *
      * @throws io.pinfold.LeaseLostException if the lease was lost, so that another run may have started; nothing is
      *     recorded
@@ -81,6 +89,11 @@ public final class JobRun implements AutoCloseable {
     /** {@return whether the job has called {@link #complete} itself, whose outcome then counts} */
     boolean wasCompletedByJob() {
         return !options.atMostOnce() && recorded.get() != null;
+    }
+
+    /** Stores the failure of this run if it can. Blocks for at most a second, and never throws. */
+    void storeFailure(Throwable thrown) {
+        failures.store(lease, slot, thrown);
     }
 
     /** Like {@link #complete}, also in an interrupted thread. */
@@ -100,7 +113,14 @@ public final class JobRun implements AutoCloseable {
     public CompletableFuture<Void> completeAsync() {
         CompletableFuture<Void> mine = new CompletableFuture<>();
         if (recorded.compareAndSet(null, mine)) {
-            recording.writeFinished(lease, slot).whenComplete((done, failure) -> Futures.complete(mine, null, failure));
+            recording.writeFinished(lease, slot).whenComplete((done, failure) -> {
+                if (failure == null) {
+                    failures.clear(lease);
+                }
+                Futures.complete(mine, null, failure);
+            });
+        } else if (options.atMostOnce()) {
+            failures.clear(lease);
         }
         CompletableFuture<Void> first = recorded.get();
         return (first == null ? mine : first).copy();
@@ -153,7 +173,7 @@ public final class JobRun implements AutoCloseable {
     JobRun tracked() {
         LeaseTracker tracker = LeaseRunner.shutdown(client.runtime()).tracker();
         Lease tracked = new TrackedLease(lease, tracker, options.path(), tracker.caller());
-        return new JobRun(client, options, slot, tracked, recording);
+        return new JobRun(client, options, slot, tracked, recording, failures);
     }
 
     @Override

@@ -246,6 +246,18 @@ class JobGuardTest extends RecipeScene {
     }
 
     @Test
+    void refusedRecordOfAnAtMostOnceJobReleasesItsLock() throws Exception {
+        List<Acl> withoutWriting = List.of(new Acl(Acl.ALL & ~Acl.WRITE, "world", "anyone"));
+        other.create(path, null, CreateOptions.PERSISTENT.withParents().withAcl(withoutWriting));
+        JobGuard once = hourly(client).atMostOnce().build();
+
+        assertThrows(PinfoldException.class, once::tryBegin);
+        client.setAcl(path, Acl.OPEN); // the same session, so it follows the release of the lock
+
+        assertTrue(once.runIfDue(run -> {}), "the refused attempt still holds the lock");
+    }
+
+    @Test
     void slotIsRecordedOnceDespiteALostReply() throws Exception {
         JobRun run = here.tryBegin().orElseThrow();
         CompletableFuture<Void> happened = network.loseReply(MULTI, 1);
@@ -315,7 +327,7 @@ class JobGuardTest extends RecipeScene {
 
     @Test
     void inspectShowsTheLastSlotAndTheCurrentRun() throws Exception {
-        assertEquals(new JobView(OptionalLong.empty(), "", 0, Optional.empty()), there.inspect());
+        assertEquals(new JobView(OptionalLong.empty(), "", 0, Optional.empty(), Optional.empty()), there.inspect());
         JobGuard alice = hourly(client).owner("alice").build();
         alice.runIfDue(run -> {});
         JobRun run = nextHour(alice);
@@ -333,7 +345,7 @@ class JobGuardTest extends RecipeScene {
         assertThrows(
                 IllegalStateException.class,
                 () -> JobGuard.builder(client, path).build());
-        other.create(path + "-foreign", new byte[] {'?'});
+        other.create(path + "-foreign", new byte[] {'?'}, CreateOptions.PERSISTENT.withParents());
         JobGuard foreign = JobGuard.builder(client, path + "-foreign")
                 .period(Duration.ofHours(1))
                 .build();

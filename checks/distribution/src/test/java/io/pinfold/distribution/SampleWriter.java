@@ -30,6 +30,7 @@ import io.pinfold.locks.JobGuard;
 import io.pinfold.queue.Delivery;
 import io.pinfold.queue.PutOptions;
 import io.pinfold.queue.WorkQueue;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,6 +64,7 @@ final class SampleWriter {
                 PinfoldClient.builder(args[0]).sessionTimeout(TIMEOUT).build();
         SampleWriter writer = new SampleWriter(client);
         writer.locks();
+        writer.failedJob();
         writer.groups();
         writer.values(Path.of(args[1], "last-good"));
         writer.plainZnodes();
@@ -105,15 +107,25 @@ final class SampleWriter {
                 DistributedSemaphore.builder(client, "/semaphore").permits(3).build();
         held.add(semaphore.acquire(2));
         semaphore.resize(4);
-        job(client).owner("runner").build().runIfDue(run -> {});
+        job(client, "/job").owner("runner").build().runIfDue(run -> {});
         held.add(LeaderElection.builder(client, "/election")
                 .candidate("leader")
                 .build()
                 .campaign());
     }
 
-    static JobGuard.Builder job(PinfoldClient client) {
-        return JobGuard.builder(client, "/job").period(Duration.ofHours(1)).clock(() -> JOB_TIME);
+    private void failedJob() throws InterruptedException {
+        try {
+            job(client, "/failed-job").owner("runner").build().runIfDue(run -> {
+                throw new IOException("not stored");
+            });
+        } catch (IOException expected) {
+            client.get("/failed-job/failure"); // fails if the sample would lack it
+        }
+    }
+
+    static JobGuard.Builder job(PinfoldClient client, String path) {
+        return JobGuard.builder(client, path).period(Duration.ofHours(1)).clock(() -> JOB_TIME);
     }
 
     private void groups() throws Exception {

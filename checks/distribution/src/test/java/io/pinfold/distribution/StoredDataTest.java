@@ -32,6 +32,7 @@ import io.pinfold.groups.ServiceRegistry;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
+import io.pinfold.locks.JobFailure;
 import io.pinfold.locks.JobGuard;
 import io.pinfold.locks.LockPlace;
 import io.pinfold.locks.LockView;
@@ -90,6 +91,9 @@ class StoredDataTest {
             if (isAtLeast(release, "1.1.0")) {
                 assertStoredRetry(client);
             }
+            if (isAtLeast(release, "2.0.0")) {
+                assertFailedJob(client);
+            }
             assertOthersTakeOver(client, sample.servers().get(0));
         }
     }
@@ -111,13 +115,24 @@ class StoredDataTest {
         assertThat(semaphore.permits(permits - 1).tryAcquire()).isEmpty();
         semaphore.permits(permits - 2).tryAcquire(TIMEOUT).orElseThrow().close();
 
-        JobGuard job = SampleWriter.job(client).build();
+        JobGuard job = SampleWriter.job(client, "/job").build();
         assertEquals("runner", job.inspect().lastOwner());
         assertFalse(job.runIfDue(run -> {}));
 
         try (LeaderObserver election = LeaderObserver.at(client, "/election")) {
             assertEquals("leader", election.awaitLeader(TIMEOUT).orElseThrow().id());
         }
+    }
+
+    private static void assertFailedJob(PinfoldClient client) throws InterruptedException {
+        JobGuard job = SampleWriter.job(client, "/failed-job").build();
+        JobFailure failure = job.inspect().failure().orElseThrow();
+        assertEquals("runner", failure.owner());
+        assertEquals("java.io.IOException", failure.exceptionClass());
+        assertEquals(1, failure.count());
+
+        assertTrue(job.runIfDue(run -> assertEquals(failure.slotBegin(), run.slotBegin())));
+        assertThat(client.exists("/failed-job/failure")).isEmpty();
     }
 
     private static void assertGroups(PinfoldClient client) throws InterruptedException {

@@ -3,6 +3,7 @@ package io.pinfold.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.client.CreateOptions;
@@ -42,7 +43,7 @@ class WhyJobTest extends CommandScene {
     }
 
     @Test
-    void firstRunHasNoRecordWhileItRunsOrAfterItHasFailed() throws InterruptedException {
+    void firstRunHasNoRecordWhileItRunsOrAfterItWasAbandoned() throws InterruptedException {
         // A directory that is not a container cannot disappear during the test.
         client.create("/first", null);
         client.create("/first/running", null);
@@ -50,6 +51,36 @@ class WhyJobTest extends CommandScene {
             assertSays("/first", "/first: job, running\n  last recorded run: none\n" + runner("one", run) + "\n");
         }
         assertSays("/first", "/first: job, not running\n  last recorded run: none\n");
+    }
+
+    @Test
+    void failureIdentifiesAJobAndIsShownUntilALaterRunIsRecorded() throws InterruptedException {
+        JobGuard job = job("/failing", "one", TODAY).build();
+        assertThrows(ArithmeticException.class, () -> job.runIfDue(run -> Math.negateExact(Long.MIN_VALUE)));
+        byte[] stored = client.get("/failing/failure").data();
+
+        assertEquals("""
+                /failing: job, not running
+                  last recorded run: none
+                  last failed run: period 18263
+                  failed period start: 2020-01-02T00:00:00Z
+                  failed at: %s
+                  failed on: one
+                  failed with: java.lang.ArithmeticException
+                  failures in a row: 1
+                  the job has failed; the exception's message is in the log of the process that ran it
+                """.formatted(job.inspect().failure().orElseThrow().time()), why("/failing"));
+
+        assertTrue(job.runIfDue(run -> {}));
+        client.create("/failing/failure", stored); // release 1.2.0 does not delete it
+        assertFalse(why("/failing").contains("failed"));
+    }
+
+    @Test
+    void otherChildNamedFailureDoesNotMakeAJob() {
+        client.create("/modes/failure", "open".getBytes(UTF_8), CreateOptions.PERSISTENT.withParents());
+
+        assertFalse(invoke("why", "/modes").out().contains("job,"));
     }
 
     @Test
@@ -137,7 +168,7 @@ class WhyJobTest extends CommandScene {
 
     private static void assertSays(String path, String expected) {
         String conclusion = expected.contains(": job,")
-                ? "the servers know neither the job's schedule nor its failures, so check the time of the last run"
+                ? "the servers know neither the job's schedule nor every failure, so check the time of the last run"
                 : "no fault was found in the znodes";
         assertEquals(expected + "  " + conclusion + "\n", why(path));
     }

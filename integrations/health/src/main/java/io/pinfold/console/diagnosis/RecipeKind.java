@@ -6,7 +6,8 @@ public enum RecipeKind {
     READ_WRITE_LOCK("read-write lock"),
     ELECTION("election"),
     SEMAPHORE("semaphore"),
-    QUEUE("queue");
+    QUEUE("queue"),
+    JOB("job");
 
     private final String text;
 
@@ -16,7 +17,7 @@ public enum RecipeKind {
 
     /** {@return whether its waiters are blocked, unlike the candidates of an election} */
     public boolean isBlocking() {
-        return this != ELECTION && this != QUEUE;
+        return this != ELECTION && this != QUEUE && this != JOB;
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock, election, semaphore or queue in a few numbers, for a list of many. Immutable.
+ * A lock, election, semaphore, queue or job in a few numbers, for a list of many. Immutable.
  *
  * @param path its znode
  * @param stat the metadata of that znode
@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param waitingHolder a waiter with the session and the name of a holder; null if there is none
  * @param persistentPlace the path of a znode that is named like a place, but has no session; empty if there is none
  * @param queue what a queue holds; null for everything else
+ * @param job the state of a job; null for everything else. A job has no holders or waiters, because its lock is a recipe of its own
  */
 public record Recipe(
         String path,
@@ -41,7 +42,8 @@ public record Recipe(
         long waiterToken,
         @Nullable ContenderInfo waitingHolder,
         String persistentPlace,
-        @Nullable QueueCounts queue) {
+        @Nullable QueueCounts queue,
+        @Nullable JobState job) {
     static final int MAX_HOLDERS = 100;
 
     /** {@return who holds it, and longest if several do; null if nobody does} */
@@ -91,7 +93,8 @@ public record Recipe(
                 waiterToken,
                 waitingHolder,
                 persistentPlace,
-                queue);
+                queue,
+                job);
     }
 
     /** {@return what its znodes alone show to be wrong, as far as a reader may read their places} */

@@ -114,7 +114,7 @@ public final class RecipeScan implements Scan {
                     child -> ifMarked(child, Marker.LOCK, all::addWaiter));
         } else if (node.childCount() > 0) {
             directories.add(new Directory(new TreeCursor(node), false, this::addContender));
-        } else if (before != null && before.queue() == null) {
+        } else if (before != null && before.queue() == null && before.job() == null) {
             size = before.size();
             contenders(before.kind());
         }
@@ -179,7 +179,7 @@ public final class RecipeScan implements Scan {
             return true;
         }
         if (directory == null) {
-            result = top == null ? null : finish(top);
+            result = top == null ? null : finish(view, top);
             return false;
         }
         Znode node = directory.cursor.next();
@@ -197,13 +197,14 @@ public final class RecipeScan implements Scan {
     }
 
     /** Of recipes that share a path by mistake, the result is the one in which waiters have been blocked longest. */
-    private @Nullable Recipe finish(Znode node) {
+    private @Nullable Recipe finish(EngineView view, Znode node) {
         RecipeKind kind = byKind.keySet().stream()
                 .min(Comparator.comparingLong(each -> each.isBlocking() && contenders(each).waiters > 0
                         ? contenders(each).waiterToken
                         : Long.MAX_VALUE))
-                .orElse(null);
-        if (kind == null) {
+                .orElse(RecipeKind.JOB);
+        JobState job = kind == RecipeKind.JOB ? JobState.of(view, node) : null;
+        if (kind == RecipeKind.JOB && job == null) {
             return null;
         }
         Contenders all = contenders(kind);
@@ -220,7 +221,8 @@ public final class RecipeScan implements Scan {
                 all.waiterToken,
                 kind.isBlocking() ? all.waitingHolder : null,
                 persistentPlace,
-                queue == null ? null : queue.counts());
+                queue == null ? null : queue.counts(),
+                job);
     }
 
     /** {@return the recipe, after the last step; null if there is none at the path} */

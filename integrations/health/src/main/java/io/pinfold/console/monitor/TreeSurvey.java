@@ -133,7 +133,7 @@ final class TreeSurvey implements TreeWalk.Visitor, Scan {
             if (!reading.step(view)) {
                 Recipe recipe = reading.result();
                 reading = null;
-                if (recipe != null) {
+                if (recipe != null && recipe.job() == null) {
                     check(view, recipe);
                 }
             }

@@ -10,12 +10,17 @@ import java.util.BitSet;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the quotas of a tree, and the znodes that may be recipes. A step reports at most one of them. */
+/** Finds the quotas of a tree, and the znodes that may be recipes. A step reports at most one of them, and one job. */
 public final class TreeWalk implements Scan {
     /** Receives what is found, on the node loop. */
     public interface Visitor {
         /** The children of a znode look like those of a recipe; a {@link RecipeScan} decides whether it is one. */
         void candidate(EngineView view, String path);
+
+        /** {@return whether jobs are candidates too} To find them, the walk looks at the data of every small znode. */
+        default boolean wantsJobs() {
+            return false;
+        }
 
         /** A subtree has a quota. */
         default void quota(EngineView view, String path, QuotaUse use) {}
@@ -54,6 +59,10 @@ public final class TreeWalk implements Scan {
             Znode parent = Objects.requireNonNull(node.parent());
             int depth = cursor.depth();
             boolean isFound = report(view, parent, node, depth);
+            if (visitor.wantsJobs() && JobState.mayBeJob(node)) {
+                visitor.candidate(view, node.path());
+                isFound = true;
+            }
             if (node.childCount() > 0) {
                 isReported.clear(depth + 1);
                 if (!cursor.enter()) {
