@@ -45,7 +45,7 @@ class WindowsFilesTest {
         }
     }
 
-    /** Windows does not let anybody read locked bytes. Earlier versions lock the whole file, and must still be kept out. */
+    /** Windows does not let anybody read locked bytes. A process that locks the whole file must still be kept out. */
     @Test
     void lockOfTheIdentityCoversNoneOfItsContent() throws IOException {
         Storage storage = Storage.open(new FileDisk(directory), SMALL);

@@ -115,9 +115,7 @@ record ExistingZnode(Likeness likeness, @Nullable Stat stat, List<Acl> acl) {
         if (isEqual) {
             return new ExistingZnode(Likeness.EQUAL, stat, acl);
         }
-        // Earlier versions set the data of the root first, and could break off before its access control list.
-        boolean isPristine =
-                wanted.path().equals(ZnodePath.ROOT) && (stat.version() == 0 || hasSameData) && stat.aversion() == 0;
+        boolean isPristine = wanted.path().equals(ZnodePath.ROOT) && stat.version() == 0 && stat.aversion() == 0;
         boolean isReplaceable = !stat.isEphemeral() && (isPristine || InterimAcl.isIn(acl));
         return new ExistingZnode(isReplaceable ? Likeness.REPLACEABLE : Likeness.DIFFERENT, stat, acl);
     }

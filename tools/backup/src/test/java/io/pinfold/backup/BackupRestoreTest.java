@@ -156,24 +156,6 @@ class BackupRestoreTest extends BackupScene {
     }
 
     @Test
-    void restoreContinuesBetweenTheDataAndTheAccessControlListOfTheRoot() throws IOException, InterruptedException {
-        List<Acl> acl = List.of(new Acl(Acl.ALL & ~Acl.DELETE, "world", "anyone"));
-        client.set("/", "root".getBytes(UTF_8));
-        client.setAcl("/", acl);
-        assertEquals(0, backup().exitCode());
-        ServerConfig empty = ServerConfig.standalone().withClientPort(0).withDataDir(directory.resolve("other"));
-        try (PinfoldServer other = PinfoldServer.start(empty);
-                PinfoldClient reader = PinfoldClient.connect(other.connectString())) {
-            reader.set("/", "root".getBytes(UTF_8)); // and the former restore broke off
-
-            Run restore = run(other, "restore", file().toString());
-
-            assertEquals(0, restore.exitCode(), restore.err());
-            assertEquals(acl, reader.getAcl("/"));
-        }
-    }
-
-    @Test
     void lockGrantsALargerFencingTokenAfterARestore() throws Exception {
         DistributedLock lock = DistributedLock.at(client, "/locks/a");
         long before;

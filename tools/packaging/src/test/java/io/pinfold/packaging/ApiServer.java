@@ -65,14 +65,9 @@ final class ApiServer {
                 """.replace("NAME", "test-" + UUID.randomUUID()));
     }
 
-    /** {@return the directory of the chart of 0.5.0} */
-    static String releasedChart(Sandbox sandbox) throws IOException, InterruptedException {
-        return chartOf(sandbox, "c1de3bed");
-    }
-
-    /** {@return the directory of the chart of the newest release in the manual's table} */
+    /** {@return the directory of the chart of the previous release} */
     static String previousChart(Sandbox sandbox) throws IOException, InterruptedException {
-        return chartOf(sandbox, sandbox.run("grep -m 1 -oP '^\\| [\\d.]+ \\| `\\K\\w+' docs/versions.md"));
+        return chartOf(sandbox, Sandbox.PREVIOUS_RELEASE);
     }
 
     /** {@return the directory of the chart of a commit} */

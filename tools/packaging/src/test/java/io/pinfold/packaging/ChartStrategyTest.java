@@ -62,7 +62,7 @@ class ChartStrategyTest {
         assertEquals(rollingUpdate(0), strategy());
     }
 
-    /** The older chart owns no field of the strategy after its installation, and only the partition after an upgrade. */
+    /** A StatefulSet can have been stored by a chart that owned no field of the strategy, or only the partition. */
     @ParameterizedTest
     @CsvSource({"true, false", "true, true", "false, false", "false, true"})
     void olderReleaseSwitchesToOnDelete(boolean serverSide, boolean wasUpgraded) throws Exception {
@@ -76,20 +76,10 @@ class ChartStrategyTest {
         assertEquals(ON_DELETE, strategy());
     }
 
-    @Test
-    void olderReleaseNeedsOnlyOneStatefulSetAfterAnOrdinaryUpgrade() throws Exception {
-        install(olderChart, true);
-        sandbox.run(INSTALL);
-
-        sandbox.run(INSTALL + "--set updateStrategy=OnDelete");
-
-        assertEquals("1", sandbox.run("helm get manifest pinfold | grep -c '^kind: StatefulSet'"));
-    }
-
     @ParameterizedTest
-    @CsvSource({"true, false", "true, true", "false, false", "false, true"})
-    void patchedOnDeleteSurvivesUpgrades(boolean serverSide, boolean isOlder) throws Exception {
-        install(isOlder ? olderChart : CHART, serverSide);
+    @ValueSource(booleans = {true, false})
+    void patchedOnDeleteSurvivesUpgrades(boolean serverSide) throws Exception {
+        install(CHART, serverSide);
         sandbox.run(Manual.block("kubectl patch"));
 
         for (int tag = 2; tag <= 3; tag++) {
@@ -127,17 +117,6 @@ class ChartStrategyTest {
 
         sandbox.run(upgrade + " --force-conflicts");
         assertEquals(rollingUpdate(0), strategy());
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void emptyValueKeepsAPatchWhenTheOlderDefaultsAreReused(boolean serverSide) throws Exception {
-        install(olderChart, serverSide);
-        sandbox.run(Manual.block("kubectl patch"));
-
-        sandbox.run(INSTALL + "--reuse-values " + Manual.upgradeCommand("--set updateStrategy="));
-
-        assertEquals(ON_DELETE, strategy());
     }
 
     private static void install(String chart, boolean serverSide) throws Exception {

@@ -34,11 +34,6 @@ final class Manual {
         return command(page(), beginning);
     }
 
-    /** {@return the first command in the upgrade steps of the changelog that begins with a text} */
-    static String upgradeCommand(String beginning) throws IOException {
-        return command(Files.readString(Sandbox.PROJECT.resolve("CHANGELOG.md")), beginning);
-    }
-
     private static String command(String page, String beginning) {
         int start = page.indexOf("`" + beginning) + 1;
         if (start == 0) {

@@ -25,8 +25,7 @@ import java.util.stream.Stream;
  */
 final class Sandbox implements AutoCloseable {
     static final Path PROJECT = Path.of("../..").toAbsolutePath().normalize();
-    /** The commit of 0.4.0, the first release whose image and manifest must keep working. */
-    private static final String RELEASE = "47831256";
+    static final String PREVIOUS_RELEASE = "89575048";
 
     private static final String NEW_NAMESPACES = "exec unshare --net --mount --pid --fork --kill-child --mount-proc"
             + " bash -ec 'ip link set lo up; mount -t tmpfs tmpfs /run; echo namespaces ready; read -r'";
@@ -122,10 +121,10 @@ final class Sandbox implements AutoCloseable {
                 + System.getProperty("java.class.path") + "' " + main.getName();
     }
 
-    /** {@return a file as it was released} */
+    /** {@return a file of the previous release} */
     String released(String path) throws IOException, InterruptedException {
         assumeHistory();
-        return run("git show " + RELEASE + ":" + path) + "\n";
+        return run("git show " + PREVIOUS_RELEASE + ":" + path) + "\n";
     }
 
     static void assumeHistory() {
