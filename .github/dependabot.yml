@@ -5,10 +5,19 @@ updates:
     directory: /
     schedule:
       interval: weekly
-    # Tests need older lines of Netty, Spring Boot and ZooKeeper, and several tools must run on JDK 17. Maintainers change those lines.
     ignore:
       - dependency-name: '*'
-        update-types: ['version-update:semver-major', 'version-update:semver-minor']
+        update-types: ['version-update:semver-major']
+      # Tests need older lines of these three. Maintainers change those lines.
+      - dependency-name: 'io.netty:*'
+        update-types: ['version-update:semver-minor']
+      - dependency-name: 'org.springframework*' # Spring Boot, and the libraries whose versions must match it
+        update-types: ['version-update:semver-minor']
+      - dependency-name: 'org.apache.zookeeper:*'
+        update-types: ['version-update:semver-minor']
+      # Its newer versions do not run on JDK 17.
+      - dependency-name: 'com.google.errorprone:*'
+        update-types: ['version-update:semver-minor']
     groups:
       netty: # apart from the rest, so that no other update delays its security fixes
         patterns: ['io.netty:*']

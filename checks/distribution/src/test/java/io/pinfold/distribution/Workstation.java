@@ -32,10 +32,10 @@ final class Workstation implements AutoCloseable {
         linkAllBut("io", downloads, repository);
         linkAllBut("pinfold", downloads.resolve("io"), repository.resolve("io"));
 
-        String options = "-Dmaven.repo.local=" + repository + " -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
-        set("MAVEN_OPTS", options);
+        String options = "-Dmaven.repo.local=" + repository + " -XX:TieredStopAtLevel=1";
+        set("MAVEN_OPTS", options + " -Xmx512m -XX:+UseG1GC"); // the build must start with a user's own settings
         set("GRADLE_USER_HOME", home.resolve("gradle").toString());
-        set("GRADLE_OPTS", options + " -Dorg.gradle.daemon=false");
+        set("GRADLE_OPTS", options + " -XX:+UseSerialGC -Dorg.gradle.daemon=false");
         set("GNUPGHOME", home.resolve("gpg").toString());
         set("JAVA_HOME", System.getProperty("java.home"));
     }
