@@ -105,7 +105,7 @@ public final class IdGenerator implements AutoCloseable {
         return id;
     }
 
-    /** Deletes this object's own znode in the background. The rest of the block is lost. */
+    /** Deletes this object's own znode in the background. The generator still hands out the rest of its block, but reserves no new one. */
     @Override
     public void close() {
         counter.close();

@@ -394,7 +394,8 @@ public final class LeaderElection implements AutoCloseable {
      * body of {@link #run} and resigns when it has returned. Waits for that for at most ten seconds; it does not wait
      * if the body calls it, or for {@link #runAsync} and {@link #start()}; closing the client waits for them.
      * A body that takes longer keeps the leadership until it returns or
-     * the session ends. A leadership from {@link #campaign} is not affected. Closing it twice has no effect.
+     * the session ends. A leadership from {@link #campaign} is not affected. Closing it twice has no effect,
+     * and starting it again throws an {@link IllegalStateException}.
      */
     @Override
     public void close() {

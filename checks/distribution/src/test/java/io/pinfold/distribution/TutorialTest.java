@@ -112,6 +112,12 @@ class TutorialTest {
 
         String summary = page.find("reports `(Tests run: [1-9]\\d*)`") + ", Failures: 0, Errors: 0, Skipped: 0";
         assertTrue(output.contains(summary), output);
+
+        workstation.require("gradle");
+        page.writeFiles(project, this::withOurServer);
+        output = workstation.run(project, page.commands());
+
+        assertTrue(output.contains("jobRunsOnce(PinfoldClient, PinfoldClient) PASSED"), output);
         page.assertAllWasRead();
     }
 

@@ -31,10 +31,7 @@ final class Manual {
 
     /** {@return the first command in the prose that begins with a text} */
     static String command(String beginning) throws IOException {
-        return command(page(), beginning);
-    }
-
-    private static String command(String page, String beginning) {
+        String page = page();
         int start = page.indexOf("`" + beginning) + 1;
         if (start == 0) {
             throw new AssertionError("No command on the page begins with " + beginning);
