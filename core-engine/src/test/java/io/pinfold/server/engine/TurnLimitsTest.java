@@ -53,7 +53,7 @@ class TurnLimitsTest {
     void sessionsThatExpireTogetherTakeSeveralTurnsWithoutFurtherInput() {
         EngineHarness harness = harness(1);
         for (int i = 0; i < 25; i++) {
-            harness.random = i + 1;
+            harness.random = i + 1L;
             harness.session(EngineHarness.MIN_SESSION).create("/n" + i, CreateMode.EPHEMERAL);
         }
         harness.settle();
