@@ -45,7 +45,7 @@ class DocsTest {
     /** Commands of the documents that are not {@code ./pinfold}; each was tried by hand. */
     private static final Set<String> OTHER_COMMANDS = Set.of(
             "mvn verify",
-            "mvn -q install -DskipTests",
+            "mvn -q install -Dmaven.test.skip=true",
             ".ci/run",
             "mvn spotless:apply",
             "mvn -P mutants test-compile pitest:mutationCoverage",
