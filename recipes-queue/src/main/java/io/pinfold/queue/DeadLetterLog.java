@@ -2,6 +2,7 @@ package io.pinfold.queue;
 
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.internal.core.LogThrottle;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,11 +28,12 @@ final class DeadLetterLog {
         this.droppedReasons = new LogThrottle(runtime::nanoTime);
     }
 
-    void report(String item, String reason) {
+    void report(String item, @Nullable String key, String reason) {
         throttle.log((suppressed, isLast) -> LOG.warn(
-                "queue-dead-letter path={} item={} suppressed={} reason={}{}",
+                "queue-dead-letter path={} item={}{} suppressed={} reason={}{}",
                 queue,
                 item,
+                LoggedKey.field(key),
                 suppressed,
                 reason.replaceAll("\\s*\\R\\s*", " "),
                 isLast ? " (further dead letters are not logged for up to a minute)" : ""));

@@ -45,11 +45,6 @@ final class OwnMarkers {
         all.claims.remove(token);
     }
 
-    /** {@return whether a claim or an attempt of this client uses a marker} */
-    boolean isUsed(String marker) {
-        return all.uses.containsKey(namespace.absolute(marker));
-    }
-
     /** {@return whether a marker belongs to a claim of this client that has not ended} */
     boolean isClaimed(Stat marker) {
         return all.claims.contains(marker.czxid());

@@ -64,6 +64,32 @@ class DeadLetterLogTest {
     }
 
     @SimulatedTest(members = 1)
+    void bothEventsHaveTheKeyAsText(SimulatedEnsemble ensemble, PinfoldClient producer) throws Exception {
+        Logger handlers = (Logger) LoggerFactory.getLogger(Consumption.class);
+        handlers.addAppender(log);
+        try {
+            WorkQueue.at(producer, "/keyed", Codec.TEXT).put("item", PutOptions.DEFAULT.withKey("c:7 x=\"\n"));
+            WorkQueue.builder(consumer(ensemble), "/keyed", Codec.TEXT)
+                    .maxDeliveries(1)
+                    .build()
+                    .consume(1, delivery -> {
+                        throw new IllegalStateException("no database");
+                    });
+            ensemble.until(() -> observed.size() == 1);
+        } finally {
+            handlers.detachAppender(log);
+        }
+
+        assertEquals(
+                List.of("queue-handler-failed", "queue-dead-letter"),
+                log.list.stream()
+                        .map(ILoggingEvent::getFormattedMessage)
+                        .filter(line -> line.contains(" key=\"c:7 x=\\u0022\\u000a\" "))
+                        .map(line -> line.split(" ", 2)[0])
+                        .toList());
+    }
+
+    @SimulatedTest(members = 1)
     void floodIsCountedButNotLogged(SimulatedEnsemble ensemble, PinfoldClient producer) throws Exception {
         WorkQueue<String> texts = WorkQueue.at(producer, "/queue", Codec.TEXT);
         texts.putAll(Collections.nCopies(25, "unreadable"));

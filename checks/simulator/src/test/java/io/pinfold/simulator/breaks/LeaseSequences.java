@@ -115,6 +115,28 @@ final class LeaseSequences {
         all.put(
                 "sequence: job that runs at most once",
                 () -> job(JobGuard.Builder::atMostOnce, run).orAfter(Disturbance::endsLeases, "day 2", "day 3"));
+        all.put("sequence: job that fails", () -> failingJob(run));
+    }
+
+    /** Whether or not the failure of the second day is stored, the lock is released, and the next success hides the failure. */
+    private static Sequence<JobGuard> failingJob(Change<JobGuard> run) {
+        AtomicInteger calls = new AtomicInteger();
+        return job(builder -> builder, guard -> {
+                    if (calls.incrementAndGet() != 2) {
+                        run.of(guard);
+                        assertTrue(guard.inspect().failure().isEmpty(), "A failure is shown after a success");
+                        return;
+                    }
+                    try {
+                        guard.runIfDue(begun -> {
+                            throw new ArithmeticException();
+                        });
+                        throw new AssertionError("The caller did not get the job's exception");
+                    } catch (ArithmeticException expected) {
+                        // The job's own exception is the normal outcome.
+                    }
+                })
+                .applied("day 1", "day 2");
     }
 
     static DistributedReadWriteLock readWrite(PinfoldClient client) {

@@ -51,6 +51,7 @@ class TimeoutsTest {
             "Freshness.isWithin",
             "Freshness.stale",
             "Group.onSettled",
+            "KeyItems.purge",
             "NodeLease.limit",
             "PutOptions.withDelay",
             "RetryPolicy.exponential",

@@ -7,14 +7,15 @@ import io.pinfold.NoAuthException;
 import io.pinfold.NoNodeException;
 import io.pinfold.Stat;
 import io.pinfold.ZnodePath;
-import io.pinfold.client.Node;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.BlockingRead;
 import io.pinfold.framework.Codec;
 import io.pinfold.framework.Failures;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.queue.format.Item;
+import io.pinfold.queue.format.ItemBatches;
 import io.pinfold.queue.format.ItemNameParser;
+import io.pinfold.queue.format.KeyFilter;
 import io.pinfold.queue.format.QueueNames;
 import io.pinfold.queue.format.StoredItem;
 import java.io.IOException;
@@ -23,9 +24,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the znodes of a work queue, or of its dead letters, for {@code pinfold queue} and {@code pinfold why}. It never writes, so
@@ -141,6 +145,27 @@ public record QueueZnodes(PinfoldClient client, String path) {
         });
     }
 
+    /** {@return the znodes of one key's items, or of all if the key is null} For a key, it reads all dead letters. */
+    public List<Entry> entriesOf(@Nullable String key) {
+        return select(entries(), key);
+    }
+
+    /** Like {@link #entriesOf}, for entries that are already known. */
+    public List<Entry> select(Stream<Entry> entries, @Nullable String key) {
+        KeyFilter filter = KeyFilter.of(path, key);
+        List<Entry> candidates =
+                entries.filter(entry -> filter.mayMatch(entry.item())).toList();
+        Set<Item> matching = read(candidates.stream()
+                        .filter(entry -> filter.needsData(entry.item()))
+                        .toList())
+                .filter(filter::matches)
+                .map(StoredItem::name)
+                .collect(Collectors.toSet());
+        return candidates.stream()
+                .filter(entry -> !filter.needsData(entry.item()) || matching.contains(entry.item()))
+                .toList();
+    }
+
     /** {@return all items, in the order of their arrival} It takes fewer round trips and less heap than all entries. */
     List<Item> items() {
         return readAll(buckets(), this::readBucket).stream()
@@ -166,14 +191,28 @@ public record QueueZnodes(PinfoldClient client, String path) {
         return items.filter(item -> item.isDelayedAt(nowMillis)).count();
     }
 
-    /** {@return an item with its data, which may have a megabyte; empty if it has left the queue} */
-    public Optional<StoredItem> read(Entry entry) {
-        try {
-            Node node = client.get(entry.path());
-            return Optional.of(new StoredItem(entry.item(), node.stat(), node::data));
-        } catch (NoNodeException e) {
-            return Optional.empty(); // a consumer has finished it
-        }
+    /** {@return those of some items that are still in the queue, with their data} The stream reads one batch at a time. */
+    public Stream<StoredItem> read(List<Entry> entries) {
+        return ItemBatches.of(entries, this::stats).flatMap(batch -> readAll(batch, this::readAsync).stream());
+    }
+
+    /** {@return the metadata of each item; empty if it has left the queue} */
+    private List<Optional<Stat>> stats(List<Entry> entries) {
+        return readAll(entries, entry -> client.async().exists(entry.path()));
+    }
+
+    /** {@return how many of these items consumers hold} */
+    public long countHeld(List<Entry> entries) {
+        return stats(entries).stream()
+                .flatMap(Optional::stream)
+                .filter(stat -> StoredItem.isHeld(stat))
+                .count();
+    }
+
+    private CompletableFuture<StoredItem> readAsync(Entry entry) {
+        return client.async()
+                .get(entry.path())
+                .thenApply(node -> new StoredItem(entry.item(), node.stat(), node::data));
     }
 
     /** {@return when an item was put; empty if it has left the queue} A large or protected item is dated by its znode. */
@@ -185,7 +224,10 @@ public record QueueZnodes(PinfoldClient client, String path) {
     private long putMillis(Entry entry, Stat stat) {
         try {
             return StoredItem.isWorthReadingForPutTime(entry.item(), stat)
-                    ? read(entry).map(StoredItem::putMillis).orElse(stat.ctime())
+                    ? readAll(List.of(entry), this::readAsync).stream()
+                            .findFirst()
+                            .map(StoredItem::putMillis)
+                            .orElse(stat.ctime())
                     : stat.ctime();
         } catch (NoAuthException e) {
             return stat.ctime();
