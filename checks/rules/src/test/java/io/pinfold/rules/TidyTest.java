@@ -49,6 +49,7 @@ class TidyTest {
             "NodeLoop.java", // stops the member when an invariant is broken
             "PeerKerberosHandler.java", // Netty's decoder declares any exception; the peer is refused
             "LeasedWork.java", // reports an interrupt as the loss of the lease, and rethrows everything else
+            "JobGuard.java", // stores the class of what a job throws, and rethrows it
             "Handler.java", // rethrows the checked exceptions of users' code
             "LeaderBody.java", // the same
             "Partitioner.java", // the same
