@@ -200,7 +200,7 @@ final class Beginner {
                 new Mistake(
                         "an exception of a leader",
                         "election-body-failed path=/failing-leader reason=the leader resigns, backs off and"
-                                + " rejoins",
+                                + " rejoins. What it has started is not stopped, so it must undo that before it throws",
                         client -> LeaderElection.at(client, "/failing-leader").run(leadership -> {
                             throw new IllegalStateException("no database");
                         })),
