@@ -50,7 +50,11 @@ public record StoredFailure(
                 .getBytes(UTF_8);
     }
 
-    /** {@return the failure in the data of a znode; empty if the data has another format} */
+    /**
+     * {@return the failure in a znode; empty if its data has another format}
+     *
+     * @param data the data of the znode
+     */
     public static Optional<StoredFailure> parse(byte @Nullable [] data) {
         String[] lines = (data == null ? "" : new String(data, UTF_8)).split("\n", LINES);
         if (lines.length < LINES || !lines[0].equals(FORMAT)) {
