@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,6 +107,13 @@ class PeerPortTest {
         assertEquals(
                 "it speaks version 1 of the protocol between peers, this member version 2",
                 refusal(hello(1, 2, 1, false)));
+    }
+
+    @Test
+    void memberOfAnOldReleaseIsToldToUpgrade() throws IOException {
+        byte[] ofTheFirstRelease = Arrays.copyOf(hello(SPOKEN, 2, 1, true), 43);
+
+        assertTrue(refusal(ofTheFirstRelease).startsWith("member 2 runs a release that is too old"));
     }
 
     @Test
@@ -205,7 +213,7 @@ class PeerPortTest {
             in.readFully(frame);
             assertEquals(2, frame[4], "a refusal");
             assertEquals(-1, in.read(), "and then the end");
-            return new String(frame, 9, frame.length - 9, StandardCharsets.UTF_8);
+            return new String(frame, 9, ByteBuffer.wrap(frame).getInt(5), StandardCharsets.UTF_8);
         }
     }
 
@@ -220,7 +228,9 @@ class PeerPortTest {
         out.writeLong(2);
         out.writeLong(3);
         out.writeBool(joined);
-        out.writeBool(false);
+        for (int i = 0; i < 80; i++) {
+            out.writeByte(0); // all further fields are empty
+        }
         return out.toByteArray();
     }
 
