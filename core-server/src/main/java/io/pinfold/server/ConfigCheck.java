@@ -46,8 +46,9 @@ final class ConfigCheck {
         } catch (IOException e) {
             throw new ConfigException(String.valueOf(e.getMessage()), e);
         }
-        checkTrust(config.security().clients());
-        checkTrust(config.security().onPlainPort());
+        checkTrust(config.security().clients(), "ssl.clientAuth=none");
+        checkTrust(config.security().onPlainPort(), "ssl.clientAuth=none");
+        checkTrust(config.adminAddress() == null ? null : config.adminTls(), "admin.needClientAuth=false");
     }
 
     /** {@return the settings that contradict each other} A file with one is refused; a configuration in code gets a warning. */
@@ -157,7 +158,7 @@ final class ConfigCheck {
     }
 
     /** Without a trust store, Java trusts the public authorities, from which anybody can get a certificate. */
-    private static void checkTrust(@Nullable TlsConfig clients) {
+    private static void checkTrust(@Nullable TlsConfig clients, String alternative) {
         if (clients != null
                 && clients.clients() != TlsConfig.PeerCertificate.NOT_ASKED
                 && clients.trust() == null
@@ -166,7 +167,7 @@ final class ConfigCheck {
             throw new ConfigException(
                     "clients are asked for certificates, but there is no trust store, so a certificate of"
                             + " any public authority would be accepted. Set ssl.trustStore.location to the authority of your"
-                            + " clients, or set ssl.clientAuth=none");
+                            + " clients, or set " + alternative);
         }
     }
 

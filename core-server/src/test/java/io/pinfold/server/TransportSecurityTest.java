@@ -336,6 +336,17 @@ class TransportSecurityTest {
         assertDoesNotThrow(() -> checkWithOwnCertificate("secureClientPort=0\n" + line));
     }
 
+    @Test
+    void adminPortThatAsksForCertificatesNeedsATrustStore() {
+        String https = "secureClientPort=0\nssl.clientAuth=none\nadmin.serverPort=0\nadmin.forceHttps=true\n";
+        assertDoesNotThrow(() -> checkWithOwnCertificate(https));
+
+        ConfigException refusal =
+                assertThrows(ConfigException.class, () -> checkWithOwnCertificate(https + "admin.needClientAuth=true"));
+
+        assertTrue(refusal.getMessage().contains("admin.needClientAuth=false"), refusal::getMessage);
+    }
+
     private void checkWithOwnCertificate(String lines) throws IOException {
         String text = "dataDir=" + directory.resolve("data") + "\nssl.keyStore.location=TLS/server.pem\n" + lines;
         Path file = Files.writeString(
