@@ -81,6 +81,18 @@ class TypedSettingsTest {
     }
 
     @Test
+    void rejectedValueStaysOutOfTheLog(PinfoldClient client, CapturedOutput log) {
+        try (var application = new LiveApplication(client, Shop.class)) {
+            application.set("shop/currency", "secret-1");
+            application.set("shop/timeout", "secret-2");
+
+            assertThat(log.getAll())
+                    .contains("currency violates length", "The value of shop.timeout caused")
+                    .doesNotContain("secret-");
+        }
+    }
+
+    @Test
     void wholeFileIsReportedOnceWithoutItsData(PinfoldClient client, CapturedOutput log) {
         try (var application = new LiveApplication(client, Shop.class)) {
             application.set("jpa.properties/size", "1");

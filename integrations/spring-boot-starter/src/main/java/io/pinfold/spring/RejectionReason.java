@@ -11,12 +11,31 @@ import org.springframework.boot.context.properties.bind.validation.BindValidatio
 import org.springframework.boot.context.properties.bind.validation.ValidationErrors;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.validation.FieldError;
 import org.springframework.validation.ObjectError;
 
 /** Explains why a bean has rejected a change. A final newline is invisible in Spring's own message. Stateless. */
 final class RejectionReason {
     private RejectionReason() {}
+
+    /** {@return what was rejected, and by which code} The messages of the exceptions are left out, because they quote the value. */
+    static String describe(RuntimeException rejection) {
+        String setting = "A setting";
+        for (Throwable cause = rejection; cause != null; cause = cause.getCause()) {
+            if (cause instanceof BindValidationException invalid) {
+                return invalid.getValidationErrors().getAllErrors().stream()
+                        .map(error -> (error instanceof FieldError field ? field.getField() : error.getObjectName())
+                                + " violates " + error.getCode())
+                        .collect(Collectors.joining(", ", "The validation failed: ", ""));
+            } else if (cause instanceof BindException failed) {
+                setting = "The value of " + failed.getName();
+            }
+        }
+        Throwable root = NestedExceptionUtils.getMostSpecificCause(rejection);
+        StackTraceElement[] stack = root.getStackTrace();
+        return setting + " caused " + root.getClass().getName() + (stack.length == 0 ? "" : " at " + stack[0]);
+    }
 
     /** {@return the live properties that end with a newline, and that the rejected settings are or refer to} */
     static List<String> finalNewlines(RuntimeException rejection, ConfigProperties source, Placeholders placeholders) {
