@@ -61,6 +61,11 @@ class LeaseGrowthTest {
     Stream<DynamicTest> tenTimesTheContendersCostAtMostTwiceAsMuch() {
         return Stream.of(
                 constant("hand-over of a lock", WAITERS, handOver(Recipe.LOCK)),
+                constant("semaphore with many permits", WAITERS, (crowd, size) -> {
+                    DistributedSemaphore semaphore = semaphore(crowd.client(0), size + 1);
+                    semaphore.acquire(size);
+                    return () -> semaphore.acquire().close();
+                }),
                 constant("hand-over of an election", WAITERS, handOver(Recipe.ELECTION)),
                 constant("hand-over of a semaphore", WAITERS, handOver(Recipe.SEMAPHORE)),
                 constant("hand-over of a lock set", WAITERS, handOver(Recipe.LOCK_SET)),
@@ -88,17 +93,11 @@ class LeaseGrowthTest {
 
     @TestFactory
     Stream<DynamicTest> theseCostsGrow() {
-        return Stream.of(
-                growing(
-                        "hand-over of a read-write lock",
-                        "a downgraded writer keeps its old position in a new znode",
-                        WAITERS,
-                        handOver(Recipe.WRITE_LOCK)),
-                growing("semaphore with many permits", "a contender counts the holders", WAITERS, (crowd, size) -> {
-                    DistributedSemaphore semaphore = semaphore(crowd.client(0), size + 1);
-                    semaphore.acquire(size);
-                    return () -> semaphore.acquire().close();
-                }));
+        return Stream.of(growing(
+                "hand-over of a read-write lock",
+                "a downgraded writer keeps its old position in a new znode",
+                WAITERS,
+                handOver(Recipe.WRITE_LOCK)));
     }
 
     /** The holder releases, and queues again. Neighbours belong to different clients, which cannot tell each other. */
