@@ -33,7 +33,7 @@ public final class NearestAncestor {
         try {
             return client.exists(path).isPresent();
         } catch (NoAuthException e) {
-            return true;
+            return true; // only a znode that exists can refuse the read
         }
     }
 }
