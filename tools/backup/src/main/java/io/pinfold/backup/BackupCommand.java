@@ -2,6 +2,7 @@ package io.pinfold.backup;
 
 import io.pinfold.evidence.Checklist;
 import io.pinfold.evidence.Verdict;
+import io.pinfold.server.admin.BackupHeader;
 import io.pinfold.shell.Connector;
 import java.io.IOException;
 import java.io.PrintWriter;

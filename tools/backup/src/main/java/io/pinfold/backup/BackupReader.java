@@ -1,5 +1,7 @@
 package io.pinfold.backup;
 
+import io.pinfold.server.admin.BackupFormat;
+import io.pinfold.server.admin.BackupHeader;
 import io.pinfold.server.tree.ZnodeState;
 import io.pinfold.wire.JuteReader;
 import io.pinfold.wire.MalformedFrameException;

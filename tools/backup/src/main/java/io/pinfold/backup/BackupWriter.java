@@ -1,9 +1,8 @@
 package io.pinfold.backup;
 
+import io.pinfold.server.admin.BackupEncoder;
+import io.pinfold.server.admin.BackupHeader;
 import io.pinfold.server.tree.ZnodeState;
-import io.pinfold.wire.JuteWriter;
-import java.io.BufferedOutputStream;
-import java.io.DataOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -12,8 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.zip.CRC32C;
-import java.util.zip.CheckedOutputStream;
 
 /**
  * Writes a backup under a temporary name that only its owner may read. It gets its own name when it is complete and on disk. Confined to one
@@ -26,10 +23,7 @@ final class BackupWriter implements AutoCloseable {
     private final boolean isReplaced;
 
     private final FileOutputStream file;
-    private final CheckedOutputStream checked;
-    private final DataOutputStream out;
-    private final JuteWriter block = new JuteWriter();
-    private long znodes;
+    private final BackupEncoder encoder;
 
     /** Begins a backup; an existing file is replaced at the end. */
     BackupWriter(Path target, BackupHeader header) throws IOException {
@@ -43,14 +37,9 @@ final class BackupWriter implements AutoCloseable {
         } catch (IOException e) {
             throw failed(e);
         }
-        this.checked = new CheckedOutputStream(file, new CRC32C());
-        this.out = new DataOutputStream(new BufferedOutputStream(checked, 1 << 16));
         boolean begun = false;
         try {
-            out.writeLong(BackupFormat.MAGIC);
-            out.writeInt(BackupFormat.VERSION);
-            BackupFormat.write(block, header);
-            writeBlock();
+            this.encoder = new BackupEncoder(file, header);
             begun = true;
         } catch (IOException e) {
             throw failed(e);
@@ -68,34 +57,16 @@ final class BackupWriter implements AutoCloseable {
     }
 
     void add(ZnodeState node) throws IOException {
-        BackupFormat.write(block, node);
-        znodes++;
-        if (block.size() >= BackupFormat.BLOCK_BYTES) {
-            try {
-                writeBlock();
-            } catch (IOException e) {
-                throw failed(e);
-            }
-        }
-    }
-
-    private void writeBlock() throws IOException {
-        if (block.size() > 0) {
-            out.writeInt(block.size());
-            out.writeInt(BackupFormat.check(block.array(), block.size()));
-            out.write(block.array(), 0, block.size());
-            block.reset();
+        try {
+            encoder.add(node);
+        } catch (IOException e) {
+            throw failed(e);
         }
     }
 
     void complete() throws IOException {
         try {
-            writeBlock();
-            out.writeInt(BackupFormat.END);
-            out.writeLong(znodes);
-            out.flush();
-            out.writeInt((int) checked.getChecksum().getValue());
-            out.flush();
+            encoder.finish();
             file.getFD().sync();
             file.close();
             BackupReader.verify(staged);

@@ -8,6 +8,7 @@ import io.pinfold.OpResult;
 import io.pinfold.PinfoldException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.server.admin.BackupHeader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.pinfold.backup;
 
 import io.pinfold.ZnodePath;
 import io.pinfold.backup.DataDirectory.Visitor;
+import io.pinfold.server.admin.BackupHeader;
 import io.pinfold.server.storage.ReadOnlyStorage;
 import io.pinfold.server.storage.StorageException;
 import io.pinfold.server.tree.NodeKind;

@@ -3,6 +3,7 @@ package io.pinfold.backup;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.evidence.Checklist;
 import io.pinfold.evidence.Finding;
+import io.pinfold.server.admin.BackupHeader;
 import io.pinfold.shell.Connector;
 import io.pinfold.shell.EnsembleStatus;
 import java.io.IOException;
@@ -64,7 +65,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Mixin
     private RestoreOptions options = new RestoreOptions();
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "A file that pinfold backup wrote.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "A file that pinfold backup or the console wrote.")
     private Path file = Path.of("");
 
     RestoreCommand(Connector connector) {

@@ -2,6 +2,7 @@ package io.pinfold.backup;
 
 import io.pinfold.BadArgumentsException;
 import io.pinfold.ZnodePath;
+import io.pinfold.server.admin.BackupHeader;
 import io.pinfold.server.migration.SnapshotFile;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.ZnodeState;

@@ -14,6 +14,7 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
 import io.pinfold.server.ServicePolicy;
+import io.pinfold.server.admin.BackupHeader;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.ZnodeState;
 import java.io.IOException;

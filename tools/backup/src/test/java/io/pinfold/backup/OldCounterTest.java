@@ -9,6 +9,7 @@ import io.pinfold.Acl;
 import io.pinfold.CreateMode;
 import io.pinfold.NodeExistsException;
 import io.pinfold.client.CreateOptions;
+import io.pinfold.server.admin.BackupHeader;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.ZnodeState;
 import java.io.IOException;

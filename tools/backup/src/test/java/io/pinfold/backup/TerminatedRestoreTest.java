@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
+import io.pinfold.server.admin.BackupHeader;
 import io.pinfold.server.tree.CounterJump;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.server.tree.ZnodeState;

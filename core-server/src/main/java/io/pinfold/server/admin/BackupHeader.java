@@ -1,4 +1,4 @@
-package io.pinfold.backup;
+package io.pinfold.server.admin;
 
 /**
  * What a backup is of. Immutable.
@@ -7,4 +7,4 @@ package io.pinfold.backup;
  * @param zxid the last transaction that it contains; later ones are missing
  * @param timeMillis when it was written, in milliseconds since 1970
  */
-record BackupHeader(String top, long zxid, long timeMillis) {}
+public record BackupHeader(String top, long zxid, long timeMillis) {}

@@ -1,4 +1,4 @@
-package io.pinfold.backup;
+package io.pinfold.server.admin;
 
 import io.pinfold.Acl;
 import io.pinfold.server.tree.NodeKind;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The bytes of a backup. Numbers are big-endian, checks are CRC-32C. Stateless.
+ * The bytes of a backup, which {@code pinfold backup} and the console write. Numbers are big-endian, checks are CRC-32C. Stateless.
  *
  * <pre>
  * file:    magic 8 | format 4 | block with the header | blocks with znodes | end
@@ -21,18 +21,19 @@ import java.util.zip.CRC32C;
  * end:     -1 4 | znodes 8 | check of the file so far 4
  * </pre>
  */
-final class BackupFormat {
-    static final long MAGIC = 0x50494e4642414b55L; // "PINFBAKU"
-    static final int VERSION = 1;
-    static final int END = -1;
+public final class BackupFormat {
+    public static final long MAGIC = 0x50494e4642414b55L; // "PINFBAKU"
+    public static final int VERSION = 1;
+    public static final int END = -1;
     /** A block ends behind the znode that exceeds this. */
     static final int BLOCK_BYTES = 256 << 10;
     /** No znode is longer than a transaction of the log. */
-    static final int MAX_BLOCK_BYTES = 257 << 20;
+    public static final int MAX_BLOCK_BYTES = 257 << 20;
 
     private BackupFormat() {}
 
-    static int check(byte[] bytes, int length) {
+    /** {@return the checksum of a block} */
+    public static int check(byte[] bytes, int length) {
         CRC32C check = new CRC32C();
         check.update(bytes, 0, length);
         return (int) check.getValue();
@@ -44,7 +45,8 @@ final class BackupFormat {
         out.writeLong(header.timeMillis());
     }
 
-    static BackupHeader readHeader(JuteReader in) throws MalformedFrameException {
+    /** {@return the header in the first block} */
+    public static BackupHeader readHeader(JuteReader in) throws MalformedFrameException {
         return new BackupHeader(in.readPath(), in.readLong(), in.readLong());
     }
 
@@ -64,7 +66,8 @@ final class BackupFormat {
         out.writeInt(node.aversion());
     }
 
-    static ZnodeState readZnode(JuteReader in) throws MalformedFrameException {
+    /** {@return the next znode of a block} */
+    public static ZnodeState readZnode(JuteReader in) throws MalformedFrameException {
         String path = in.readPath();
         byte[] data = in.readBuffer();
         List<Acl> acl = ReplyFieldCodec.readAcls(in);
