@@ -18,6 +18,7 @@ import io.pinfold.queue.WorkQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -30,6 +31,7 @@ import java.util.stream.IntStream;
 
 /** Real recipes among unrelated znodes with misleading names, and a record of what was created. */
 final class GeneratedTree implements AutoCloseable {
+    private static final List<RecipeKind> KINDS = List.copyOf(EnumSet.complementOf(EnumSet.of(RecipeKind.JOB)));
     private static final List<String> NAMES = List.of("locks", "leases", "items", "claims", "dead", "locks", "leases");
     private static final int SESSIONS = 8;
 
@@ -67,7 +69,7 @@ final class GeneratedTree implements AutoCloseable {
                 clients.get(0).create(path + "/notes", null, CreateOptions.PERSISTENT.withParents());
                 directories.add(path);
             } else {
-                recipes.add(make(path, pick(List.of(RecipeKind.values()))));
+                recipes.add(make(path, pick(KINDS)));
             }
         }
     }

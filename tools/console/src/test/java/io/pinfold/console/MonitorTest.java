@@ -303,9 +303,9 @@ class MonitorTest {
 
             awaitAnswer(
                     "/alarms",
-                    "pinfold queue list PATH --dead",
-                    "pinfold queue retry PATH",
-                    "pinfold queue resume PATH");
+                    "pinfold queue list /mail --dead",
+                    "pinfold queue retry /mail ",
+                    "pinfold queue resume /mail ");
         }
     }
 

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 record JobDiagnoser(PinfoldClient client, String path) {
     static final String KIND = RecipeKind.JOB.toString();
 
+    static final String EXCEPTION = "failed with";
+
     private static final String FAILED_RUN = "last failed run";
     private static final String LAST_RUN = "last recorded run";
 
@@ -109,7 +111,7 @@ record JobDiagnoser(PinfoldClient client, String path) {
         facts.put("failed period start", failure.slotBegin().toString());
         facts.put("failed at", failure.time().toString());
         facts.put("failed on", failure.owner());
-        facts.put("failed with", failure.exceptionClass());
+        facts.put(EXCEPTION, failure.exceptionClass());
         facts.put("failures in a row", Long.toString(failure.count()));
     }
 

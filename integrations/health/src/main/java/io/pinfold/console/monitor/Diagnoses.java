@@ -39,6 +39,7 @@ public record Diagnoses(MemberInfo member) {
         monitor().map(MemberMonitor::latestSurvey).ifPresent(survey -> {
             TreeSurvey.Deadlock deadlock = survey.deadlocks().get(recipe.path());
             if (deadlock != null
+                    && deadlock.hasLasted()
                     && recipe.waiters() > 0
                     && deadlock.visibility().allows(mayRead)) {
                 problems.add(deadlock.problem());

@@ -43,8 +43,15 @@ final class TreeSurvey implements TreeWalk.Visitor, Scan {
     private static final String DEADLOCKS_UNKNOWN =
             "Deadlocks cannot be ruled out: too many locks have waiters, or their holders own too many znodes.";
 
-    /** A deadlock, and who may see its locks. Immutable. */
-    record Deadlock(Problem problem, Visibility visibility) {}
+    /**
+     * A cycle of waits. Threads that share their sessions make cycles come and go, but a deadlock stays the same. Immutable.
+     *
+     * @param visibility who may see its locks
+     * @param since when its last wait began
+     * @param firstSeenNanos when a survey first found it, by {@link System#nanoTime}
+     * @param hasLasted whether the surveys have found it for the alarm delay
+     */
+    record Deadlock(Problem problem, Visibility visibility, Instant since, long firstSeenNanos, boolean hasLasted) {}
 
     /**
      * What a survey found. Immutable.
@@ -288,7 +295,8 @@ final class TreeSurvey implements TreeWalk.Visitor, Scan {
         known.add(known.size() < AlarmedPaths.MAX_TOKENS ? AlarmedPaths.token(path, stat) : AlarmedPaths.MORE);
     }
 
-    private Map<String, Deadlock> findDeadlocks(SessionWaits found) {
+    private Map<String, Deadlock> findDeadlocks(SessionWaits found, Map<String, Deadlock> earlier) {
+        long seenNanos = System.nanoTime();
         Map<String, Deadlock> byPath = new HashMap<>();
         for (WaitGraph.Chain cycle : found.graph().cycles()) {
             Set<Long> sessions = new HashSet<>();
@@ -297,15 +305,22 @@ final class TreeSurvey implements TreeWalk.Visitor, Scan {
                 sessions.add(link.holder().session());
                 visibility = visibility.and(found.visibilityOf(link.waiting()));
             }
-            Deadlock deadlock = new Deadlock(cycle.problem(), visibility);
+            String path = cycle.links().get(0).waiting().path();
+            Deadlock before = earlier.get(path);
+            long firstSeen = before != null && before.since.equals(cycle.since()) ? before.firstSeenNanos : seenNanos;
+            boolean hasLasted = seenNanos - firstSeen >= rules.limits().delay().toNanos();
+            Deadlock deadlock = new Deadlock(cycle.problem(), visibility, cycle.since(), firstSeen, hasLasted);
             for (WaitGraph.Link link : cycle.links()) {
                 Recipe lock = Objects.requireNonNull(stalled.get(link.waiting().path()));
-                byPath.put(lock.path(), deadlock);
+                byPath.merge(
+                        lock.path(),
+                        deadlock,
+                        (one, other) -> one.firstSeenNanos - other.firstSeenNanos <= 0 ? one : other);
                 addToken(AlarmKind.DEADLOCK, lock.path(), lock.stat());
                 tokens.getOrDefault(AlarmKind.LONG_WAIT, new HashSet<>())
                         .remove(AlarmedPaths.token(lock.path(), lock.stat()));
             }
-            list(Alarm.of(AlarmKind.DEADLOCK, cycle.links().get(0).waiting().path(), cycle.since(), cycle.problem())
+            list(Alarm.of(AlarmKind.DEADLOCK, path, cycle.since(), cycle.problem())
                     .revealing(sessions, visibility));
         }
         if (!found.graph().gaps().isEmpty()) {
@@ -314,9 +329,14 @@ final class TreeSurvey implements TreeWalk.Visitor, Scan {
         return byPath;
     }
 
-    /** {@return what was found, after the last step} Not on the node loop. */
-    Result result() {
-        Map<String, Deadlock> deadlocks = waits == null ? Map.of() : findDeadlocks(waits);
+    /**
+     * {@return what was found, after the last step} Not on the node loop.
+     *
+     * @param previous the result of the survey before; null if there is none
+     */
+    Result result(@Nullable Result previous) {
+        Map<String, Deadlock> deadlocks =
+                waits == null ? Map.of() : findDeadlocks(waits, previous == null ? Map.of() : previous.deadlocks);
         List<Alarm> all = new ArrayList<>();
         conditions.values().forEach(all::addAll);
         // One cause raises one alarm.
