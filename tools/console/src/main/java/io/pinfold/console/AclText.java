@@ -6,10 +6,9 @@ import io.pinfold.Acl;
 final class AclText {
     private AclText() {}
 
-    /** {@return an entry, with the hash of a password only for somebody who may see it} */
-    static String of(Acl entry, boolean hasHash) {
-        int colon =
-                hasHash || !entry.scheme().equals("digest") ? -1 : entry.id().indexOf(':');
+    /** {@return an entry, without the hash of a password} */
+    static String of(Acl entry) {
+        int colon = entry.scheme().equals("digest") ? entry.id().indexOf(':') : -1;
         return (colon < 0
                         ? entry
                         : new Acl(

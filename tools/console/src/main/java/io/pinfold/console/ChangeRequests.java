@@ -23,6 +23,7 @@ import io.pinfold.server.engine.AuditLine.Result;
 import io.pinfold.server.engine.Connection;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.Znode;
+import io.pinfold.server.tree.ZnodeState;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -145,14 +146,13 @@ final class ChangeRequests {
         String path = ZnodePath.check(change.needed("path"));
         String shown = change.needed("state");
         return change(viewer, client -> {
-            List<Subtree.Copy> copies = await(subtree.copy(viewer, path));
+            List<ZnodeState> copies = await(subtree.copy(viewer, path));
             if (!Subtree.state(copies).equals(shown)) {
                 throw changedBelow(path);
             }
             List<Op> deletions = new ArrayList<>();
             for (int i = copies.size() - 1; i >= 0; i--) {
-                deletions.add(
-                        Op.delete(copies.get(i).path(), copies.get(i).stat().version()));
+                deletions.add(Op.delete(copies.get(i).path(), copies.get(i).version()));
             }
             try {
                 client.multi(deletions);

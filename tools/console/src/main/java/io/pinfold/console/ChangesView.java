@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What changed lately at a path and below it, the latest first: as {@code rows} of znodes, and as {@code actions} in the words of
@@ -115,10 +116,22 @@ final class ChangesView implements View {
         }
     }
 
+    /**
+     * Who made a change. Immutable.
+     *
+     * @param isConsoleUser whether the console acted for this user
+     * @param hasPage whether the page of sessions can show more
+     */
+    private record Author(String name, boolean isConsoleUser, boolean hasPage) {
+        static final Author UNKNOWN = new Author("", false, false);
+    }
+
+    private final Clients clients;
     private final MemberQueries queries;
     private final LiveUpdates updates;
 
-    ChangesView(MemberQueries queries, LiveUpdates updates) {
+    ChangesView(MemberQueries queries, LiveUpdates updates, Clients clients) {
+        this.clients = clients;
         this.queries = queries;
         this.updates = updates;
     }
@@ -169,25 +182,29 @@ final class ChangesView implements View {
         Set<Long> sessions = new HashSet<>();
         shown.actions.forEach(action -> sessions.add(action.sessionId()));
         shown.rows.keySet().forEach(change -> sessions.add(change.sessionId()));
-        Map<Long, String> names = new HashMap<>();
-        return queries.forEach(sessions, (view, session) -> names.put(session, name(view, shown.viewer, session)))
+        Map<Long, String> users = clients.users();
+        Map<Long, Author> authors = new HashMap<>();
+        return queries.forEach(
+                        sessions,
+                        (view, session) ->
+                                authors.put(session, author(view, shown.viewer, session, users.get(session))))
                 .thenApply(done -> Json.object(json -> {
                     json.writeNumberField("since", since);
                     Json.writeGaps(List.copyOf(shown.gaps), json);
                     json.writeArrayFieldStart("rows");
                     for (Change change : shown.rows.keySet()) {
-                        write(change, names, json);
+                        write(change, authors, json);
                     }
                     json.writeEndArray();
                     json.writeArrayFieldStart("actions");
                     for (Action action : shown.actions) {
-                        write(action, shown.rows, names, json);
+                        write(action, shown.rows, authors, json);
                     }
                     json.writeEndArray();
                 }));
     }
 
-    private static void write(Change change, Map<Long, String> names, JsonGenerator json) throws IOException {
+    private static void write(Change change, Map<Long, Author> authors, JsonGenerator json) throws IOException {
         json.writeStartObject();
         json.writeNumberField("at", change.timeMillis());
         json.writeStringField("zxid", Json.hex(change.zxid()));
@@ -198,22 +215,23 @@ final class ChangesView implements View {
                         : Action.of(change).verb());
         json.writeStringField("path", change.path());
         json.writeStringField("session", change.sessionId() == 0 ? "" : Json.hex(change.sessionId()));
-        json.writeStringField("name", names.getOrDefault(change.sessionId(), ""));
+        json.writeStringField("name", authors.getOrDefault(change.sessionId(), Author.UNKNOWN).name);
         json.writeEndObject();
     }
 
-    private static void write(Action action, Map<Change, Integer> rows, Map<Long, String> names, JsonGenerator json)
+    private static void write(Action action, Map<Change, Integer> rows, Map<Long, Author> authors, JsonGenerator json)
             throws IOException {
         json.writeStartObject();
         json.writeNumberField("at", action.timeMillis());
         json.writeStringField("zxid", Json.hex(action.changes().get(0).zxid()));
         json.writeStringField("session", action.sessionId() == 0 ? "" : Json.hex(action.sessionId()));
-        json.writeStringField(
-                "name", action.name().isEmpty() ? names.getOrDefault(action.sessionId(), "") : action.name());
+        Author author = authors.getOrDefault(action.sessionId(), Author.UNKNOWN);
+        json.writeStringField("name", author.isConsoleUser || action.name().isEmpty() ? author.name : action.name());
         json.writeStringField("verb", action.verb());
         json.writeStringField("path", action.path());
         json.writeStringField("note", action.note());
         json.writeStringField("target", action.target().name().toLowerCase(Locale.ROOT));
+        json.writeBooleanField("hasSessionPage", author.hasPage);
         json.writeNumberField("znodes", action.changes().size());
         json.writeArrayFieldStart("rows");
         for (Change change : action.changes()) {
@@ -226,10 +244,16 @@ final class ChangesView implements View {
         json.writeEndObject();
     }
 
-    /** {@return what a session calls itself, or else its address if it is connected to this member} */
-    private static String name(EngineView view, Viewer viewer, long session) {
+    /** {@return the console's user, what a session calls itself, or else its address if it is connected to this member} */
+    private static Author author(EngineView view, Viewer viewer, long session, @Nullable String consoleUser) {
+        if (consoleUser != null) {
+            return new Author(consoleUser, true, false);
+        }
         String name = SessionNames.of(view, viewer, session);
         Connection connection = view.connectionOf(session);
-        return name.isEmpty() && connection != null ? connection.remoteSocket() : name;
+        return new Author(
+                name.isEmpty() && connection != null ? connection.remoteSocket() : name,
+                false,
+                view.sessions().contains(session));
     }
 }

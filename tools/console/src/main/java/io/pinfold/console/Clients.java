@@ -7,6 +7,7 @@ import io.pinfold.client.net.LocalEnvironment;
 import io.pinfold.server.admin.ConsoleProvider;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
  */
 final class Clients {
     private static final int MOST_IDLE = 4;
+    private static final int MAX_FORMER_USERS = 1_000;
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -48,10 +50,12 @@ final class Clients {
     /** A client, and what it does. */
     private static final class Open {
         final PinfoldClient client;
+        final String user;
         int tasks;
         long idleSinceNanos;
 
-        Open(PinfoldClient client) {
+        Open(String user, PinfoldClient client) {
+            this.user = user;
             this.client = client;
         }
     }
@@ -61,6 +65,8 @@ final class Clients {
     private final ScheduledExecutorService console;
     /** Those that were used last are the last. */
     private final Map<Actor, Open> open = new LinkedHashMap<>(16, 0.75f, true);
+    /** For whom closed clients acted, by session, the oldest first. */
+    private final Map<Long, String> formerUsers = new LinkedHashMap<>();
 
     Clients(ConsoleProvider.People people, Executor blocking, ScheduledExecutorService console) {
         this.people = people;
@@ -83,12 +89,14 @@ final class Clients {
 
     private Open connect(Actor actor) {
         Person person = actor.person;
-        return new Open(PinfoldClient.builder("this-member:1")
-                .name("console")
-                .acl(path -> actor.acl)
-                .operationTimeout(PATIENCE)
-                .build(new LocalEnvironment(
-                        (loop, listener) -> people.connect(person.address(), person.proven(), loop, listener))));
+        return new Open(
+                SessionsView.user(person.proven()),
+                PinfoldClient.builder("this-member:1")
+                        .name("console")
+                        .acl(path -> actor.acl)
+                        .operationTimeout(PATIENCE)
+                        .build(new LocalEnvironment((loop, listener) ->
+                                people.connect(person.address(), person.proven(), loop, listener))));
     }
 
     private void done(Open used) {
@@ -106,9 +114,25 @@ final class Clients {
             if (one.tasks == 0 && (idle > MOST_IDLE || now - one.idleSinceNanos >= IDLE_NANOS)) {
                 all.remove();
                 idle--;
+                remember(one);
                 blocking.execute(one.client::close);
             }
         }
+    }
+
+    private void remember(Open closed) {
+        formerUsers.put(closed.client.session().id(), closed.user);
+        if (formerUsers.size() > MAX_FORMER_USERS) {
+            formerUsers.remove(formerUsers.keySet().iterator().next());
+        }
+    }
+
+    /** {@return for whom the present and the latest former sessions of the console acted} */
+    Map<Long, String> users() {
+        Map<Long, String> users = new HashMap<>(formerUsers);
+        open.values().forEach(one -> users.put(one.client.session().id(), one.user));
+        users.remove(0L); // a client that never connected
+        return users;
     }
 
     /** {@return the sessions of the console itself} */

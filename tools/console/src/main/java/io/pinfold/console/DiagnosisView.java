@@ -4,6 +4,7 @@ import io.pinfold.ZnodePath;
 import io.pinfold.console.diagnosis.Diagnosis;
 import io.pinfold.console.diagnosis.Participant;
 import io.pinfold.console.diagnosis.PathDiagnoser;
+import io.pinfold.console.diagnosis.Problem;
 import io.pinfold.console.diagnosis.RecipeLayout;
 import io.pinfold.console.monitor.Diagnoses;
 import io.pinfold.console.monitor.QueueCounts;
@@ -101,7 +102,8 @@ final class DiagnosisView implements View {
 
     private Diagnosis summary(Viewer viewer, String path, @Nullable Recipe recipe) {
         List<String> gaps =
-                List.of("this subtree is too large for a complete diagnosis in the console; run pinfold why " + path);
+                List.of("this subtree is too large for a complete diagnosis in the console; run pinfold why "
+                        + Problem.shellWord(path));
         if (recipe == null) {
             return new Diagnosis(path, "znode", "not examined", Map.of(), List.of(), List.of(), gaps);
         }
@@ -143,7 +145,9 @@ final class DiagnosisView implements View {
             for (HandOver each : index.history().handOvers(found.path())) {
                 if (isReadable && viewer.mayRead(each.holder().acl())) {
                     json.writeStartObject();
-                    json.writeNumberField("at", each.atMillis());
+                    if (each.atMillis() != 0) {
+                        json.writeNumberField("at", each.atMillis());
+                    }
                     json.writeStringField("holder", each.holder().owner());
                     json.writeStringField("session", Json.hex(each.holder().sessionId()));
                     json.writeStringField("token", Long.toString(each.holder().token()));

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.pinfold.ZnodePath;
 import io.pinfold.server.engine.stats.RecentChanges.Change;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -39,7 +40,8 @@ final class EventStream {
         Part(View view, Query query, long nowNanos) {
             this.view = view;
             this.query = query;
-            this.path = query.path();
+            this.path =
+                    query.text("path").isEmpty() ? ZnodePath.ROOT : query.text("path"); // the view reports a bad one
             this.below = path.length() == 1 ? path : path + "/";
             this.notBeforeNanos = nowNanos;
             this.readNanos = nowNanos;

@@ -3,7 +3,7 @@ package io.pinfold.console;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Znodes below a path whose names have a text in them. */
+/** Znodes below a path that match a part of a name or of a path. */
 final class FindView implements View {
     private static final int MOST = 200;
 

@@ -7,12 +7,14 @@ import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.stats.RecentChanges.Change;
 import io.pinfold.server.engine.stats.RecentChanges.Changes;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Takes the latest changes of the tree some times a second, and brings the open pages up to date. Rests while nobody looks. Confined to
@@ -39,6 +41,9 @@ final class LiveUpdates {
 
     private final MemberQueries queries;
     private final ScheduledExecutorService console;
+    /** Tells in nanoseconds for how long nobody has looked. */
+    private final LongSupplier clock;
+
     private final RecipeIndex index;
     private final Set<EventStream> streams = new LinkedHashSet<>();
     private final ArrayDeque<Action> latest = new ArrayDeque<>();
@@ -49,14 +54,15 @@ final class LiveUpdates {
 
     private boolean isOutdated;
     private boolean isBusy;
-    /** Whether the index has begun with the whole tree since the last rest. */
+    /** Whether changes were taken, and the index has begun with the whole tree, since the last rest. */
     private boolean isIndexed;
 
     private boolean isRunning;
     private boolean isAsking;
     private long lastWantedNanos;
 
-    LiveUpdates(MemberQueries queries, ScheduledExecutorService console) {
+    LiveUpdates(MemberQueries queries, ScheduledExecutorService console, LongSupplier clock) {
+        this.clock = clock;
         this.queries = queries;
         this.console = console;
         this.index = new RecipeIndex(queries, this::recipesChanged);
@@ -74,19 +80,19 @@ final class LiveUpdates {
         return index;
     }
 
-    /** {@return what the latest changes mean, the latest first} */
+    /** {@return what the latest changes mean, the latest first} After a rest, there are none until the missed ones were taken. */
     Iterator<Action> latest() {
-        return latest.descendingIterator();
+        return isIndexed ? latest.descendingIterator() : Collections.emptyIterator();
     }
 
     /** {@return since when the latest changes are all that there were, by the clock of the leader or of this member} */
     long completeSinceMillis() {
-        return completeSinceMillis;
+        return isIndexed ? completeSinceMillis : System.currentTimeMillis();
     }
 
     /** Somebody looks. */
     void wake() {
-        lastWantedNanos = System.nanoTime();
+        lastWantedNanos = clock.getAsLong();
         if (!isRunning) {
             isRunning = true;
             tick();
@@ -103,12 +109,11 @@ final class LiveUpdates {
         long now = System.nanoTime();
         streams.removeIf(EventStream::isClosed);
         if (!streams.isEmpty()) {
-            lastWantedNanos = now;
-        } else if (now - lastWantedNanos > REST_NANOS) {
+            lastWantedNanos = clock.getAsLong();
+        } else if (clock.getAsLong() - lastWantedNanos > REST_NANOS) {
             isRunning = false;
             isIndexed = false;
             index.clear();
-            forgetLatest();
             return;
         }
         if (!isAsking) {
@@ -133,16 +138,12 @@ final class LiveUpdates {
         streams.forEach(stream -> stream.tell(state));
     }
 
-    private void forgetLatest() {
-        latest.clear();
-        latestChanges = 0;
-    }
-
     private void take(Changes changes, ChangeBatch batch) {
         List<Change> news = changes.changes();
         isBusy = news.size() > BUSY_CHANGES;
         if (!changes.isComplete()) {
-            forgetLatest(); // an access list may have changed unnoticed
+            latest.clear(); // an access list may have changed unnoticed
+            latestChanges = 0;
         }
         for (Action action : batch.actions()) {
             if (action.changes().stream().anyMatch(change -> change.path().length() > 2 * TreeCursor.MAX_PATH_BYTES)) {

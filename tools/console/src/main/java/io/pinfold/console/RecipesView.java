@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -29,11 +28,13 @@ final class RecipesView implements View {
             .thenComparing(recipe -> recipe.first() == null)
             .thenComparing(Recipe::path);
 
+    private final MemberQueries queries;
     private final RecipeIndex index;
     private final Diagnoses diagnoses;
     private final boolean areQueues;
 
-    RecipesView(RecipeIndex index, Diagnoses diagnoses, boolean areQueues) {
+    RecipesView(MemberQueries queries, RecipeIndex index, Diagnoses diagnoses, boolean areQueues) {
+        this.queries = queries;
         this.diagnoses = diagnoses;
         this.index = index;
         this.areQueues = areQueues;
@@ -46,61 +47,46 @@ final class RecipesView implements View {
 
     @Override
     public CompletableFuture<String> read(Viewer viewer, Query query) {
-        String filter = query.text("filter").toLowerCase(Locale.ROOT);
+        RecipeFilter filter = new RecipeFilter(viewer, query.text("filter"));
+        List<String> gaps = index.gaps(!areQueues);
+        index.recipes().stream()
+                .filter(recipe -> recipe.job() == null && areQueues == (recipe.kind() == RecipeKind.QUEUE))
+                .forEach(filter::offer);
+        return queries.run(
+                        filter, () -> filter.hasUndecided() && query.isWanted().getAsBoolean())
+                .thenApply(done -> json(viewer, filter, gaps));
+    }
+
+    private String json(Viewer viewer, RecipeFilter filter, List<String> gaps) {
         Comparator<Recipe> order = areQueues
                 ? Comparator.comparing((Recipe queue) ->
                                 diagnoses.problems(queue, viewer::mayRead).isEmpty())
                         .thenComparing(Recipe::path)
                 : BY_WAIT;
         PriorityQueue<Recipe> best = new PriorityQueue<>(order.reversed());
-        int total = 0;
-        int hidden = 0;
-        int waited = 0;
-        List<String> gaps = index.gaps(!areQueues);
-        for (Recipe recipe : index.recipes()) {
-            if (areQueues != (recipe.kind() == RecipeKind.QUEUE)) {
-                continue;
-            }
-            if (!viewer.maySee(recipe.visibility())) {
-                hidden++;
-            } else if (matches(viewer, recipe, filter)) {
-                total++;
-                waited += recipe.waiters() > 0 ? 1 : 0;
-                best.add(recipe);
-                if (best.size() > MOST_ROWS) {
-                    best.remove();
-                }
-            } else if (!recipe.holding().stream().allMatch(holder -> viewer.mayRead(holder.acl()))) {
-                hidden++; // one of them may be wanted
+        for (Recipe recipe : filter.matches()) {
+            best.add(recipe);
+            if (best.size() > MOST_ROWS) {
+                best.remove();
             }
         }
-        if (hidden > 0) {
-            gaps.add("you may not read " + hidden + " more");
-        }
+        gaps.addAll(filter.gaps());
         List<Recipe> rows = new ArrayList<>(best);
         rows.sort(order);
-        int all = total;
-        int contended = waited;
-        return CompletableFuture.completedFuture(Json.object(json -> {
-            json.writeNumberField("total", all);
-            json.writeNumberField("contended", contended);
+        return Json.object(json -> {
+            json.writeNumberField("total", filter.matches().size());
+            json.writeNumberField(
+                    "contended",
+                    filter.matches().stream()
+                            .filter(recipe -> recipe.waiters() > 0)
+                            .count());
             Json.writeGaps(gaps, json);
             json.writeArrayFieldStart("rows");
             for (Recipe row : rows) {
                 write(viewer, row, json);
             }
             json.writeEndArray();
-        }));
-    }
-
-    private static boolean matches(Viewer viewer, Recipe recipe, String filter) {
-        if (filter.isEmpty() || recipe.path().toLowerCase(Locale.ROOT).contains(filter)) {
-            return true;
-        }
-        return recipe.holding().stream()
-                .filter(holder -> viewer.mayRead(holder.acl()))
-                .anyMatch(holder -> holder.owner().toLowerCase(Locale.ROOT).contains(filter)
-                        || Json.hex(holder.sessionId()).equals(filter));
+        });
     }
 
     private void write(Viewer viewer, Recipe recipe, JsonGenerator json) throws IOException {

@@ -33,10 +33,16 @@ final class SessionMarks {
     }
 
     private final Set<Long> deadlocked = new HashSet<>();
+    /** Those whose cycle has lasted for the alarm delay. Busy locks form shorter ones. */
+    private final Set<Long> alarmed = new HashSet<>();
+
     private final Map<Long, Wanted> wanted = new HashMap<>();
 
     SessionMarks(Viewer viewer, Health health, Collection<Recipe> recipes) {
         Health visible = health.visibleTo(viewer::mayRead);
+        visible.alarms().stream()
+                .filter(alarm -> alarm.kind() == AlarmKind.DEADLOCK)
+                .forEach(alarm -> alarmed.addAll(alarm.sessions()));
         Stream.concat(visible.alarms().stream(), visible.pending().stream())
                 .filter(alarm -> alarm.kind() == AlarmKind.DEADLOCK)
                 .forEach(alarm -> deadlocked.addAll(alarm.sessions()));
@@ -63,6 +69,7 @@ final class SessionMarks {
     void write(long session, JsonGenerator json) throws IOException {
         if (deadlocked.contains(session)) {
             json.writeBooleanField("isDeadlocked", true);
+            json.writeBooleanField("hasAlarm", alarmed.contains(session));
         }
         Wanted locks = wanted.get(session);
         if (locks != null) {

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** The sessions of the whole ensemble, those first that keep others waiting, then those that own the most ephemeral znodes. */
@@ -47,6 +48,7 @@ final class SessionsView implements View {
     private static final class Selection implements Scan {
         final String filter;
         final SessionMarks marks;
+        final BiFunction<EngineView, Long, String> naming;
         final Iterator<Long> ids;
         /** The engine's clock minus {@link System#nanoTime}. */
         final long clockOffsetNanos;
@@ -56,7 +58,13 @@ final class SessionsView implements View {
         /** The number of sessions that the filter could not judge. */
         int unknown;
 
-        Selection(EngineView view, long nowNanos, String filter, SessionMarks marks) {
+        Selection(
+                EngineView view,
+                long nowNanos,
+                String filter,
+                SessionMarks marks,
+                BiFunction<EngineView, Long, String> naming) {
+            this.naming = naming;
             this.filter = filter;
             this.marks = marks;
             this.ids = view.sessions().ids();
@@ -74,7 +82,8 @@ final class SessionsView implements View {
             String user = connection == null ? "" : user(connection.identities());
             if (Json.hex(id).contains(filter)
                     || client.contains(filter)
-                    || user.toLowerCase(Locale.ROOT).contains(filter)) {
+                    || user.toLowerCase(Locale.ROOT).contains(filter)
+                    || naming.apply(view, id).toLowerCase(Locale.ROOT).contains(filter)) {
                 total++;
                 best.add(new Row(
                         id,
@@ -128,14 +137,13 @@ final class SessionsView implements View {
         Set<Long> own = clients.sessions();
         SessionMarks marks = new SessionMarks(viewer, Health.of(info), index.recipes());
         boolean areMarksKnown = index.gaps(false).isEmpty();
+        BiFunction<EngineView, Long, String> naming =
+                (view, id) -> own.contains(id) ? "this console" : SessionNames.of(view, viewer, id);
         Map<Long, String> names = new HashMap<>();
-        return queries.askAt((view, nowNanos) -> new Selection(view, nowNanos, filter, marks))
+        return queries.askAt((view, nowNanos) -> new Selection(view, nowNanos, filter, marks, naming))
                 .thenCompose(found -> queries.run(found, query.isWanted())
                         .thenCompose(done -> queries.forEach(
-                                found.best,
-                                (view, row) -> names.put(
-                                        row.id,
-                                        own.contains(row.id) ? "this console" : SessionNames.of(view, viewer, row.id))))
+                                found.best, (view, row) -> names.put(row.id, naming.apply(view, row.id))))
                         .thenApply(done -> json(found, names, areMarksKnown)));
     }
 

@@ -23,6 +23,8 @@ final class StaticFiles {
             "sessions.js",
             "tree.js",
             "icon.svg",
+            "deletion.js",
+            "jobs.js",
             "dom.js",
             "frame.js",
             "lines.js",

@@ -1,13 +1,11 @@
 package io.pinfold.console;
 
-import io.pinfold.Acl;
 import io.pinfold.NoNodeException;
-import io.pinfold.Stat;
 import io.pinfold.console.monitor.Scan;
 import io.pinfold.console.monitor.TreeCursor;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.Znode;
-import java.nio.ByteBuffer;
+import io.pinfold.server.tree.ZnodeState;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -27,10 +25,7 @@ record Subtree(MemberQueries queries) {
     /** A download takes several times the size of the copy while it is encoded. */
     private static final long MAX_BYTES = Math.min(1 << 24, Runtime.getRuntime().maxMemory() / 64);
 
-    /** A znode as it was at one moment. Immutable. */
-    record Copy(String path, @Nullable ByteBuffer data, List<Acl> acl, Stat stat) {}
-
-    /** A search for znodes that have a text in their name. Used by one thread at a time. */
+    /** A search for znodes by a part of their name, or by the end of their path. Used by one thread at a time. */
     static final class Search implements Scan {
         private final Viewer viewer;
         private final String top;
@@ -44,7 +39,7 @@ record Subtree(MemberQueries queries) {
         private Search(Viewer viewer, Query query, int maxPaths) {
             this.viewer = viewer;
             this.top = query.path();
-            this.text = query.text("text").toLowerCase(Locale.ROOT);
+            this.text = query.text("text").toLowerCase(Locale.ROOT).replaceFirst("(?<=.)/$", "");
             this.maxPaths = maxPaths;
         }
 
@@ -70,7 +65,9 @@ record Subtree(MemberQueries queries) {
         }
 
         private void match(Znode node) {
-            if (node.name().toLowerCase(Locale.ROOT).contains(text)) {
+            String subject = (text.contains("/") ? node.path() : node.name()).toLowerCase(Locale.ROOT);
+            int at = subject.lastIndexOf(text);
+            if (at >= 0 && at + text.length() > subject.lastIndexOf('/')) { // otherwise an ancestor is the match
                 paths.add(node.path());
             }
         }
@@ -97,8 +94,8 @@ record Subtree(MemberQueries queries) {
     }
 
     /** {@return a znode and all below it, parents first; fails if the viewer may not read all of them} */
-    CompletableFuture<List<Copy>> copy(Viewer viewer, String top) {
-        List<Copy> copies = new ArrayList<>();
+    CompletableFuture<List<ZnodeState>> copy(Viewer viewer, String top) {
+        List<ZnodeState> copies = new ArrayList<>();
         long[] bytes = {0};
         Consumer<Znode> add = node -> {
             if (!viewer.mayRead(node.acl())) {
@@ -110,8 +107,7 @@ record Subtree(MemberQueries queries) {
                 throw new IllegalArgumentException(top + " has more than " + MOST_COPIED + " znodes or "
                         + (MAX_BYTES >> 10) + " KiB; choose a smaller subtree");
             }
-            byte[] data = node.data();
-            copies.add(new Copy(path, data == null ? null : ByteBuffer.wrap(data), node.acl(), node.stat()));
+            copies.add(ZnodeState.of(node));
         };
         return queries.ask(view -> {
                     Znode node = viewer.read(view, top);
@@ -130,17 +126,19 @@ record Subtree(MemberQueries queries) {
     }
 
     /** {@return a text that is another one if a znode came, went or changed} */
-    static String state(List<Copy> copies) {
+    static String state(List<ZnodeState> copies) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             copies.stream()
                     .map(copy -> copy.path()
                             + '\n'
-                            + copy.stat().czxid()
+                            + copy.czxid()
                             + ' '
-                            + copy.stat().mzxid()
+                            + copy.mzxid()
                             + ' '
-                            + copy.stat().aversion()
+                            + copy.aversion()
+                            + ' '
+                            + copy.childrenCreated()
                             + '\n')
                     .sorted()
                     .forEach(line -> digest.update(line.getBytes(StandardCharsets.UTF_8)));

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 interface View {
     /** When an answer may have become another one. */
     enum Refresh {
-        /** When a lock, an election, a semaphore or a queue changed. */
+        /** When a lock, an election, a semaphore, a queue or a job changed. */
         RECIPES,
         /** When the znode of the query's path changed, or one below it. */
         PATH,

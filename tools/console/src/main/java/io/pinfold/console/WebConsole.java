@@ -69,7 +69,7 @@ final class WebConsole implements ConsoleProvider.Console {
     /**
      * Makes the console of a member.
      *
-     * @param clock tells in nanoseconds how long logins last
+     * @param clock tells in nanoseconds how long logins last, and for how long nobody has looked
      */
     WebConsole(ConsoleProvider.Host host, LongSupplier clock) {
         this.host = host;
@@ -80,7 +80,7 @@ final class WebConsole implements ConsoleProvider.Console {
         this.queries = new MemberQueries(host.member(), console);
         this.clients = new Clients(host.people(), blocking, console);
         this.viewers = new Viewers(host.people(), clock);
-        this.updates = new LiveUpdates(queries, console);
+        this.updates = new LiveUpdates(queries, console, clock);
         this.recorder = new HistoryRecorder(
                 host.info(),
                 host.member(),
@@ -92,8 +92,9 @@ final class WebConsole implements ConsoleProvider.Console {
         Map<String, View> byName = Map.ofEntries(
                 Map.entry("overview", new OverviewView(host.info(), queries, recorder)),
                 Map.entry("history", new HistoryView(recorder.history())),
-                Map.entry("locks", new RecipesView(updates.index(), diagnoses, false)),
-                Map.entry("queues", new RecipesView(updates.index(), diagnoses, true)),
+                Map.entry("locks", new RecipesView(queries, updates.index(), diagnoses, false)),
+                Map.entry("queues", new RecipesView(queries, updates.index(), diagnoses, true)),
+                Map.entry("jobs", new JobsView(updates.index())),
                 Map.entry("why", new DiagnosisView(queries, updates.index(), clients, diagnoses)),
                 Map.entry("items", new ItemsView(queries)),
                 Map.entry(
@@ -105,7 +106,7 @@ final class WebConsole implements ConsoleProvider.Console {
                 Map.entry("znode", new ZnodeView(queries)),
                 Map.entry("find", new FindView(subtree)),
                 Map.entry("export", new ExportView(subtree)),
-                Map.entry("changes", new ChangesView(queries, updates)));
+                Map.entry("changes", new ChangesView(queries, updates, clients)));
         this.views = new Views(byName, queries);
         recorder.start();
     }

@@ -5,7 +5,7 @@ import io.pinfold.Stat;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.tree.Znode;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -49,7 +49,7 @@ final class ZnodeView implements View {
                     json.writeStringField("session", stat.ephemeralOwner() == 0 ? "" : Json.hex(stat.ephemeralOwner()));
                     json.writeArrayFieldStart("acl");
                     for (Acl entry : found.acl) {
-                        json.writeString(AclText.of(entry, false));
+                        json.writeString(AclText.of(entry));
                     }
                     json.writeEndArray();
                     json.writeArrayFieldStart("watchers");
@@ -61,7 +61,7 @@ final class ZnodeView implements View {
                     if (viewer.isLoggedIn()) {
                         byte[] shown = new byte[Math.min(found.data.remaining(), MOST_BYTES)];
                         found.data.get(shown);
-                        String text = text(shown);
+                        String text = text(shown, !found.data.hasRemaining());
                         json.writeBooleanField("isWhole", !found.data.hasRemaining());
                         json.writeStringField(text == null ? "hex" : "text", text == null ? hex(shown) : text);
                     }
@@ -75,17 +75,16 @@ final class ZnodeView implements View {
         return new Found(node.stat(), value, node.acl(), view.watchers(path, MOST_WATCHERS + 1));
     }
 
-    /** {@return the data as text; null if they are none} */
-    private static @Nullable String text(byte[] data) {
-        try {
-            String text = StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(data))
-                    .toString();
-            return text.chars().allMatch(c -> c >= ' ' || c == '\n' || c == '\r' || c == '\t') ? text : null;
-        } catch (CharacterCodingException e) {
-            return null; // no text, so the page shows bytes
-        }
+    /** {@return the data as text, without a last character that was cut; null if they are not text} */
+    private static @Nullable String text(byte[] data, boolean isWhole) {
+        CharBuffer text = CharBuffer.allocate(data.length);
+        boolean isUtf8 = !StandardCharsets.UTF_8
+                .newDecoder()
+                .decode(ByteBuffer.wrap(data), text, isWhole)
+                .isError();
+        return isUtf8 && text.flip().chars().allMatch(c -> c >= ' ' || c == '\n' || c == '\r' || c == '\t')
+                ? text.toString()
+                : null;
     }
 
     private static String hex(byte[] data) {

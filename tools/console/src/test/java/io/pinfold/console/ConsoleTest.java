@@ -326,8 +326,8 @@ class ConsoleTest {
         client.create("/unwanted/child", "kept in the download".getBytes(UTF_8));
         String eve = login("eve", "secret");
 
-        assertTrue(json("export?path=/unwanted", eve)
-                .contains(Base64.getEncoder().encodeToString("kept in the download".getBytes(UTF_8))));
+        byte[] backup = Base64.getDecoder().decode(text("backup", json("export?path=/unwanted", eve)));
+        assertTrue(new String(backup, UTF_8).contains("kept in the download"));
         String early = "path=/unwanted&count=2";
         assertEquals(400, http.post("/console/api/delete", early, HEADER, eve).status());
         assertTrue(client.exists("/unwanted/child").isPresent());

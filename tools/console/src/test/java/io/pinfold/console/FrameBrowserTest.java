@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FrameBrowserTest {
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     private static final List<String> PAGES =
-            List.of("overview", "locks", "ensemble", "tree", "sessions", "queues", "changes");
+            List.of("overview", "locks", "ensemble", "tree", "sessions", "jobs", "queues", "changes");
     private static final String NOTICE =
             "document.querySelector('.notice')?.textContent.replace(/\\d\\d:\\d\\d:\\d\\d/g, 'T')";
     private static final String LIVE = "document.querySelector('.about.live') !== null";

@@ -65,6 +65,9 @@ class ScreenshotsTest {
                             >= Double.parseDouble(System.getProperty(DIRECTORY + ".minutes", "4.6")));
             shoot(browser, console + "overview", "Healthy", "overview");
 
+            contend(billing, shipping);
+            shoot(browser, console + "locks?path=/locks/invoice-run", "shipping-3", "locks");
+
             deadlock(billing, shipping);
             mail.put("invoice 1042");
             mail.take().reject("The mail server refused the address ada@example.invalid");
@@ -77,7 +80,7 @@ class ScreenshotsTest {
                     + "': '1' }, body: 'user=ada&password=secret' })");
             browser.evaluate("location.reload()");
             shoot(browser, console + "queues?path=/queues/mail", "backlog", "queues");
-            shoot(browser, console + "locks", "long wait", "locks");
+            shoot(browser, console + "locks", "long wait", "long-waits");
             shoot(browser, console + "overview", "Alarm raised: deadlock", "alarms");
             shoot(browser, console + "ensemble", "follower", "ensemble");
         } finally {
@@ -116,6 +119,15 @@ class ScreenshotsTest {
                     .acquireAsync()
                     .join()
                     .close();
+        }
+    }
+
+    private static void contend(PinfoldClient billing, PinfoldClient shipping) throws InterruptedException {
+        lock(billing, "/locks/invoice-run", "billing-1").acquire();
+        lock(shipping, "/locks/stock/berlin", "shipping-1").acquire();
+        var unused = lock(shipping, "/locks/stock/berlin", "shipping-2").acquireAsync();
+        for (int i = 1; i <= 3; i++) {
+            unused = lock(shipping, "/locks/invoice-run", "shipping-" + i).acquireAsync();
         }
     }
 

@@ -204,7 +204,7 @@ class ViewsAgreeTest {
         List<String> answers =
                 new ArrayList<>(List.of(page("/alarms"), page("/status"), page("/metrics"), load().toString()));
         for (String view :
-                List.of("overview", "history", "locks", "queues", "sessions", "changes", "find?path=/&text=")) {
+                List.of("overview", "history", "locks", "jobs", "queues", "sessions", "changes", "find?path=/&text=")) {
             answers.add(anonymous.get(view).body());
         }
         for (PinfoldClient client : tree.clients) {

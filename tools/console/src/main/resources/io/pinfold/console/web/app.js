@@ -4,13 +4,14 @@ import * as frame from './frame.js';
 import { get, isEditing, isNeeded, link, loadSession, post, session } from './page.js';
 import changes from './changes.js';
 import ensemble from './ensemble.js';
+import jobs from './jobs.js';
 import locks from './locks.js';
 import overview from './overview.js';
 import queues from './queues.js';
 import sessions from './sessions.js';
 import tree from './tree.js';
 
-const pages = [overview, locks, queues, sessions, ensemble, tree, changes];
+const pages = [overview, locks, jobs, queues, sessions, ensemble, tree, changes];
 const main = document.querySelector('main');
 const about = document.querySelector('.about');
 const state = el('span', { class: 'alarm', role: 'status' });

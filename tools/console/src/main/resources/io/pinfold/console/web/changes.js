@@ -1,5 +1,5 @@
-import { amend, link } from './page.js';
-import { count, el, label, table, time } from './dom.js';
+import { amend, follow, link } from './page.js';
+import { count, el, label, table, time, when } from './dom.js';
 
 const name = 'changes';
 let chosen = {};
@@ -7,7 +7,7 @@ let chosen = {};
 const pages = { lock: 'locks', queue: 'queues', znode: 'tree' };
 const tone = verb => /^(lost|moved)/.test(verb) ? 'alarm' : /^(got|leads)/.test(verb) ? 'accent' : 'verb';
 const sentence = action => [
-  action.session ? label(action.name || action.session, link('sessions', { id: action.session })) : 'the server', ' ',
+  action.session ? label(action.name || action.session, action.hasSessionPage && link('sessions', { id: action.session })) : 'the server', ' ',
   el('span', { class: tone(action.verb) }, action.verb), ' ', label(action.path, link(pages[action.target], { path: action.path })),
   action.note && el('span', { class: 'quiet' }, ' (' + action.note + ')')
 ];
@@ -23,11 +23,11 @@ const searched = action => [action.name, action.session, action.verb, action.pat
 export default {
   name,
   title: 'Changes',
-  queries: ({ path = '/' }) => ['changes?' + new URLSearchParams({ path })],
+  queries: ({ path = '/' }) => ['changes?' + new URLSearchParams({ path: '/' + path.split('/').filter(Boolean).join('/') })],
 
-  open(section, parameters) {
-    const path = el('input', { type: 'search', placeholder: 'Below this path', 'aria-label': 'Below this path', value: parameters.path ?? '/', onchange: () => amend(name, { ...chosen, path: path.value || '/' }) });
-    const filter = el('input', { type: 'search', placeholder: 'Filter', 'aria-label': 'Filter', oninput: () => show() });
+  open(section) {
+    const path = el('input', { type: 'search', placeholder: 'Below this path', 'aria-label': 'Below this path', onchange: () => amend(name, { ...chosen, path: path.value || '/' }) });
+    const filter = el('input', { type: 'search', placeholder: 'Filter', 'aria-label': 'Filter', oninput: () => amend(name, { ...chosen, filter: filter.value }) });
     const pause = el('button', { 'aria-pressed': 'false', onclick: () => hold(!isPaused) }, 'Pause');
     const hold = isHeld => {
       isPaused = isHeld;
@@ -37,7 +37,7 @@ export default {
       show();
     };
     const list = table([
-      { title: 'At', cell: action => el('span', {}, time(action.at).slice(0, 8), el('span', { class: 'wide' }, time(action.at).slice(8))), class: 'short quiet narrow' },
+      { title: 'At', cell: action => el('span', {}, when(action.at), el('span', { class: 'wide' }, time(action.at).slice(8))), class: 'short quiet narrow' },
       { title: 'What', cell: action => unfolding(action, () => hold(true)), class: 'rest' }, // or the row would move away
       { title: 'Zxid', cell: action => action.zxid, class: 'num mono quiet widest' }
     ], action => [action.zxid, action.session, action.verb, action.path, action.note, action.rows[0]?.path].join(' '));
@@ -56,7 +56,14 @@ export default {
       empty.textContent = matching.length ? '' : text ? 'Nothing matches this filter.' : isComplete ? 'Nothing has changed here since then. Changes appear as they happen.' : 'You may read nothing that changed here since then.';
     };
     return {
-      choose: next => { chosen = next; },
+      choose(next) {
+        const isOtherPath = next.path !== chosen.path;
+        chosen = next;
+        follow(path, next.path ?? '/');
+        follow(filter, next.filter);
+        if (isOtherPath && isPaused) hold(false); // or the list would still show the former path
+        else if (since.textContent) show();
+      },
       update(view, data) {
         if (data.error) {
           rows = latest = [];
@@ -66,7 +73,7 @@ export default {
         }
         latest = data.actions.map(action => ({ ...action, rows: action.rows.map(i => data.rows[i]) }));
         isComplete = data.complete;
-        since.textContent = 'since ' + time(data.since);
+        since.textContent = 'since ' + when(data.since) + time(data.since).slice(8);
         if (isPaused) return;
         rows = latest;
         show();

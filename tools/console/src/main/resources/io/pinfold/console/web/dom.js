@@ -161,7 +161,12 @@ export function confirmed(title, text, action, run, typed) {
   const go = el('button', { class: 'danger', type: 'submit', disabled: Boolean(typed) }, action);
   const form = el('form', { method: 'dialog', onsubmit: event => {
     event.preventDefault();
-    run().then(() => dialog.close(), failure => { problem.textContent = failure.message; });
+    if (form.inert) return;
+    form.inert = true; // a second click would fail, because the first one has succeeded
+    run().then(() => dialog.close(), failure => {
+      problem.textContent = failure.message;
+      form.inert = false;
+    });
   } }, text instanceof Node ? text : el('p', {}, text), again && el('label', {}, 'Type ', el('b', {}, typed), ' to go on', again), problem,
   el('div', { class: 'end' }, el('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'), go));
   const dialog = el('dialog', { onclose: () => dialog.remove() }, el('h1', {}, title), form);

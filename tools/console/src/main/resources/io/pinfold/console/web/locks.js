@@ -1,4 +1,4 @@
-import { amend, link, panel } from './page.js';
+import { amend, follow, link, panel } from './page.js';
 import { arrows, badges, count, el, label, since, table, time } from './dom.js';
 
 const name = 'locks';
@@ -13,9 +13,9 @@ export default {
   title: 'Locks and elections',
   queries: ({ filter = '', path }) => ['locks?' + new URLSearchParams({ filter }), ...path ? ['why?' + new URLSearchParams({ path })] : []],
 
-  open(section, parameters) {
+  open(section) {
     const sum = el('span', { class: 'sum' });
-    const filter = el('input', { type: 'search', placeholder: 'Path, holder or session', 'aria-label': 'Filter', value: parameters.filter, oninput: () => amend(name, { ...chosen, filter: filter.value }) });
+    const filter = el('input', { type: 'search', placeholder: 'Path, holder, waiter or session', 'aria-label': 'Filter', oninput: () => amend(name, { ...chosen, filter: filter.value }) });
     const list = table([
       { title: 'Path', cell: row => el('span', {}, label(row.path, link(name, { ...chosen, path: row.path })), ...badges(row)), still: true },
       { title: 'Kind', cell: row => row.kind, class: 'short wide' },
@@ -33,6 +33,7 @@ export default {
     return {
       choose(next) {
         chosen = next;
+        follow(filter, chosen.filter);
         if (chosen.path !== shown) {
           shown = chosen.path;
           showDetail = shown ? detail(shown) : panel();
@@ -72,11 +73,11 @@ function detail(path) {
   const token = el('dd', { class: 'mono' });
   const more = el('div', {}, el('dl', {}, el('dt', {}, 'Fencing token'), token));
   const history = table([
-    { title: 'Time', cell: each => time(each.at), class: 'short' },
-    { title: 'Acquired by', cell: each => label(each.holder || '?') },
+    { title: 'Acquired at', cell: each => each.at ? time(each.at) : el('span', { class: 'quiet' }, 'unknown'), class: 'short' },
+    { title: 'Holder', cell: each => label(each.holder || '?') },
     { title: 'Token', cell: each => label(each.token), class: 'mono' }
   ], each => each.token);
-  const past = el('div', {}, el('h2', {}, 'Hand-overs since the console was opened'), history);
+  const past = el('div', {}, el('h2', {}, 'Holders since the console was opened'), history);
   panel(path, link(name, { ...chosen, path: undefined }), summary, problems, seats, more, past);
   return ({ error, diagnosis, handOvers }) => {
     seats.hidden = more.hidden = past.hidden = true;

@@ -6,15 +6,20 @@ let me = {};
 
 async function answer(request) {
   const response = await request;
-  const json = await response.json().catch(() => ({ error: response.status === 413 ? 'this is too long for the server' : 'the server gave no answer that can be read (' + response.status + ')' }));
-  if (!response.ok || json.error) throw new Error(json.error);
+  const json = await response.json().catch(() => response.status === 413 ? { error: 'this is too long for the server' }
+    : { error: 'the server gave no answer that can be read (' + response.status + ')', isLost: true });
+  if (!response.ok || json.error) throw Object.assign(new Error(json.error), json);
   return json;
 }
 
 export const get = (view, signal) => answer(fetch('api/' + view, { signal }));
 
+// A failure has isUnknown if the change may have been made.
 export const post = (change, values) =>
-  answer(fetch('api/' + change, { method: 'POST', headers: { 'X-Pinfold-Console': '1' }, body: new URLSearchParams(values) }));
+  answer(fetch('api/' + change, { method: 'POST', headers: { 'X-Pinfold-Console': '1' }, body: new URLSearchParams(values) })).catch(failure => {
+    if (failure.error && !failure.isLost) throw failure;
+    throw Object.assign(new Error('The outcome is unknown, because the response was lost: ' + failure.message), { isUnknown: true });
+  });
 
 export const session = () => me;
 
@@ -31,10 +36,15 @@ export const link = (page, parameters = {}) => {
   return '#/' + page + (chosen.length ? '?' + new URLSearchParams(chosen) : '');
 };
 
-// Changes the address without a new entry in the history, as while typing.
-export function amend(page, parameters) {
-  history.replaceState(null, '', link(page, parameters));
+// Changes the address and stays on the page. It adds an entry to the history only if asked to, so not while somebody types.
+export function amend(page, parameters, isNewEntry) {
+  history[isNewEntry ? 'pushState' : 'replaceState'](null, '', link(page, parameters));
   dispatchEvent(new Event('hashchange'));
+}
+
+// Makes a box show what the address says, as after Back. Setting the same text again would move the cursor.
+export function follow(box, text = '') {
+  if (box.value !== text) box.value = text;
 }
 
 // The panel beside a list, or above it on narrow screens.

@@ -1,4 +1,4 @@
-import { amend, link, panel, post, session as me } from './page.js';
+import { amend, follow, link, panel, post, session as me } from './page.js';
 import { arrows, badges, count, el, label, since, table, when } from './dom.js';
 
 const name = 'queues';
@@ -11,9 +11,9 @@ export default {
   title: 'Queues',
   queries: ({ filter = '', path }) => ['queues?' + new URLSearchParams({ filter }), ...path ? ['items?' + new URLSearchParams({ path })] : []],
 
-  open(section, parameters) {
+  open(section) {
     const sum = el('span', { class: 'sum' });
-    const filter = el('input', { type: 'search', placeholder: 'Path or consumer', 'aria-label': 'Filter', value: parameters.filter, oninput: () => amend(name, { ...chosen, filter: filter.value }) });
+    const filter = el('input', { type: 'search', placeholder: 'Path or consumer', 'aria-label': 'Filter', oninput: () => amend(name, { ...chosen, filter: filter.value }) });
     const list = table([
       { title: 'Path', cell: row => el('span', {}, label(row.path, link(name, { ...chosen, path: row.path })), ...badges(row), row.isPaused && ' ', row.isPaused && el('span', { class: 'badge' }, 'paused')), still: true },
       { title: 'Active consumers', cell: active, class: 'wide', still: true },
@@ -33,6 +33,7 @@ export default {
     return {
       choose(next) {
         chosen = next;
+        follow(filter, chosen.filter);
         if (chosen.path !== shown) {
           shown = chosen.path;
           showDetail = shown ? detail(shown) : panel();
@@ -72,7 +73,7 @@ const error = (field, title) => ({ title, cell: item => el('span', {}, item[fiel
 function detail(path) {
   const note = el('p');
   const columns = [
-    { title: 'Item', cell: item => label(item.id), class: 'mono' },
+    { title: 'Item', cell: item => el('div', {}, label(item.id), item.key && el('div', {}, el('span', { class: 'quiet' }, 'key '), label(item.key))), class: 'mono' },
     { title: 'Priority', cell: item => item.priority, class: 'num' },
     { title: 'Age', cell: item => since(item.since), class: 'num' }
   ];
@@ -90,12 +91,31 @@ function detail(path) {
   const problem = el('span', { class: 'alarm' });
   const more = el('p', { class: 'quiet' });
   let first;
-  const change = (action, values) => post(action, values).then(() => { problem.textContent = ''; }, failure => { problem.textContent = failure.message; });
-  const retry = el('button', { onclick: () => change('retry', { path, item: first }) }, 'Retry the first one');
-  const retryAll = el('button', { onclick: () => change('retry-all', { path }) }, 'Retry all dead letters');
+  let retried; // the letter that was first at the last click
+  let isRetrying = false;
+  const outcome = el('p', { role: 'status' });
+  const allow = () => { retry.disabled = retryAll.disabled = isRetrying || first === undefined || first === retried; };
+  const change = async (click, action, values, success) => {
+    if (click.detail > 1) return; // the second half of a double click
+    isRetrying = true;
+    retried = first;
+    problem.textContent = outcome.textContent = '';
+    allow();
+    try {
+      await post(action, values);
+      outcome.textContent = success;
+    } catch (failure) {
+      problem.textContent = failure.message;
+      retried = undefined;
+    }
+    isRetrying = false;
+    allow();
+  };
+  const retry = el('button', { onclick: click => change(click, 'retry', { path, item: first }, 'The dead letter was put back.') }, 'Retry the first one');
+  const retryAll = el('button', { onclick: click => change(click, 'retry-all', { path }, 'The dead letters were put back.') }, 'Retry all dead letters');
   const given = el('div', {}, el('h2', {}, 'Dead letters'),
-    el('p', {}, ...!me().writable ? [(me().user ? '' : 'Log in to see the reasons. ') + 'To put them back from here, set pinfold.console=write.'] : me().user ? [retry, ' ', retryAll, ' ', problem] : ['Log in to see the reasons and to put them back.']), more, dead);
-  panel(path, link(name, { ...chosen, path: undefined }), problems, consumers, watchers, given, el('h2', {}, 'Items'), note, items);
+    el('p', {}, ...!me().writable ? [(me().user ? '' : 'Log in to see the keys and the reasons. ') + 'To put them back from here, set pinfold.console=write.'] : me().user ? [retry, ' ', retryAll, ' ', problem] : ['Log in to see the keys and the reasons, and to put them back.']), more, dead);
+  panel(path, link(name, { ...chosen, path: undefined }), problems, consumers, watchers, outcome, given, el('h2', {}, 'Items'), note, items);
   const showRow = row => {
     problems.replaceChildren(...(row?.problems ?? []).map(({ text }) => el('p', { class: 'alarm' }, text)));
     consumers.update(row?.consumers ?? []);
@@ -103,10 +123,10 @@ function detail(path) {
   };
   const showItems = data => {
     note.className = data.error ? 'alarm' : 'quiet';
-    note.textContent = data.error ?? (data.isPaused ? 'The queue is paused: consumers receive no items until it is resumed. ' : data.total ? '' : 'The queue is empty.')
+    note.textContent = data.error ?? (!data.isQueue ? 'This znode is not a work queue in the format of Pinfold.' : data.isPaused ? 'The queue is paused: consumers receive no items until it is resumed. ' : data.total ? '' : 'The queue is empty.')
       + (data.items.length < data.total ? (data.items.length ? 'The first ' + data.items.length + ' that you may read, of ' : 'You may not read its ') + count(data.total, 'item', 'items') : '');
-    items.hidden = given.hidden = Boolean(data.error);
-    if (data.error) return;
+    items.hidden = given.hidden = watchers.hidden = !data.isQueue;
+    if (!data.isQueue) return;
     watchers.replaceChildren(...data.watchers.length ? ['Consumers connected to this member: ', ...data.watchers.flatMap((each, i) => [i ? ', ' : '', label(each)])] : ['No consumer is connected to this member.']);
     items.update(data.items);
     items.hidden = !data.items.length;
@@ -114,7 +134,7 @@ function detail(path) {
     first = data.dead[0]?.id;
     more.textContent = data.dead.length < data.deadTotal ? 'Showing ' + data.dead.length + ' of ' + count(data.deadTotal, 'dead letter', 'dead letters') : '';
     given.hidden = !data.deadTotal;
-    retry.disabled = retryAll.disabled = !data.dead.length;
+    allow();
   };
   return { row: showRow, items: showItems };
 }

@@ -1,21 +1,22 @@
-import { amend, link, panel, post, session as me } from './page.js';
+import { amend, follow, link, panel, post, session as me } from './page.js';
 import { arrows, confirmed, count, duration, el, label, since, table } from './dom.js';
 
 const name = 'sessions';
 let chosen = {};
+const ended = new Set(); // by this page, which therefore does not ask for them any more
 
-const marks = row => el('span', { class: 'marks' }, row.isDeadlocked && el('span', { class: 'badge critical' }, 'deadlock'), row.isDeadlocked && ' ',
+const marks = row => el('span', { class: 'marks' }, row.hasAlarm && el('span', { class: 'badge critical' }, 'deadlock'), row.hasAlarm && ' ',
   row.blocked && el('span', { class: 'badge degraded' }, count(row.blocked, 'waiter', 'waiters')), row.blocked && ' ',
   row.blocked && label(row.blockedAt, link('locks', { path: row.blockedAt })));
 
 export default {
   name,
   title: 'Sessions',
-  queries: ({ filter = '', id }) => ['sessions?' + new URLSearchParams({ filter }), ...id ? ['session?' + new URLSearchParams({ id })] : []],
+  queries: ({ filter = '', id }) => ['sessions?' + new URLSearchParams({ filter }), ...id && !ended.has(id) ? ['session?' + new URLSearchParams({ id })] : []],
 
-  open(section, parameters) {
+  open(section) {
     const sum = el('span', { class: 'sum' });
-    const filter = el('input', { type: 'search', placeholder: 'Session, address or user', 'aria-label': 'Filter', value: parameters.filter, oninput: () => amend(name, { ...chosen, filter: filter.value }) });
+    const filter = el('input', { type: 'search', placeholder: 'Name, session, address or user', 'aria-label': 'Filter', oninput: () => amend(name, { ...chosen, filter: filter.value }) });
     const rates = new Map();
     const list = table([
       { title: 'Session', cell: row => label(row.id, link(name, { ...chosen, id: row.id })), class: 'mono', still: true },
@@ -36,6 +37,7 @@ export default {
     return {
       choose(next) {
         chosen = next;
+        follow(filter, chosen.filter);
         if (chosen.id !== shown) {
           shown = chosen.id;
           showDetail = shown ? detail(shown) : panel();
@@ -65,6 +67,15 @@ export default {
 };
 
 function detail(id) {
+  const close = link(name, { ...chosen, id: undefined });
+  const showEnd = () => panel(id, close, el('p', { role: 'status' }, 'The session has ended.'));
+  if (ended.has(id)) return showEnd();
+  const endSession = async () => {
+    await post('end-session', { id });
+    ended.add(id);
+    amend(name, chosen);
+    showEnd();
+  };
   const owned = table([
     { title: 'Path', cell: each => label(each.path, link(!each.kind ? 'tree' : each.kind === 'queue' ? 'queues' : 'locks', { path: each.path })) },
     { title: 'Kind', cell: each => each.kind },
@@ -73,8 +84,8 @@ function detail(id) {
   ], each => each.znode);
   const chain = el('div');
   const nothing = el('p', { class: 'quiet' });
-  const end = el('button', { class: 'danger', onclick: () => confirmed('End this session?', 'The client loses its locks, its leadership and its ephemeral znodes at once. If it is unreachable, it may keep acting as the holder for up to its session timeout, at the same time as the next holder. Stop its process first.', 'End the session', () => post('end-session', { id })) }, 'End this session…');
-  panel(id, link(name, { ...chosen, id: undefined }), nothing, owned, chain, me().writable && me().user && el('p', {}, end));
+  const end = el('button', { class: 'danger', onclick: () => confirmed('End this session?', 'The client loses its locks, its leadership and its ephemeral znodes at once. If it is unreachable, it may keep acting as the holder for up to its session timeout, at the same time as the next holder. Stop its process first.', 'End the session', endSession) }, 'End this session…');
+  panel(id, close, nothing, owned, chain, me().writable && me().user && el('p', {}, end));
   return data => {
     owned.update(data.owned ?? []);
     owned.hidden = !data.owned?.length;

@@ -1,9 +1,11 @@
-import { amend, get, link, panel, post, session as me } from './page.js';
-import { confirmed, count, el, label, since, table } from './dom.js';
+import { amend, follow, get, link, panel, post, session as me } from './page.js';
+import { count, el, label, since, table } from './dom.js';
 import { lineEnds } from './lines.js';
+import { remove } from './deletion.js';
 
 const name = 'tree';
 const ROW = 29; // pixels, as in the style sheet
+const MAX_EDITED_BYTES = 1 << 16; // the server shows no more of a value
 const BEYOND = 10; // rows above and below what is visible
 let chosen = {};
 let from = 0;
@@ -21,7 +23,7 @@ export default {
   open(section) {
     const where = el('span', { class: 'path' });
     const sum = el('span', { class: 'sum' });
-    const find = el('input', { type: 'search', placeholder: 'Search below this path', 'aria-label': 'Search below this path', onkeydown: event => event.key === 'Enter' && search(), oninput: () => find.value || stop() });
+    const find = el('input', { type: 'search', placeholder: 'Search below this path', 'aria-label': 'Search below this path', onkeydown: event => event.key === 'Enter' && ask(find.value), oninput: () => find.value || ask('') });
     const list = table([
       { title: 'Name', cell: row => row.name ? row.children ? label(row.name + '/', link(name, { path: child(path, row.name) })) : label(row.name, link(name, { path, node: child(path, row.name) })) : el('span', { class: 'quiet' }, 'not readable') },
       { title: 'Children', cell: row => row.children ? row.children.toLocaleString('en') : '', class: 'num' },
@@ -41,6 +43,7 @@ export default {
     let shown;
     let showZnode;
     let abort;
+    let searched;
 
     const open = row => { location.hash = row.children ? link(name, { path: child(path, row.name) }) : link(name, { path, node: child(path, row.name) }); };
     const move = () => {
@@ -48,6 +51,10 @@ export default {
       if (next === from) return;
       from = next;
       amend(name, chosen);
+    };
+    const ask = text => {
+      searched = undefined; // the same search may be repeated
+      amend(name, { ...chosen, find: text }, text !== '' && text !== chosen.find);
     };
     const stop = () => {
       abort?.abort();
@@ -58,10 +65,10 @@ export default {
       stop();
       abort = new AbortController();
       scroll.hidden = true;
-      found.replaceChildren(el('p', { class: 'quiet' }, 'Searching below ' + path + ' … ', el('button', { onclick: stop }, 'Stop')));
+      found.replaceChildren(el('p', { class: 'quiet' }, 'Searching below ' + path + ' … ', el('button', { onclick: () => ask('') }, 'Stop')));
       try {
         const { paths, partial } = await get('find?' + new URLSearchParams({ path, text: find.value }), abort.signal);
-        found.replaceChildren(el('p', { class: 'quiet' }, count(paths.length, 'znode', 'znodes') + ' found' + (partial ? '. The list is incomplete: ' + partial : '')), ...paths.map(each => el('p', { class: 'path', onclick: event => event.target.closest('a') && stop() }, label(each, link(name, { path: each })))));
+        found.replaceChildren(el('p', { class: 'quiet' }, count(paths.length, 'znode', 'znodes') + ' found' + (partial ? '. The list is incomplete: ' + partial : '')), ...paths.map(each => el('p', { class: 'path' }, label(each, link(name, { path: each })))));
       } catch (failure) {
         if (failure.name !== 'AbortError') found.replaceChildren(el('p', { class: 'alarm' }, failure.message));
       }
@@ -77,6 +84,13 @@ export default {
           scroll.scrollTop = 0;
           list.update([]);
           where.replaceChildren(el('a', { href: link(name) }, '/'), ...steps(path).flatMap(([part, to], i) => [i ? ' / ' : ' ', label(part, link(name, { path: to }))]));
+        }
+        const wanted = link(name, { path, find: next.find });
+        if (wanted !== searched) {
+          searched = wanted;
+          follow(find, next.find);
+          if (next.find) search();
+          else stop();
         }
         const znode = next.node ?? path;
         if (znode !== shown) {
@@ -103,13 +117,26 @@ export default {
 };
 
 const hex = text => [...new TextEncoder().encode(text)].map(byte => byte.toString(16).padStart(2, '0')).join(' ');
-const formatted = text => {
+// Indents JSON and changes nothing else. Parsed values would lose digits, repeated keys and the order of keys.
+function formatted(text) {
+  if (!/^\s*[[{]/.test(text)) return undefined;
   try {
-    return /^\s*[[{]/.test(text) ? JSON.stringify(JSON.parse(text), null, 2) : undefined;
+    JSON.parse(text);
   } catch {
     return undefined;
   }
-};
+  let depth = 0;
+  const line = () => '\n' + '  '.repeat(Math.min(depth, 40));
+  return text.replace(/"(?:[^"\\]|\\[^])*"|\[\s*]|{\s*}|[[\]{},:]|\s+/g, token => {
+    switch (token) {
+      case '[': case '{': depth++; return token + line();
+      case ']': case '}': depth--; return line() + token;
+      case ',': return token + line();
+      case ':': return ': ';
+      default: return token[0] === '"' ? token : token.replace(/\s/g, '');
+    }
+  });
+}
 
 function detail(path, directory) {
   const facts = el('dl');
@@ -117,6 +144,7 @@ function detail(path, directory) {
   const tools = el('p', { class: 'bar' });
   let last;
   let isEdited = false;
+  let review; // compares the edit with the latest value
   let warning;
   panel(path, path === directory ? undefined : link(name, { path: directory }), value, tools, el('h2', {}, 'Znode'), facts);
 
@@ -141,18 +169,31 @@ function detail(path, directory) {
     box.value = text;
     warning = el('p', { class: 'alarm' });
     const done = () => { isEdited = false; show(last); allow(); };
+    let sent; // the text of the last save
+    let isUnknown = false; // whether a save may have been applied
+    const isSaved = () => last.mzxid !== mzxid && last.isWhole && last.text === sent && sent === lines.text();
+    review = () => {
+      if (value.inert) return; // the change may be the save that is under way
+      if (isSaved()) return done();
+      warning.textContent = (isUnknown ? 'The value was changed, and it is unknown whether your earlier save was applied.'
+        : 'The value was changed in the meantime, so yours cannot be saved.') + ' Copy your text, cancel, and edit the new value.';
+    };
     const save = async () => {
       lines.change(box.value);
-      if (lines.text() === text) return done();
-      value.inert = true; // what somebody types meanwhile would be neither saved nor kept
-      try {
-        await post('set', { path, version, mzxid, value: lines.text() });
-        last = await get('znode?' + new URLSearchParams({ path })).catch(() => last);
-        done();
-      } catch (failure) {
-        warning.textContent = failure.message;
+      if (lines.text() === text && !isUnknown) return done();
+      if (new Blob([lines.text()]).size > MAX_EDITED_BYTES) {
+        warning.textContent = 'Nothing was saved, because the editor takes at most 64 KiB. Use pinfold set for a larger value.';
+        return;
       }
+      value.inert = true; // what somebody types meanwhile would be neither saved nor kept
+      sent = lines.text();
+      const failure = await post('set', { path, version, mzxid, value: sent }).then(() => undefined, error => error);
+      isUnknown ||= Boolean(failure?.isUnknown);
+      last = await get('znode?' + new URLSearchParams({ path })).catch(() => last);
       value.inert = false;
+      if (!failure || isSaved()) return done();
+      if (isUnknown && last.mzxid !== mzxid) review();
+      else warning.textContent = failure.message;
       box.focus();
     };
     value.replaceChildren(box, warning, el('p', { class: 'bar' }, el('button', { onclick: save }, 'Save'), el('button', { onclick: done }, 'Cancel')));
@@ -166,18 +207,6 @@ function detail(path, directory) {
     change.disabled = isEdited || obstacle !== '';
     change.title = obstacle;
   };
-  const remove = async () => {
-    const copy = await get('export?' + new URLSearchParams({ path }));
-    const file = URL.createObjectURL(new Blob([JSON.stringify(copy, null, 2)], { type: 'application/json' }));
-    const download = el('a', { class: 'accent', href: file, download: 'deleted' + path.replaceAll('/', '-') + '.json' }, 'Download the copy');
-    const names = copy.znodes.slice(0, 8).map(each => each.path).join(', ') + (copy.znodes.length > 8 ? ' …' : '');
-    confirmed('Delete ' + count(copy.znodes.length, 'znode', 'znodes') + '?', el('div', {}, el('p', {}, names), el('p', {}, el('button', { type: 'button', onclick: () => download.click() }, 'Download them first'))), 'Delete', async () => {
-      tools.querySelector('a[download]')?.remove();
-      tools.append(download); // also if the answer is lost after the deletion
-      await post('delete', { path, state: copy.state }); // refused if anything is not as in the copy
-      panel(path, link(name), el('p', {}, 'Deleted.'), el('p', {}, download));
-    }, path);
-  };
 
   return data => {
     if (data.error) {
@@ -186,11 +215,12 @@ function detail(path, directory) {
       return;
     }
     const isFirst = !last;
-    if (isEdited && data.mzxid !== last.mzxid) warning.textContent = 'The value was changed in the meantime, so yours cannot be saved. Copy it, cancel, and edit the new one.';
+    const isChanged = data.mzxid !== last?.mzxid;
     last = data;
     if (!isEdited) show(data);
+    else if (isChanged) review();
     if (isFirst && me().writable && me().user && path !== '/') {
-      tools.append(change, el('button', { class: 'danger', onclick: () => remove().catch(failure => alert(failure.message)) }, 'Delete…'));
+      tools.append(change, el('button', { class: 'danger', onclick: () => remove(path, tools).catch(failure => alert(failure.message)) }, 'Delete…'));
     }
     allow();
     const rows = {

@@ -1,0 +1,96 @@
+package io.pinfold.console;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.pinfold.Acl;
+import io.pinfold.locks.JobGuard;
+import io.pinfold.locks.JobRun;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The page of jobs in a real browser, and who may see what there. */
+class JobsBrowserTest extends BrowserScene {
+    private JobGuard job(String path) {
+        return JobGuard.builder(client, path)
+                .period(Duration.ofDays(1))
+                .owner("billing-1")
+                .build();
+    }
+
+    private void fail(JobGuard job) {
+        assertThrows(
+                IOException.class,
+                () -> job.runIfDue(run -> {
+                    throw new IOException("password=secret");
+                }));
+        LoginTest.eventually(() -> client.exists(job.path() + "/failure").isPresent()
+                && job.inspect().running().isEmpty());
+    }
+
+    @Test
+    void pageFollowsTheFailuresTheRunAndTheSuccessOfAJob() throws Exception {
+        JobGuard job = job("/jobs/invoices");
+        open("jobs?filter=invoices");
+        awaitText(".sum", "0 jobs");
+
+        fail(job);
+        awaitText("tbody", "1 failure");
+        fail(job);
+        awaitText("tbody", "2 failures in a row");
+        awaitText("tbody", "java.io.IOException");
+        awaitText("tbody td:nth-child(2)", "none");
+
+        try (JobRun run = job.tryBegin().orElseThrow()) {
+            awaitText("tbody td:nth-child(4)", "billing-1");
+            run.complete();
+        }
+        awaitText("tbody td:nth-child(2)", "on billing-1");
+        awaitNoText("tbody", "failure");
+        awaitNoText("tbody td:nth-child(4)", "billing-1");
+    }
+
+    @Test
+    void pauseAfterAFailureIsNotShownAsARun() {
+        JobGuard job = JobGuard.builder(client, "/jobs/paused")
+                .period(Duration.ofDays(1))
+                .holdAtLeast(Duration.ofHours(1))
+                .build();
+        assertThrows(
+                IOException.class,
+                () -> job.runIfDue(run -> {
+                    throw new IOException("refused");
+                }));
+        open("jobs?filter=paused");
+
+        awaitText("tbody", "has failed, and still holds the lock");
+    }
+
+    @Test
+    void failureNeedsItsAclAndItsExceptionNeedsALogin() throws Exception {
+        for (String name : List.of("open", "half-hidden", "hidden")) {
+            fail(job("/reports/" + name));
+        }
+        assertTrue(job("/reports/done").runIfDue(run -> {}));
+        JobRun unused = job("/reports/open").tryBegin().orElseThrow();
+        List<Acl> unreadable = List.of(new Acl(Acl.ALL & ~Acl.READ, "world", "anyone"));
+        client.setAcl("/reports/half-hidden/failure", unreadable);
+        client.setAcl("/reports/hidden", unreadable);
+
+        open("jobs?filter=/reports");
+        awaitText("tbody", "failed; not readable");
+        awaitText("tbody", "java.io.IOException");
+        awaitText(".notice", "you may not read 1 more");
+        assertFalse(text("tbody").contains("/reports/hidden"));
+
+        Person anonymous = new Person(new RawHttp(server.adminAddress()));
+        assertTrue(anonymous.get("jobs?filter=open").body().contains("\"count\":1"));
+        for (String view : List.of("jobs", "why?path=/reports/open")) {
+            assertFalse(anonymous.get(view).body().contains("IOException"), view);
+        }
+        assertFalse(anonymous.get("locks").body().contains("\"job\""));
+    }
+}
