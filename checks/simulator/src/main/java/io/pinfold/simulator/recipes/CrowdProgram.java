@@ -9,7 +9,7 @@ package io.pinfold.simulator.recipes;
 final class CrowdProgram<L> implements ProgramGroup.Actor {
     private static final int PERIOD_MILLIS = 2000;
     private static final int MIN_SIZE = 3;
-    private static final int MAX_SIZE = 9;
+    private static final int MAX_SIZE = 20;
 
     private final Program program;
     private final AcquiringProgram.AcquisitionFactory<L> acquisitions;
