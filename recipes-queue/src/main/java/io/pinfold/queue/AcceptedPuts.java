@@ -31,7 +31,9 @@ final class AcceptedPuts {
 
     /** Registers a put that the calling thread is about to submit. */
     void add(PendingPut put) {
-        if (isClientWaiting() && shutdown.work().current().isEmpty()) {
+        if (isClientWaiting()
+                && !shutdown.admitsLockedWork()
+                && shutdown.work().current().isEmpty()) {
             return; // A thread that never stops putting must not keep the client open.
         }
         Burst burst = join();

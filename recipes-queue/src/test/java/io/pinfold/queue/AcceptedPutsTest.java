@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.Phase;
+import io.pinfold.internal.shutdown.Shutdown;
 import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
@@ -88,6 +91,22 @@ class AcceptedPutsTest {
         IntStream.range(0, 3).forEach(chain -> putForEver(queue));
 
         assertClosesSoon(ensemble, producer);
+    }
+
+    /** Spring ends the client's terms first, and closes it only after the last bean. */
+    @SimulatedTest(members = 1)
+    void putsAreStoredWhileTheOwnerOfAClosingClientStillAdmitsWork(SimulatedEnsemble ensemble, PinfoldClient reader) {
+        PinfoldClient producer = ensemble.client("producer");
+        WorkQueue<String> queue = open(producer);
+        Shutdown shutdown = LeaseRunner.shutdown(producer.runtime());
+        shutdown.admitLockedWork(true);
+        shutdown.advanceTo(Phase.ENDING_TERMS);
+        var unused = putMany(queue);
+
+        shutdown.admitLockedWork(false);
+        producer.close();
+
+        assertEquals(ITEMS, open(reader).size());
     }
 
     private static void putForEver(WorkQueue<String> queue) {
