@@ -7,6 +7,7 @@ import io.pinfold.client.PinfoldClient;
 import io.pinfold.election.LeaderElection;
 import io.pinfold.framework.Codec;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.queue.PutOptions;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.server.PinfoldServer;
 import io.pinfold.server.ServerConfig;
@@ -65,13 +66,12 @@ class ScreenshotsTest {
                             >= Double.parseDouble(System.getProperty(DIRECTORY + ".minutes", "4.6")));
             shoot(browser, console + "overview", "Healthy", "overview");
 
-            contend(billing, shipping);
-            shoot(browser, console + "locks?path=/locks/invoice-run", "shipping-3", "locks");
+            shootLocks(browser, console + "locks?path=/locks/invoice-run", second.connectString());
 
             deadlock(billing, shipping);
-            mail.put("invoice 1042");
+            mail.put("invoice 1042", PutOptions.DEFAULT.withKey("customer-4711"));
             mail.take().reject("The mail server refused the address ada@example.invalid");
-            mail.put("invoice 1043");
+            mail.put("invoice 1043", PutOptions.DEFAULT.withKey("customer-5280"));
             mail.take();
             for (int i = 0; i < 120; i++) {
                 thumbnails.put("image " + i);
@@ -122,12 +122,21 @@ class ScreenshotsTest {
         }
     }
 
-    private static void contend(PinfoldClient billing, PinfoldClient shipping) throws InterruptedException {
-        lock(billing, "/locks/invoice-run", "billing-1").acquire();
-        lock(shipping, "/locks/stock/berlin", "shipping-1").acquire();
-        var unused = lock(shipping, "/locks/stock/berlin", "shipping-2").acquireAsync();
-        for (int i = 1; i <= 3; i++) {
-            unused = lock(shipping, "/locks/invoice-run", "shipping-" + i).acquireAsync();
+    /** These holders and waiters have sessions of their own, which end before the deadlock begins. */
+    private void shootLocks(Browser browser, String address, String servers) throws Exception {
+        try (PinfoldClient one = PinfoldClient.connect(servers);
+                PinfoldClient two = PinfoldClient.connect(servers);
+                PinfoldClient three = PinfoldClient.connect(servers)) {
+            lock(one, "/locks/invoice-run", "billing-2").acquire();
+            lock(one, "/locks/stock/berlin", "billing-2").acquire();
+            browser.visit(address);
+            browser.await("document.querySelector('aside')?.innerText.includes('Acquired at') === true");
+            var unused = lock(two, "/locks/invoice-run", "billing-3").acquireAsync();
+            browser.await("document.querySelector('aside').innerText.includes('billing-3')");
+            unused = lock(three, "/locks/invoice-run", "reports-1").acquireAsync();
+            unused = lock(three, "/locks/stock/berlin", "reports-1").acquireAsync();
+            browser.await("document.querySelector('aside').innerText.includes('reports-1')");
+            shoot(browser, address, "2 with waiters", "locks");
         }
     }
 
