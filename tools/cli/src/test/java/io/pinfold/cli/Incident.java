@@ -49,7 +49,10 @@ enum Incident {
     QUOTA_NEARLY_USED(
             "/uploads", "The subtree uses 19 of the 20 znodes that its quota allows", "raise the limit with setquota"),
     QUEUE_BACKLOG("/queues/thumbnails", "and no consumer has claimed one", "Start the consumers"),
-    DEAD_LETTERS("/queues/mail", " in the dead-letter queue", "Read the reasons with pinfold queue list /queues/mail --dead");
+    DEAD_LETTERS(
+            "/queues/mail",
+            " in the dead-letter queue",
+            "Read the reasons with pinfold queue list /queues/mail --dead");
 
     final String cause;
     final String nextStep;

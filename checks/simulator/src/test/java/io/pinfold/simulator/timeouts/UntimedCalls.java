@@ -201,7 +201,7 @@ final class UntimedCalls {
         returns("WorkQueue.tryTake", used, WorkQueue::tryTake);
         returns("WorkQueue.putAsync", used, items -> forever(items.putAsync("a")));
         returns("WorkQueue.size", used, WorkQueue::size);
-        returns("WorkQueue.list", used, items -> items.list().toList());
+        returns("WorkQueue.list", used, items -> items.list().forEach(item -> {}));
         returns("WorkQueue.purge", used, WorkQueue::purge);
         returns("WorkQueue.retryDeadLetters", used, WorkQueue::retryDeadLetters);
         blocks("WorkQueue.put into a full queue", UntimedCalls::fullQueue, items -> items.put("b"));
