@@ -227,6 +227,7 @@ class UpgradeTest {
             workstation.run(workstation.emptyDirectory(commit), """
                     git clone -q %s .
                     git checkout -q %s
+                    rm .mvn/jvm.config # the flags of 1.2.0 conflict with those of the workstation
                     mvn -q -Dmaven.test.skip=true package -pl :pinfold-cli -am
                     cp "$(find . -path '*cli/target/pinfold.jar')" '%s'
                     """.formatted(Workstation.GIT_URL, commit, jar));
