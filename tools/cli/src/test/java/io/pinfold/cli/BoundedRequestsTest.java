@@ -80,7 +80,7 @@ class BoundedRequestsTest {
             302 /console; 200 /console/; 200 /console/api/me; 200 /console/api/overview; 200 /console/api/history
             200 /console/api/ensemble; 200 /console/api/locks; 200 /console/api/queues; 200 /console/api/items?path=/queue
             200 /console/api/why?path=/lock; 200 /console/api/why?path=/wide; 200 /console/api/why?path=/queue
-            200 /console/api/sessions; 200 /console/api/session?id=SESSION; 200 /console/api/changes
+            200 /console/api/jobs; 200 /console/api/sessions; 200 /console/api/session?id=SESSION; 200 /console/api/changes
             200 /console/api/children?path=/wide; 200 /console/api/children?path=/wide&from=200000
             200 /console/api/znode?path=/wide; 200 /console/api/znode?path=DEEP; 200 /console/api/find?text=nothing
             400 /console/api/export?path=/wide; 200 /console/api/events?q=overview&q=locks
