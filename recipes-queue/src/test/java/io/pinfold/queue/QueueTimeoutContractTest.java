@@ -95,6 +95,8 @@ class QueueTimeoutContractTest extends QueueContract {
     @Test
     void unreceivedClaimDoesNotCountAsADelivery() throws Exception {
         WorkQueue<String> strict = on(client, builder -> builder.maxDeliveries(1));
+        theirs.put("first");
+        next(strict).ack(); // otherwise the first lost reply need not be that of a claim
         theirs.put("a");
         for (int i = 0; i < 3; i++) {
             CompletableFuture<Void> claimed = network.loseReply(MULTI, 1).thenRun(network::isolate);
