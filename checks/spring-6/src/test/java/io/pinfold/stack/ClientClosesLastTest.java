@@ -1,5 +1,6 @@
 package io.pinfold.stack;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,8 +11,11 @@ import io.pinfold.election.LeaderElection;
 import io.pinfold.election.Leadership;
 import io.pinfold.election.LeadershipListener;
 import io.pinfold.election.TermEnd;
+import io.pinfold.framework.Codec;
 import io.pinfold.framework.Lease;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.JobGuard;
+import io.pinfold.queue.WorkQueue;
 import io.pinfold.stack.FlushAtShutdownTest.OwnClient;
 import io.pinfold.stack.FlushAtShutdownTest.StartersClient;
 import io.pinfold.stack.FlushAtShutdownTest.Totals;
@@ -22,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -75,6 +80,45 @@ class ClientClosesLastTest {
             assertThat(outcomes).containsExactly(true);
             assertThat(client.session().state()).isEqualTo(SessionState.CLOSED);
         });
+    }
+
+    @Test
+    void destroyMethodRunsAnAtMostOnceJobAndTakesItems() {
+        AtomicReference<PinfoldClient> client = new AtomicReference<>();
+        DisposableBean report = () -> {
+            PinfoldClient closing = requireNonNull(client.get());
+            outcomes.add(runsAtMostOnce(closing, "/report"));
+            try (WorkQueue<String> queue = WorkQueue.at(closing, "/drained", Codec.TEXT)) {
+                queue.put("last item");
+                outcomes.add(queue.take().item());
+            }
+        };
+
+        Stack.checked()
+                .withBean(DisposableBean.class, () -> report)
+                .run(context -> client.set(context.getBean(PinfoldClient.class)));
+
+        assertThat(outcomes).containsExactly(true, "last item");
+    }
+
+    /** The beans of the job may be destroyed under it, and nobody would repeat the run. */
+    @Test
+    void otherThreadLeavesAnAtMostOnceJobToAnotherInstance(PinfoldClient other) throws InterruptedException {
+        application().run(context -> {
+            PinfoldClient client = context.getBean(PinfoldClient.class);
+            lastTask = () -> runsAtMostOnce(client, "/left");
+        });
+
+        assertThat(outcomes).singleElement().isInstanceOf(ClientClosedException.class);
+        assertThat(runsAtMostOnce(other, "/left")).isTrue();
+    }
+
+    private static boolean runsAtMostOnce(PinfoldClient client, String path) throws InterruptedException {
+        return JobGuard.builder(client, path)
+                .period(Duration.ofDays(1))
+                .atMostOnce()
+                .build()
+                .runIfDue(run -> {});
     }
 
     @Test

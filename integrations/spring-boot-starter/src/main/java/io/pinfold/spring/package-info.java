@@ -35,7 +35,7 @@
  *   <li>Spring stops its lifecycle beans, such as schedulers. After them, {@code WorkAwaiter} waits for the work under leases.
  *   <li>Spring destroys the beans. Where it would close a client, {@code ClosingClient} only ends that client's consumers, terms
  *       and partitions, and waits for their code. The terms last longer if other work is overdue. Locks and other calls still
- *       work, but a thread outside of leased work can neither take a queue item nor start an at-most-once job or a ShedLock task.
+ *       work, but only destroy methods and leased work can take a queue item, or start an at-most-once job or a ShedLock task.
  *   <li>If a call without a timeout then waits for the timeout, in any client of the JVM, the client closes early and logs {@code
  *       client-closes-early}, because a destroy method may be waiting for that call.
  *   <li>After the last bean, {@code ClientCloser} closes the clients, and then the servers. A client whose work is overdue stays
