@@ -157,18 +157,24 @@ final class ConfigCheck {
         }
     }
 
-    /** Without a trust store, Java trusts the public authorities, from which anybody can get a certificate. */
+    /** Without a readable trust store, Java trusts the public authorities, from which anybody can get a certificate. */
     private static void checkTrust(@Nullable TlsConfig clients, String alternative) {
+        String ofJvm = System.getProperty("javax.net.ssl.trustStore", "");
         if (clients != null
                 && clients.clients() != TlsConfig.PeerCertificate.NOT_ASKED
                 && clients.trust() == null
                 && clients.managers() == null
-                && System.getProperty("javax.net.ssl.trustStore", "").isEmpty()) {
-            throw new ConfigException(
-                    "clients are asked for certificates, but there is no trust store, so a certificate of"
-                            + " any public authority would be accepted. Set ssl.trustStore.location to the authority of your"
-                            + " clients, or set " + alternative);
+                && !isTrustStore(ofJvm)) {
+            String cause = ofJvm.isEmpty() ? "there is no trust store" : "Java cannot read " + ofJvm;
+            throw new ConfigException("clients are asked for certificates, but " + cause + ", so a certificate of"
+                    + " any public authority would be accepted. Set ssl.trustStore.location to the authority of your"
+                    + " clients, or set " + alternative);
         }
+    }
+
+    /** {@code NONE} is Java's name for a store that is not a file, such as a hardware token. */
+    private static boolean isTrustStore(String name) {
+        return name.equals("NONE") || (Files.isRegularFile(Path.of(name)) && Files.isReadable(Path.of(name)));
     }
 
     private static void checkConsole(ServerConfig config) {

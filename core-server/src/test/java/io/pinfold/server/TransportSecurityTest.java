@@ -347,6 +347,22 @@ class TransportSecurityTest {
         assertTrue(refusal.getMessage().contains("admin.needClientAuth=false"), refusal::getMessage);
     }
 
+    @Test
+    void trustStoreOfTheJvmCountsOnlyIfItExists() throws IOException {
+        Path store = directory.resolve("authorities.p12");
+        System.setProperty("javax.net.ssl.trustStore", store.toString());
+        try {
+            ConfigException refusal =
+                    assertThrows(ConfigException.class, () -> checkWithOwnCertificate("secureClientPort=0"));
+            assertTrue(refusal.getMessage().contains("cannot read " + store), refusal::getMessage);
+
+            Files.copy(Path.of(System.getProperty("java.home"), "lib/security/cacerts"), store);
+            assertDoesNotThrow(() -> checkWithOwnCertificate("secureClientPort=0"));
+        } finally {
+            System.clearProperty("javax.net.ssl.trustStore");
+        }
+    }
+
     private void checkWithOwnCertificate(String lines) throws IOException {
         String text = "dataDir=" + directory.resolve("data") + "\nssl.keyStore.location=TLS/server.pem\n" + lines;
         Path file = Files.writeString(
