@@ -30,7 +30,7 @@ public final class LeaseSet implements AutoCloseable {
 
     LeaseSet(SortedMap<String, Lease> leases, Executor callbacks) {
         this(leases, firstLoss(List.copyOf(leases.values()), callbacks));
-        lost.get();
+        lost.get(); // subscribes to the leases at once
     }
 
     private LeaseSet(SortedMap<String, Lease> leases, Supplier<SharedFuture<LeaseLost>> lost) {

@@ -1,5 +1,6 @@
 package io.pinfold.cli;
 
+import io.pinfold.console.diagnosis.Problem;
 import io.pinfold.shell.CommandWord;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +73,6 @@ final class ChildArguments implements IParameterPreprocessor {
 
     /** {@return the words as they are typed in a POSIX shell} */
     private static String quoted(List<String> words) {
-        return words.stream()
-                .map(word -> word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
-                .collect(Collectors.joining(" "));
+        return words.stream().map(Problem::shellWord).collect(Collectors.joining(" "));
     }
 }

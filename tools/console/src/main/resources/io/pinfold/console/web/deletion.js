@@ -2,7 +2,7 @@
 import { amend, get, post } from './page.js';
 import { confirmed, count, el } from './dom.js';
 
-const MOST_NAMED = 8;
+const MAX_NAMED = 8;
 
 // The link to the backup goes into `tools` before the deletion, so that it stays if the response is lost.
 export async function remove(path, tools) {
@@ -15,7 +15,7 @@ export async function remove(path, tools) {
   const download = el('a', { class: 'accent', href: URL.createObjectURL(new Blob([bytes], { type: 'application/octet-stream' })), download: file }, 'Download the copy');
   const command = () => el('p', {}, 'To bring them back, run ', el('code', { class: 'mono' }, 'pinfold restore ' + file));
   const question = el('div', {},
-    el('p', {}, znodes.slice(0, MOST_NAMED).map(each => each.path).join(', ') + (znodes.length > MOST_NAMED ? ' …' : '')),
+    el('p', {}, znodes.slice(0, MAX_NAMED).map(each => each.path).join(', ') + (znodes.length > MAX_NAMED ? ' …' : '')),
     ephemerals > 0 && el('p', { class: 'alarm' }, 'This deletes ' + count(ephemerals, 'ephemeral znode', 'ephemeral znodes') + ', which cannot be restored. '
       + 'An owner loses its lock, its leadership or its claim at once, but may keep acting as the holder, at the same time as the next holder. Stop its process first.'),
     hasCopy && el('p', {}, el('button', { type: 'button', onclick: () => download.click() }, 'Download them first')), hasCopy && command(),
