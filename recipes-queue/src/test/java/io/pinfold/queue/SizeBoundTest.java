@@ -1,8 +1,10 @@
 package io.pinfold.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.OperationTimeoutException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
 import io.pinfold.queue.SlowLink.Cost;
@@ -83,6 +85,19 @@ class SizeBoundTest {
         ensemble.advance(IDLE);
 
         assertEquals(Optional.empty(), idle.offer("late"));
+    }
+
+    @SimulatedTest(members = 1)
+    void itemsInClosedBucketsCountTowardsTheBound(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        putEach(open(client, 1), 15);
+        WorkQueue<String> idle = open(client, 1_000);
+        idle.put("counts all");
+        putEach(open(client, 1_000), 10);
+        ensemble.advance(IDLE);
+
+        List<String> tooMany = Collections.nCopies(MAX_ITEMS / 2, "late");
+        assertThrows(OperationTimeoutException.class, () -> idle.putAll(tooMany, PutOptions.DEFAULT, Duration.ZERO));
+        assertEquals(26, idle.size());
     }
 
     @SimulatedTest(members = 1)
