@@ -99,8 +99,7 @@ public final class FaultPlanner {
                         1 + below(3),
                         16 << 10 + below(3),
                         oneIn(2) ? 0 : 1000,
-                        lateMicros(),
-                        0)
+                        lateMicros())
                 .withTurnLimitOf(seed);
     }
 

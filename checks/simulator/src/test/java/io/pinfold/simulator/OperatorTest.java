@@ -103,7 +103,7 @@ class OperatorTest {
     @Test
     void newMembersJoinAlthoughMembersFailMeanwhile() {
         // Without snapshots, each start begins with the members of the file, and finds the others in the log.
-        EnsembleSetup setup = new EnsembleSetup(1, 2, 4000, 20_000, 20_000, 3L << 30, 100_000, 2, 32 << 10, 500, 0, 0);
+        EnsembleSetup setup = new EnsembleSetup(1, 2, 4000, 20_000, 20_000, 3L << 30, 100_000, 2, 32 << 10, 500, 0);
         for (long seed = 1; seed <= 2 * SEEDS; seed++) {
             Ensemble ensemble = new Ensemble(seed, setup);
             for (int member = 1; member <= 3; member++) {

@@ -48,7 +48,7 @@ class RewrittenFilesSimulationTest {
     /** All members lose the same files and are killed together, so none can get anything back from another one. */
     private static void deleteRewriteAndKill(int voters, int mask) {
         EnsembleSetup smallFiles =
-                new EnsembleSetup(voters, 0, 4000, 20_000, 20_000, 3L << 30, 100, 2, 16 << 10, 500, 0, 0);
+                new EnsembleSetup(voters, 0, 4000, 20_000, 20_000, 3L << 30, 100, 2, 16 << 10, 500, 0);
         SimCluster cluster = new SimCluster(1, smallFiles, PlantedBug.NONE);
         FaultInjector faults = new FaultInjector(cluster);
         List<Integer> members = cluster.members();

@@ -77,7 +77,7 @@ final class Stage {
         // A member that needs the log must find it, and the leader must read it from the disk.
         int snapshotEvery = conditions.incident().needsLog() ? 100_000 : SNAPSHOT_EVERY;
         EnsembleSetup setup = new EnsembleSetup(
-                conditions.voters(), 0, BATCH_BYTES, 4 << 20, 32 << 20, 3L << 30, snapshotEvery, 1, 4 << 20, 500, 0, 0);
+                conditions.voters(), 0, BATCH_BYTES, 4 << 20, 32 << 20, 3L << 30, snapshotEvery, 1, 4 << 20, 500, 0);
         this.cluster = SimCluster.on(hardware, seed, setup.withTurnLimitOf(seed));
         this.faults = new FaultInjector(cluster);
         this.clients = new Clients(cluster);

@@ -31,9 +31,37 @@ public record EnsembleSetup(
         int driftPpm,
         int lateMicros,
         int turnLimit) {
+    /** Creates a setup whose members have a server's limits of a turn. */
+    public EnsembleSetup(
+            int voters,
+            int spares,
+            int batchBytes,
+            int windowBytes,
+            int recentBytes,
+            long maxCounter,
+            int snapshotEvery,
+            int snapshotsKept,
+            int segmentBytes,
+            int driftPpm,
+            int lateMicros) {
+        this(
+                voters,
+                spares,
+                batchBytes,
+                windowBytes,
+                recentBytes,
+                maxCounter,
+                snapshotEvery,
+                snapshotsKept,
+                segmentBytes,
+                driftPpm,
+                lateMicros,
+                0);
+    }
+
     /** {@return an ensemble with ordinary limits} */
     public static EnsembleSetup of(int voters) {
-        return new EnsembleSetup(voters, 0, 4000, 20_000, 20_000, 3L << 30, 100, 2, 32 << 10, 500, 0, 0);
+        return new EnsembleSetup(voters, 0, 4000, 20_000, 20_000, 3L << 30, 100, 2, 32 << 10, 500, 0);
     }
 
     /** {@return the same setup with three voters and two spare members} */
