@@ -29,6 +29,7 @@ final class BorrowedLease extends ForwardingLease {
     private final AtomicReference<@Nullable LeaseState> finalState = new AtomicReference<>();
     private final AtomicBoolean subscribed = new AtomicBoolean();
     private final SharedFuture<LeaseLost> lost = new SharedFuture<>();
+    private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
 
     BorrowedLease(EnclosingLease outer) {
         super(outer.lease());
@@ -75,12 +76,12 @@ final class BorrowedLease extends ForwardingLease {
         return isOver() ? Duration.ZERO : super.remaining();
     }
 
-    /** Subscribes only on demand, so that the outer lease does not retain every view of a long loop. */
+    /** Subscribes only on demand and until it is released, so that the outer lease does not retain every view of a long loop. */
     @Override
     public CompletableFuture<LeaseLost> lost() {
         if (!subscribed.getAndSet(true)) {
-            var unused = super.lost().thenAccept(why -> {
-                if (state() == LeaseState.LOST) {
+            var unused = CompletableFuture.anyOf(super.lost(), released).thenAccept(first -> {
+                if (first instanceof LeaseLost why && state() == LeaseState.LOST) {
                     lost.settle(new LeaseLost(path(), fencingToken(), why.reason()));
                 }
             });
@@ -91,6 +92,9 @@ final class BorrowedLease extends ForwardingLease {
     @Override
     public void close() {
         finalState.compareAndSet(null, isOver() ? LeaseState.LOST : LeaseState.RELEASED);
+        if (finalState.get() == LeaseState.RELEASED) {
+            released.complete(null);
+        }
     }
 
     @Override

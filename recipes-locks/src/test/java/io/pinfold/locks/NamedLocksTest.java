@@ -103,6 +103,18 @@ class NamedLocksTest {
     }
 
     @SimulatedTest
+    void outerLeaseRetainsNoFinishedInnerCall(PinfoldClient client) throws Exception {
+        NamedLocks locks = locks(client);
+        locks.withLock("a", outer -> {
+            int dependents = outer.lost().getNumberOfDependents();
+            for (int call = 0; call < 10; call++) {
+                locks.withLock("a", inner -> assertFalse(inner.lost().isDone()));
+            }
+            assertEquals(dependents, outer.lost().getNumberOfDependents());
+        });
+    }
+
+    @SimulatedTest
     void lossOfAnyOuterLeaseEndsTheInnerCalls(SimulatedEnsemble ensemble, PinfoldClient client, PinfoldClient other) {
         NamedLocks locks = locks(client);
         for (String lost : List.of("a", "b")) {
