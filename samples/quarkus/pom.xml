@@ -10,7 +10,7 @@
   <description>A Quarkus application with Pinfold. It has no parent, so you can copy this directory.</description>
 
   <properties>
-    <pinfold.version>2.0.0-SNAPSHOT</pinfold.version>
+    <pinfold.version>2.0.0</pinfold.version>
     <quarkus.version>3.33.2.1</quarkus.version>
     <surefire.version>3.5.4</surefire.version>
     <maven.compiler.release>17</maven.compiler.release>
