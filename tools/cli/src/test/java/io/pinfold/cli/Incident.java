@@ -26,7 +26,7 @@ enum Incident {
     FILES_MISSING(
             "member 2",
             "Member 2 cannot start again, because files of its data directory were deleted: log-",
-            "Replace one member at a time, the leader last"),
+            "Do not stop this server, because it may have the last copy"),
     DISK_NEARLY_FULL("member 3", " MB of free disk space", "Delete other files on the volume of its data directory"),
     DATA_NEARLY_FULL("ensemble", " of the data limit of 16.0 MB", "Delete znodes, or give every voter a larger heap"),
     LIMIT_REACHED(
