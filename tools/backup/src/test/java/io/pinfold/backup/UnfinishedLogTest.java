@@ -1,6 +1,7 @@
 package io.pinfold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -76,6 +77,8 @@ class UnfinishedLogTest extends BackupScene {
         Path behind = copyOfData();
         client.set("/app", "new".getBytes(UTF_8));
         Instant wanted = Instant.ofEpochMilli(client.get("/app").stat().mtime());
+        // The state at a time includes every change of that millisecond, so the mistake has to come in a later one.
+        await().until(() -> client.set("/app", "new".getBytes(UTF_8)).mtime() > wanted.toEpochMilli());
         client.set("/app", "mistake".getBytes(UTF_8));
 
         Run refused = run("undo", "/app", "--data", behind.toString(), "--at", wanted.toString(), "--replace");
