@@ -2,9 +2,7 @@ package io.pinfold.config;
 
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Codec;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import io.pinfold.internal.LogOnce;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -21,8 +19,6 @@ final class BinaryNumberCodec<T> implements Codec<T> {
     /** Stands for the value of a setting, which may be a secret. */
     private static final String HIDDEN = "hidden";
 
-    private static final int MAX_REMEMBERED_WARNINGS = 10_000;
-
     /** How the znode is used. */
     enum Use {
         /** Each ambiguous value gets a warning. */
@@ -34,16 +30,6 @@ final class BinaryNumberCodec<T> implements Codec<T> {
 
         Use(String remedy) {
             this.remedy = remedy;
-        }
-    }
-
-    /** The warnings of a client, whose application may create an object for each read. */
-    private record Warnings(Set<List<String>> logged) {
-        boolean isNew(List<String> subject) {
-            if (logged.size() > MAX_REMEMBERED_WARNINGS) {
-                logged.clear();
-            }
-            return logged.add(subject);
         }
     }
 
@@ -90,8 +76,7 @@ final class BinaryNumberCodec<T> implements Codec<T> {
             return;
         }
         String text = decimal.group(1);
-        Warnings warnings = client.runtime().shared(Warnings.class, () -> new Warnings(ConcurrentHashMap.newKeySet()));
-        if (warnings.isNew(use == Use.SETTING ? List.of(path, text) : List.of(path))) {
+        if (LogOnce.shouldLog(client.runtime(), "number-ambiguous", path, use == Use.SETTING ? text : "")) {
             LOG.warn(
                     "number-ambiguous path={} binary={} text={} reason=The binary value is used. If the text was meant,"
                             + " write the number with the binary codec, or read it with Codec.INT_TEXT or Codec.LONG_TEXT{}",

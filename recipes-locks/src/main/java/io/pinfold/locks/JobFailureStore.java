@@ -106,7 +106,7 @@ final class JobFailureStore {
     private void logRefusal(PinfoldException cause) {
         FailureKind kind = FailureKind.of(cause);
         if (kind == FailureKind.REFUSED || kind == FailureKind.NO_ROOM) {
-            JobLog.of(client.runtime()).failureNotStored(path, cause.code());
+            JobLog.failureNotStored(client.runtime(), path, cause.code());
         }
     }
 

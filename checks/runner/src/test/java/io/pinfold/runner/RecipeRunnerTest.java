@@ -142,6 +142,19 @@ class RecipeRunnerTest extends RunnerContractTest {
                 .hasSize(1);
     }
 
+    /** The client remembers each job that it has logged. */
+    @Test
+    void onlyAThousandJobsBeforeTheirFirstPeriodAreLogged() throws Exception {
+        for (int tenant = 0; tenant < 1_010; tenant++) {
+            JobGuard job = JobGuard.builder(client, "/tenant-" + tenant)
+                    .period(Period.ofDays(1), ZonedDateTime.parse("2200-01-01T00:00Z"))
+                    .build();
+            assertThat(job.runIfDue(run -> {})).isFalse();
+        }
+
+        assertThat(log.events("job-not-yet-due", "path=/tenant-").size()).isEqualTo(1_000);
+    }
+
     @Test
     void jobThatRecordedItselfIsCompleteDespiteALaterLoss() throws Exception {
         JobGuard job = JobGuard.builder(client, "/early")

@@ -13,14 +13,13 @@ import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.Waiting;
+import io.pinfold.internal.LogOnce;
 import io.pinfold.internal.OwnWrites;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.slf4j.Logger;
@@ -34,9 +33,6 @@ final class MinimumHold {
     private static final Logger LOG = LoggerFactory.getLogger(MinimumHold.class);
     /** The difference between the instances' clocks that needs no warning. */
     private static final Duration USUAL_SKEW = Duration.ofMinutes(1);
-
-    /** The locks of a client that had their warning. Thread-safe. */
-    private record FarAhead(Set<String> paths) {}
 
     private final ClientRuntime runtime;
     private final AsyncClient async;
@@ -68,9 +64,7 @@ final class MinimumHold {
     /** The time still applies, because it may come from a longer or an extended lockAtLeastFor. */
     private void warnIfFarAhead(Instant until, LockConfiguration configuration) {
         if (until.isAfter(configuration.getLockAtLeastUntil().plus(USUAL_SKEW))
-                && runtime.shared(FarAhead.class, () -> new FarAhead(ConcurrentHashMap.newKeySet()))
-                        .paths()
-                        .add(path)) {
+                && LogOnce.shouldLog(runtime, "lock-at-least-far-ahead", path)) {
             LOG.warn(
                     "lock-at-least-far-ahead path={} until={} reason=the task is skipped for longer than its"
                             + " lockAtLeastFor. If this instance's clock is behind, set it. If a clock was ahead at the"
