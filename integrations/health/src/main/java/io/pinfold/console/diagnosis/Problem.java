@@ -41,9 +41,9 @@ public record Problem(String name, String cause, String remedy) {
                 "resume that process; if it is gone, end its session in the console, or wait until the session expires");
     }
 
-    /** {@return a path as one word of a shell command} */
-    public static String shellWord(String path) {
-        return path.matches("[\\w@%+=:,./-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
+    /** {@return a text as one word of a shell command} */
+    public static String shellWord(String text) {
+        return text.matches("[\\w@%+=:,./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
     /** {@return the cause and the remedy, as a part of a sentence} */
