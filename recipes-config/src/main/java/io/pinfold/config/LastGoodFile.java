@@ -1,7 +1,11 @@
 package io.pinfold.config;
 
+import io.pinfold.client.ClientRuntime;
 import io.pinfold.framework.Freshness;
 import io.pinfold.framework.SerialExecutor;
+import io.pinfold.internal.lease.LeaseRunner;
+import io.pinfold.internal.shutdown.Phase;
+import io.pinfold.internal.shutdown.Shutdown;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -51,7 +55,7 @@ final class LastGoodFile {
     private final Path file;
     private final KeyPaths keys;
     private final UnaryOperator<List<ConfigEntry>> good;
-    private final SerialExecutor disk;
+    private final Executor disk;
     /** Held while a configuration is being written, so that an older one never replaces it. */
     private final ReentrantLock writing = new ReentrantLock();
 
@@ -60,6 +64,8 @@ final class LastGoodFile {
 
     /** The modification time of the file that this object loaded or wrote last. */
     private volatile @Nullable Instant own;
+
+    private volatile long latestZxid = -1;
 
     /**
      * A configuration to save. Immutable.
@@ -73,11 +79,23 @@ final class LastGoodFile {
     private final AtomicReference<Optional<Pending>> newest = new AtomicReference<>(Optional.empty());
 
     /** Creates the store; {@code good} returns the entries to save for those of a snapshot. */
-    LastGoodFile(Path file, KeyPaths keys, Executor threads, UnaryOperator<List<ConfigEntry>> good) {
-        this.disk = new SerialExecutor(threads);
+    LastGoodFile(Path file, KeyPaths keys, Executor disk, UnaryOperator<List<ConfigEntry>> good) {
+        this.disk = disk;
         this.file = file.toAbsolutePath().normalize();
         this.keys = keys;
         this.good = good;
+    }
+
+    /** {@return an executor for the writes of a file} A closing client awaits them, because the process may exit next. */
+    static Executor writerOf(ClientRuntime runtime, String root) {
+        Shutdown shutdown = LeaseRunner.shutdown(runtime);
+        SerialExecutor serial = new SerialExecutor(runtime.callbackExecutor());
+        return write -> {
+            serial.execute(write);
+            if (shutdown.phase() != Phase.ENDING_TERMS) { // constant changes must not keep the client open
+                serial.execute(shutdown.work().addBackgroundRequests(root)::remove);
+            }
+        };
     }
 
     /**
@@ -136,12 +154,20 @@ final class LastGoodFile {
         Instant now = Instant.now();
         Instant since = age.isWithin(Duration.between(Instant.EPOCH, now)) ? now.minus(age.staleFor()) : Instant.EPOCH;
         Optional<Pending> next = Optional.of(new Pending(snapshot, age.live() ? null : since));
-        newest.updateAndGet(unsaved -> snapshot.isTorn()
+        Optional<Pending> scheduled = newest.getAndUpdate(unsaved -> snapshot.isTorn()
                         && unsaved.isPresent()
                         && unsaved.get().snapshot().exact()
                 ? unsaved
                 : next);
-        disk.execute(this::flush);
+        if (scheduled.isEmpty()) {
+            disk.execute(this::flush);
+        }
+        latestZxid = snapshot.zxid();
+    }
+
+    /** {@return the zxid of the configuration that was last passed to {@link #save}; -1 if there is none} */
+    long latestZxid() {
+        return latestZxid;
     }
 
     /**

@@ -1,12 +1,17 @@
 package io.pinfold.config;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Freshness;
+import io.pinfold.server.PinfoldServer;
+import io.pinfold.server.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -46,6 +51,49 @@ class LastGoodFileTest {
         }
 
         assertTrue((flags.join() & DSYNC) != 0, () -> Integer.toOctalString(flags.join()));
+    }
+
+    /** Under constant changes, a task for each of them would fill the heap, and hold up a closing client. */
+    @Test
+    void changesThatArriveBeforeAWriteShareItsTask() {
+        KeyPaths keys = new KeyPaths("/config");
+        List<Runnable> tasks = new ArrayList<>();
+        LastGoodFile file =
+                new LastGoodFile(directory.resolve("last-good"), keys, tasks::add, UnaryOperator.identity());
+
+        for (long zxid = 1; zxid <= 6; zxid++) {
+            file.save(new ConfigSnapshot(keys, zxid, true, new TreeMap<>()), Freshness.LIVE);
+            if (zxid % 3 == 0) {
+                assertEquals(1, tasks.size());
+                tasks.remove(0).run();
+                assertEquals(zxid, file.load().orElseThrow().zxid());
+            }
+        }
+    }
+
+    /** The process may exit next, which would leave half of a new file behind. */
+    @Test
+    @SuppressWarnings("try") // the test closes the client while the server still runs
+    void closingTheClientAwaitsTheFile() throws IOException, InterruptedException {
+        Path file = directory.resolve("last-good");
+        try (PinfoldServer server =
+                        PinfoldServer.start(ServerConfig.standalone().withClientPort(0));
+                PinfoldClient client = PinfoldClient.connect(server.connectString())) {
+            client.create("/config", new byte[0]);
+            for (int key = 0; key < 32; key++) {
+                client.create("/config/" + key, new byte[LONG_WRITE / 16]);
+            }
+            try (ConfigTree config =
+                    ConfigTree.builder(client, "/config").lastGood(file).build()) {
+                config.ready().join();
+            }
+
+            client.close();
+
+            try (Stream<Path> files = Files.list(directory)) {
+                assertEquals(List.of(file), files.toList());
+            }
+        }
     }
 
     /** {@return the flags with which the new file was opened, once it is being written} */
