@@ -1,17 +1,14 @@
 package io.pinfold.config;
 
-import io.pinfold.client.ClientRuntime;
 import io.pinfold.framework.Freshness;
-import io.pinfold.framework.SerialExecutor;
-import io.pinfold.internal.lease.LeaseRunner;
-import io.pinfold.internal.shutdown.Phase;
-import io.pinfold.internal.shutdown.Shutdown;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -34,6 +31,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +50,9 @@ final class LastGoodFile {
 
     private static final int MAGIC = 0x50464332; // "PFC2"
 
+    /** No write takes this long, so an older new file is that of a process that ended during its write. */
+    private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
+
     private final Path file;
     private final KeyPaths keys;
     private final UnaryOperator<List<ConfigEntry>> good;
@@ -59,13 +60,14 @@ final class LastGoodFile {
     /** Held while a configuration is being written, so that an older one never replaces it. */
     private final ReentrantLock writing = new ReentrantLock();
 
+    /** Guarded by {@code writing}. */
+    private boolean hasDeletedAbandonedFiles;
+
     /** When the configuration that was loaded was written. Others, and this process, may have replaced the file since. */
     private volatile @Nullable Instant loaded;
 
     /** The modification time of the file that this object loaded or wrote last. */
     private volatile @Nullable Instant own;
-
-    private volatile long latestZxid = -1;
 
     /**
      * A configuration to save. Immutable.
@@ -84,18 +86,6 @@ final class LastGoodFile {
         this.file = file.toAbsolutePath().normalize();
         this.keys = keys;
         this.good = good;
-    }
-
-    /** {@return an executor for the writes of a file} A closing client awaits them, because the process may exit next. */
-    static Executor writerOf(ClientRuntime runtime, String root) {
-        Shutdown shutdown = LeaseRunner.shutdown(runtime);
-        SerialExecutor serial = new SerialExecutor(runtime.callbackExecutor());
-        return write -> {
-            serial.execute(write);
-            if (shutdown.phase() != Phase.ENDING_TERMS) { // constant changes must not keep the client open
-                serial.execute(shutdown.work().addBackgroundRequests(root)::remove);
-            }
-        };
     }
 
     /**
@@ -162,12 +152,6 @@ final class LastGoodFile {
         if (scheduled.isEmpty()) {
             disk.execute(this::flush);
         }
-        latestZxid = snapshot.zxid();
-    }
-
-    /** {@return the zxid of the configuration that was last passed to {@link #save}; -1 if there is none} */
-    long latestZxid() {
-        return latestZxid;
     }
 
     /**
@@ -209,6 +193,10 @@ final class LastGoodFile {
         if ((staleSince != null && isOvertaken(snapshot, staleSince)) || (snapshot.isTorn() && isExact())) {
             return;
         }
+        if (!hasDeletedAbandonedFiles) {
+            hasDeletedAbandonedFiles = true;
+            deleteAbandonedFiles();
+        }
         // Other configurations and processes may save the same one at this moment.
         Path beside = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".new");
         try {
@@ -236,6 +224,22 @@ final class LastGoodFile {
             }
         } catch (IOException e) {
             LOG.warn("last-good-unwritable file={} reason={}", file, e.toString());
+        }
+    }
+
+    private void deleteAbandonedFiles() {
+        Pattern names = Pattern.compile(Pattern.quote(file.getFileName().toString()) + "\\.[-0-9a-f]{36}\\.new");
+        Instant limit = Instant.now().minus(ABANDONED_AFTER);
+        try (DirectoryStream<Path> newFiles = Files.newDirectoryStream(
+                file.resolveSibling("."),
+                other -> names.matcher(other.getFileName().toString()).matches())) {
+            for (Path other : newFiles) {
+                if (Files.getLastModifiedTime(other).toInstant().isBefore(limit)) {
+                    Files.deleteIfExists(other);
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            // Saving does not depend on this, and the next start tries again.
         }
     }
 

@@ -4,17 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Freshness;
-import io.pinfold.server.PinfoldServer;
-import io.pinfold.server.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -53,7 +53,7 @@ class LastGoodFileTest {
         assertTrue((flags.join() & DSYNC) != 0, () -> Integer.toOctalString(flags.join()));
     }
 
-    /** Under constant changes, a task for each of them would fill the heap, and hold up a closing client. */
+    /** Under constant changes, a task for each of them would fill the heap. */
     @Test
     void changesThatArriveBeforeAWriteShareItsTask() {
         KeyPaths keys = new KeyPaths("/config");
@@ -71,29 +71,24 @@ class LastGoodFileTest {
         }
     }
 
-    /** The process may exit next, which would leave half of a new file behind. */
+    /** A process that ends during a write leaves its new file behind. */
     @Test
-    @SuppressWarnings("try") // the test closes the client while the server still runs
-    void closingTheClientAwaitsTheFile() throws IOException, InterruptedException {
-        Path file = directory.resolve("last-good");
-        try (PinfoldServer server =
-                        PinfoldServer.start(ServerConfig.standalone().withClientPort(0));
-                PinfoldClient client = PinfoldClient.connect(server.connectString())) {
-            client.create("/config", new byte[0]);
-            for (int key = 0; key < 32; key++) {
-                client.create("/config/" + key, new byte[LONG_WRITE / 16]);
-            }
-            try (ConfigTree config =
-                    ConfigTree.builder(client, "/config").lastGood(file).build()) {
-                config.ready().join();
-            }
-
-            client.close();
-
-            try (Stream<Path> files = Files.list(directory)) {
-                assertEquals(List.of(file), files.toList());
-            }
+    void firstWriteDeletesOnlyAbandonedNewFiles() throws IOException {
+        String abandoned = "last-good." + UUID.randomUUID() + ".new";
+        String inProgress = "last-good." + UUID.randomUUID() + ".new";
+        String ofOtherFile = "last-good.2." + UUID.randomUUID() + ".new";
+        for (String name : List.of(abandoned, ofOtherFile, "last-good.mine.new")) {
+            Files.setLastModifiedTime(Files.createFile(directory.resolve(name)), FileTime.fromMillis(0));
         }
+        Files.createFile(directory.resolve(inProgress));
+        KeyPaths keys = new KeyPaths("/config");
+
+        new LastGoodFile(directory.resolve("last-good"), keys, Runnable::run, UnaryOperator.identity())
+                .save(new ConfigSnapshot(keys, 1, true, new TreeMap<>()), Freshness.LIVE);
+
+        assertEquals(
+                Set.of("last-good", inProgress, ofOtherFile, "last-good.mine.new"),
+                Set.of(directory.toFile().list()));
     }
 
     /** {@return the flags with which the new file was opened, once it is being written} */
