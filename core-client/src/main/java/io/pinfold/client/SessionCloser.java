@@ -60,7 +60,7 @@ final class SessionCloser implements Shutdown.Client {
                 endSession.run();
             } else {
                 core.session().refuseCalls();
-                var unused = code.thenRun(() -> core.submit(endSession));
+                var _ = code.thenRun(() -> core.submit(endSession));
                 core.environment().schedule(timeout.toNanos(), () -> core.submit(endSession));
             }
         });

@@ -74,7 +74,7 @@ public final class Attempts {
     public <T> CompletableFuture<T> await(CompletableFuture<T> request) {
         int sentIn = round;
         CompletableFuture<T> reply = new CompletableFuture<>();
-        var unused = request.whenComplete((result, failure) -> {
+        var _ = request.whenComplete((result, failure) -> {
             if (sentIn == round && !closed) {
                 Futures.complete(reply, result, failure);
             }

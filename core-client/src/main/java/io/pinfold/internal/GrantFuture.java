@@ -126,7 +126,7 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
 
     /** The inherited timeouts add a dependent stage, which would count as a receiver. */
     private CompletableFuture<T> endWith(CompletableFuture<T> timer) {
-        var unused =
+        var _ =
                 timer.handle((value, failure) -> failure == null ? complete(value) : completeExceptionally(failure));
         onDone(() -> timer.cancel(false));
         return this;
@@ -303,7 +303,7 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
             }
         });
         if (dependent instanceof GrantFuture<U> known) {
-            var unused = rejected.thenRun(known.stage::endEarly);
+            var _ = rejected.thenRun(known.stage::endEarly);
         }
         return track(dependent);
     }

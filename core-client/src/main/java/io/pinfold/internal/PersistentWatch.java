@@ -79,7 +79,7 @@ public final class PersistentWatch {
     }
 
     private void subscribe() {
-        var unused = async.watch(path, WatchMode.PERSISTENT_RECURSIVE, this::onEvent)
+        var _ = async.watch(path, WatchMode.PERSISTENT_RECURSIVE, this::onEvent)
                 .whenComplete((subscription, failure) -> {
                     if (subscription == null) {
                         onFailure(Futures.unwrap(failure));

@@ -56,7 +56,7 @@ class RecoveryTest {
     void clientBetweenTwoSessionsReportsWhyItsLoopHasDied() {
         loop.server.down = true;
         client.cut();
-        var unused = client.calls.exists("/", null);
+        var _ = client.calls.exists("/", null);
         loop.pass(20 * SECOND);
         assertEquals(SessionState.EXPIRED, client.core.currentSession().state());
         Error cause = new OutOfMemoryError("planted");

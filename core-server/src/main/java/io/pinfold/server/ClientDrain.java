@@ -23,7 +23,7 @@ final class ClientDrain {
     static void run(NodeLoop node, int memberId, Duration limit, CompletableFuture<Boolean> closing) {
         long limitNanos = TimeUnit.NANOSECONDS.convert(limit);
         CompletableFuture<String> end = new CompletableFuture<>();
-        var unused = closing.thenRun(() -> end.complete(""));
+        var _ = closing.thenRun(() -> end.complete(""));
         LOG.info("draining member={} limit={}s", memberId, limit.toSeconds());
         node.inputLater(engine -> engine.drain(limitNanos, end::complete));
         try {

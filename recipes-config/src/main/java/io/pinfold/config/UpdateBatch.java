@@ -168,7 +168,7 @@ final class UpdateBatch {
 
     private void read() {
         isWriting = false;
-        var unused = markers.ensureCreated()
+        var _ = markers.ensureCreated()
                 .thenCombine(syncedRead(path), (made, node) -> node)
                 .whenComplete((node, failure) -> {
                     if (node != null) {
@@ -200,7 +200,7 @@ final class UpdateBatch {
     }
 
     private void createValue() {
-        var unused = clock.track(znode.create(async)).whenComplete((made, failure) -> {
+        var _ = clock.track(znode.create(async)).whenComplete((made, failure) -> {
             if (failure == null || FailureKind.of(failure).isOutage()) {
                 read();
             } else {
@@ -223,7 +223,7 @@ final class UpdateBatch {
         ClientRuntime.Cancellable timeout = updates().anyMatch(PendingUpdate::mayTakeLong)
                 ? runtime.schedule(FUNCTION_TIMEOUT, () -> executor.execute(() -> abandon(computation, from)))
                 : () -> {};
-        var unused = UserCode.callOn(runtime.callbackExecutor(), () -> run(computation, before, from.version()))
+        var _ = UserCode.callOn(runtime.callbackExecutor(), () -> run(computation, before, from.version()))
                 .whenComplete((after, failure) -> executor.execute(() -> {
                     timeout.cancel();
                     PendingUpdate<?> slow = computation.slow();
@@ -266,7 +266,7 @@ final class UpdateBatch {
         List<Op> ops = new ArrayList<>(List.of(set, markers.current().op()));
         turns.endingOp().ifPresent(ops::add);
         long sentNanos = runtime.nanoTime();
-        var unused = clock.track(async.multi(ops)).whenComplete((results, failure) -> {
+        var _ = clock.track(async.multi(ops)).whenComplete((results, failure) -> {
             isWriting = false;
             if (results != null) {
                 Stat stat = ((OpResult.DataSet) results.get(0)).stat();
@@ -334,7 +334,7 @@ final class UpdateBatch {
     }
 
     private void awaitTurn() {
-        var unused = turns.request().whenComplete((granted, failure) -> {
+        var _ = turns.request().whenComplete((granted, failure) -> {
             if (failure != null && isLate()) {
                 fail(new OperationTimeoutException(
                         path,
@@ -353,7 +353,7 @@ final class UpdateBatch {
      */
     private void resolve(Write write, boolean hasConflicted) {
         WriterMarker marker = markers.current();
-        var unused = retries.await(syncedRead(marker.path())).whenComplete((node, failure) -> {
+        var _ = retries.await(syncedRead(marker.path())).whenComplete((node, failure) -> {
             boolean mayRetry = attempts < MAX_ATTEMPTS && !isLate();
             if (failure != null && Failures.mayPass(Failures.causeOf(failure)) && mayRetry) {
                 attempts++;

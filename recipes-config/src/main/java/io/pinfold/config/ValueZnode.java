@@ -68,7 +68,7 @@ final class ValueZnode {
             }
             return again;
         };
-        var unused = Attempts.repeat(client.runtime(), isRetried, () -> readOrCreate(own))
+        var _ = Attempts.repeat(client.runtime(), isRetried, () -> readOrCreate(own))
                 .whenComplete((node, failure) -> Futures.complete(
                         result, node, failure == null ? null : withoutEffect(Failures.causeOf(failure))));
         return result;

@@ -64,7 +64,7 @@ class BurstTest {
         List<Long> numbers = new ArrayList<>();
 
         for (int i = 0; i < 2_100; i++) {
-            var unused = counter.addAsync(1).thenAccept(numbers::add);
+            var _ = counter.addAsync(1).thenAccept(numbers::add);
         }
         ensemble.advance(SETTLING_TIME);
 
@@ -81,7 +81,7 @@ class BurstTest {
         List<Integer> versions = new ArrayList<>();
 
         for (int version = 0; version < writes; version++) {
-            var unused = async.set("/value", data, version).thenAccept(stat -> versions.add(stat.version()));
+            var _ = async.set("/value", data, version).thenAccept(stat -> versions.add(stat.version()));
         }
         ensemble.advance(SETTLING_TIME);
 

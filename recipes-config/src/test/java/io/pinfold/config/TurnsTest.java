@@ -32,7 +32,7 @@ class TurnsTest {
 
         for (int i = 0; i < WRITERS; i++) {
             ensemble.advance(Duration.ofMillis(150));
-            var unused = ensemble.faults()
+            var _ = ensemble.faults()
                     .dropReplyOf(ensemble.client("writer-" + i), OpType.MULTI)
                     .once();
             for (String turn : turns(operator)) {

@@ -34,7 +34,7 @@ class ElectionStatesTest {
             }
             List<String> rivals = candidates(rival, path);
             if (state != ElectionState.IDLE) {
-                var unused = election.runAsync(leadership -> work);
+                var _ = election.runAsync(leadership -> work);
                 ensemble.advance(SECOND);
             }
             switch (state) {
@@ -68,7 +68,7 @@ class ElectionStatesTest {
             SimulatedEnsemble ensemble, PinfoldClient client, PinfoldClient rival) throws Exception {
         LeaderElection.at(rival, PATH).campaign();
         LeaderElection election = withHealthCheck(client, PATH);
-        var unused = election.start();
+        var _ = election.start();
         ensemble.until(() -> election.state() == ElectionState.CAMPAIGNING);
         ensemble.advance(SECOND);
         ensemble.faults().isolate(client);
@@ -95,7 +95,7 @@ class ElectionStatesTest {
         client.sync("/"); // a full server must not refuse the session itself
         ensemble.faults().setDiskFull(1, true);
         LeaderElection election = LeaderElection.at(client, PATH);
-        var unused = election.start();
+        var _ = election.start();
         ensemble.until(() -> !StalledWork.of(client).isEmpty());
 
         ensemble.faults().setDiskFull(1, false);

@@ -21,7 +21,7 @@ class StandbyListenerTest {
                 .onStandby(() -> told.add("second"))
                 .build();
 
-        var unused = first.start();
+        var _ = first.start();
         ensemble.until(first::hasLeadership);
         var unusedToo = second.start();
         ensemble.until(() -> !told.isEmpty());

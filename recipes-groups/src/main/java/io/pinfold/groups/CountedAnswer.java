@@ -34,7 +34,7 @@ final class CountedAnswer<T> extends CompletableFuture<T> {
     }
 
     private void followRequest() {
-        var unused = request.handle((result, failure) -> {
+        var _ = request.handle((result, failure) -> {
             countOnce(failure);
             return failure == null ? super.complete(result) : super.completeExceptionally(failure);
         });
@@ -93,13 +93,13 @@ final class CountedAnswer<T> extends CompletableFuture<T> {
 
     @Override
     public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
-        var unused = request.orTimeout(timeout, unit);
+        var _ = request.orTimeout(timeout, unit);
         return this;
     }
 
     @Override
     public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
-        var unused = request.completeOnTimeout(value, timeout, unit);
+        var _ = request.completeOnTimeout(value, timeout, unit);
         return this;
     }
 
@@ -132,7 +132,7 @@ final class CountedAnswer<T> extends CompletableFuture<T> {
 
     @Override
     public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
-        var unused = request.completeAsync(supplier, executor);
+        var _ = request.completeAsync(supplier, executor);
         return this;
     }
 

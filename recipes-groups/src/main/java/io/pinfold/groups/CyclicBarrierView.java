@@ -181,7 +181,7 @@ final class CyclicBarrierView implements WatchedChildren.Listener {
         for (int from = 0; from == 0 || from < names.size(); from += PARTIES_PER_REQUEST) {
             batches.add(names.subList(from, Math.min(names.size(), from + PARTIES_PER_REQUEST)));
         }
-        var unused = Futures.map(batches, this::readWithBarrier).whenComplete((replies, failure) -> {
+        var _ = Futures.map(batches, this::readWithBarrier).whenComplete((replies, failure) -> {
             if (asked != reads || !children.isCurrent()) {
                 return; // the next listing starts another read
             }

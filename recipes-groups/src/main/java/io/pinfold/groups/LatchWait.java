@@ -27,7 +27,7 @@ final class LatchWait implements WatchedChildren.Listener {
 
     CompletableFuture<Void> begin() {
         executor.execute(counted::start);
-        var unused = open.whenComplete((done, failure) -> executor.execute(counted::close));
+        var _ = open.whenComplete((done, failure) -> executor.execute(counted::close));
         return open;
     }
 

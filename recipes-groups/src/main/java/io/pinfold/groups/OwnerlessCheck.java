@@ -55,7 +55,7 @@ final class OwnerlessCheck {
     }
 
     private void check(long expected) {
-        var unused = RetryingCalls.children(
+        var _ = RetryingCalls.children(
                         client.runtime(), client.async(executor), ZnodePath.child(path, "resources"))
                 .thenAcceptAsync(
                         requested -> {

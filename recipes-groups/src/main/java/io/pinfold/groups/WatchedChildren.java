@@ -95,7 +95,7 @@ final class WatchedChildren implements PersistentWatch.Listener {
     public void list() {
         outdated();
         CompletableFuture<Children> reply = sync().thenCompose(synced -> async.children(path, null));
-        var unused = listing.await(reply).whenComplete((children, failure) -> {
+        var _ = listing.await(reply).whenComplete((children, failure) -> {
             if (children == null) {
                 recoverFrom(failure);
             } else {

@@ -130,7 +130,7 @@ class DoubleBarrierBesideCuratorInteropTest extends RecipeScene {
         own.awaitConnected(Duration.ofMinutes(1));
         if (isDisturbed) {
             int request = 1 + random.nextInt(MAX_REQUESTS);
-            var unused = random.nextBoolean()
+            var _ = random.nextBoolean()
                     ? network.loseReply(own.session().id(), OpType.ANY, request)
                     : network.loseRequest(own.session().id(), OpType.ANY, request);
         }

@@ -99,7 +99,7 @@ class GroupAdviceTest {
                 .build();
         pool.awaitReady(MINUTE);
 
-        var unused = hasty.update(instance -> instance.withEnabled(false));
+        var _ = hasty.update(instance -> instance.withEnabled(false));
         hasty.close();
         ensemble.await(patient.update(instance -> instance.withEnabled(false)));
         ensemble.advance(SECOND);

@@ -80,7 +80,7 @@ final class BorrowedLease extends ForwardingLease {
     @Override
     public CompletableFuture<LeaseLost> lost() {
         if (!subscribed.getAndSet(true)) {
-            var unused = CompletableFuture.anyOf(super.lost(), released).thenAccept(first -> {
+            var _ = CompletableFuture.anyOf(super.lost(), released).thenAccept(first -> {
                 if (first instanceof LeaseLost why && state() == LeaseState.LOST) {
                     lost.settle(new LeaseLost(path(), fencingToken(), why.reason()));
                 }

@@ -147,7 +147,7 @@ final class FreePermits {
     void stop() {
         beginRead();
         for (String path : watchedPaths) {
-            var unused = async.removeWatcher(path, watcher);
+            var _ = async.removeWatcher(path, watcher);
         }
         watchedPaths = List.of();
     }
@@ -260,7 +260,7 @@ final class FreePermits {
     }
 
     private <T> void read(CompletableFuture<T> request, Consumer<T> next) {
-        var unused = attempts.await(request).whenComplete((result, failure) -> {
+        var _ = attempts.await(request).whenComplete((result, failure) -> {
             if (failure == null) {
                 next.accept(result);
             } else if (Failures.causeOf(failure) instanceof NoNodeException) {

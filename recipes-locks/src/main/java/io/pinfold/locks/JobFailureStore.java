@@ -113,7 +113,7 @@ final class JobFailureStore {
     /** Deletes the earlier failure after a success, without waiting. If that fails, the record's token still hides it. */
     void clear(Lease lease) {
         if (earlierCount.getAndSet(Optional.empty()).isPresent()) {
-            var unused = async.multi(List.of(lease.checkOp(), Op.delete(path)));
+            var _ = async.multi(List.of(lease.checkOp(), Op.delete(path)));
         }
     }
 }

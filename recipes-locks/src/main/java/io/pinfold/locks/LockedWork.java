@@ -94,7 +94,7 @@ final class LockedWork {
         CompletableFuture<L> attempt = lock.acquireAsync();
         Callable<CompletionStage<T>> body = CallerContext.capture(runtime, () -> code.call(attempt.join()));
         // The grant may have arrived already, and the code must not block the caller.
-        var unused = attempt.thenComposeAsync(granted -> start(runner, admission, granted, body, result), callbacks)
+        var _ = attempt.thenComposeAsync(granted -> start(runner, admission, granted, body, result), callbacks)
                 .whenComplete((value, failure) -> Futures.complete(result, value, failure));
         var unusedWithdrawal = result.whenComplete((value, failure) -> attempt.cancel(false));
         return result;

@@ -91,7 +91,7 @@ class CrowdTest {
     private void request(Acquirable<? extends Lease> lock, int times) {
         for (int i = 0; i < times; i++) {
             CompletableFuture<? extends Lease> acquisition = lock.acquireAsync();
-            var unused = acquisition.whenComplete((lease, failure) -> granted.add(acquisition));
+            var _ = acquisition.whenComplete((lease, failure) -> granted.add(acquisition));
             waiting++;
         }
     }

@@ -81,7 +81,7 @@ class NestedReadTest {
         assertThrows(
                 LeaseLostException.class,
                 () -> read(client).withLock(outer -> {
-                    var unused = queueWriter(ensemble);
+                    var _ = queueWriter(ensemble);
                     losses.add(read(client).callWithLock(Lease::lost));
                     var lost = assertThrows(
                             LeaseLostException.class,
@@ -104,7 +104,7 @@ class NestedReadTest {
     void innerCallFailsIfTheOuterLeaseIsClosedUnderIt(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {
         read(client).withLock(outer -> {
-            var unused = queueWriter(ensemble);
+            var _ = queueWriter(ensemble);
             assertThrows(LeaseLostException.class, () -> read(client).withLock(inner -> outer.close()));
             assertFalse(read(client).tryWithLock(Duration.ofSeconds(1), inner -> {}));
         });
@@ -139,7 +139,7 @@ class NestedReadTest {
     @SimulatedTest
     void viewHasThePathOfTheInnerNamespace(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         read(client).withLock(outer -> {
-            var unused = queueWriter(ensemble);
+            var _ = queueWriter(ensemble);
             DistributedReadWriteLock lock = DistributedReadWriteLock.at(client.namespace("/app"), "/catalog");
             lock.read().withLock(inner -> {
                 assertEquals(outer.path(), "/app" + inner.path());
@@ -155,7 +155,7 @@ class NestedReadTest {
         DistributedReadWriteLock elsewhere = DistributedReadWriteLock.at(client, "/app/prices");
         try (Lease taken = elsewhere.write().acquire()) {
             read(client).withLock(outer -> {
-                var unused = queueWriter(ensemble);
+                var _ = queueWriter(ensemble);
                 for (Acquirable<?> lock : List.of(
                         read(other),
                         elsewhere.read(),
@@ -190,7 +190,7 @@ class NestedReadTest {
     @SimulatedTest
     void writerSharesItsLeaseOnlyAfterADowngrade(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         DistributedReadWriteLock.at(client, PATH).write().withLock(writing -> {
-            var unused = queueWriter(ensemble);
+            var _ = queueWriter(ensemble);
             assertFalse(read(client).tryWithLock(Duration.ZERO, inner -> {}));
             try (Lease reading = writing.downgrade()) {
                 assertEquals(reading.path(), read(client).callWithLock(Lease::path));

@@ -126,7 +126,7 @@ class SinglePermitsTest {
                         DistributedSemaphore.at(retrying, PATH).acquireAsync();
                 ensemble.advance(A_WHILE);
 
-                var unused =
+                var _ =
                         ensemble.faults().dropRequestOf(retrying, OpType.ANY).nth(1);
                 client.delete(second);
                 ensemble.advance(Duration.ofMillis(500));

@@ -37,7 +37,7 @@ final class AcceptedPuts {
             return; // A thread that never stops putting must not keep the client open.
         }
         Burst burst = join();
-        var unused = put.done.whenComplete((receipt, failure) -> {
+        var _ = put.done.whenComplete((receipt, failure) -> {
             if (burst.unfinished().decrementAndGet() == 0) {
                 context.step(burst.requests()::remove); // A closed producer deletes its znode in the current step.
             }

@@ -84,7 +84,7 @@ final class ClaimMove {
 
     private void send(Supplier<PendingPut> put) {
         PendingPut pending = put.get();
-        var unused = pending.done.whenComplete((receipt, failure) -> context.step(() -> {
+        var _ = pending.done.whenComplete((receipt, failure) -> context.step(() -> {
             boolean isWithdrawn =
                     failure instanceof CancellationException && (answer.isCancelled() || expired.isDone());
             if (failure == null || isWithdrawn) {
@@ -115,7 +115,7 @@ final class ClaimMove {
         String root = target.layout().root();
         String message = "Cannot move an item into " + root + ": the client of that queue uses another ensemble or"
                 + " namespace. Put the item there, and then acknowledge this delivery";
-        var unused = SyncedRead.exists(context.async(), claim.path())
+        var _ = SyncedRead.exists(context.async(), claim.path())
                 .whenComplete((stat, failure) -> context.step(() -> {
                     boolean exists =
                             failure == null && stat.isPresent() && stat.get().czxid() == claim.token();

@@ -64,7 +64,7 @@ final class DueTimer {
 
     private void askTime() {
         isAskingTime = true;
-        var unused = new QueueSetup(context).askTime().whenComplete((nothing, failure) -> {
+        var _ = new QueueSetup(context).askTime().whenComplete((nothing, failure) -> {
             isAskingTime = false;
             if (failure == null) {
                 timers.succeeded();

@@ -56,7 +56,7 @@ final class LostReplyResolver {
 
     /** Reads the mark, and waits through outages. */
     void resolve() {
-        var unused = mark.outcome().whenComplete((outcome, failure) -> {
+        var _ = mark.outcome().whenComplete((outcome, failure) -> {
             if (failure != null) {
                 retryIf(Failures.mayPass(Failures.causeOf(failure)));
             } else if (outcome.fate() == Fate.OPEN && isSessionOver()) {
@@ -74,7 +74,7 @@ final class LostReplyResolver {
 
     private void block() {
         CompletableFuture<Void> sent = send(mark.block()).thenApply(results -> null);
-        var unused = Failures.onRefusal(sent, ErrorCode.NO_NODE, new QueueSetup(context)::layOut)
+        var _ = Failures.onRefusal(sent, ErrorCode.NO_NODE, new QueueSetup(context)::layOut)
                 .whenComplete((nothing, failure) -> {
                     PinfoldException cause = failure == null ? null : Failures.causeOf(failure);
                     retryIf(cause == null || Failures.mayPass(cause) || ProducerMark.isCountedAlready(cause.code()));

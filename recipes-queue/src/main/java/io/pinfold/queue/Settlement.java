@@ -99,7 +99,7 @@ final class Settlement {
             return;
         }
         sent = true;
-        var unused = send().whenComplete((results, failure) -> {
+        var _ = send().whenComplete((results, failure) -> {
             if (failure == null) {
                 decide(Verdict.COMMITTED, null);
             } else {
@@ -145,7 +145,7 @@ final class Settlement {
         if (done.isDone()) {
             return;
         }
-        var unused = SyncedRead.exists(async, claim.path())
+        var _ = SyncedRead.exists(async, claim.path())
                 .thenCompose(
                         stat -> stat.isPresent() ? CompletableFuture.completedFuture(Verdict.REFUSED) : claimIsGone())
                 .whenComplete(this::resolved);
@@ -189,7 +189,7 @@ final class Settlement {
 
     private void decide(Verdict verdict, @Nullable PinfoldException cause) {
         if (sent && receipt != null && !done.isDone()) {
-            var unused = async.deleteGuaranteed(receipt);
+            var _ = async.deleteGuaranteed(receipt);
         }
         done.complete(new Outcome(verdict, cause));
     }

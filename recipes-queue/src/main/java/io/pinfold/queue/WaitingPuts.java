@@ -38,7 +38,7 @@ final class WaitingPuts {
         if (!put.waits) {
             offers.add(put);
         }
-        var unused = put.done.handle((receipt, failure) -> {
+        var _ = put.done.handle((receipt, failure) -> {
             ended.add(put);
             if (failure != null) {
                 executor.execute(this::removeEnded); // the producer's step can last as long as an outage

@@ -15,7 +15,7 @@ final class WorkerGroup {
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     <A> CompletableFuture<A> untilStopped(CompletableFuture<A> wait) {
         waits.add(wait);
-        var unused = wait.whenComplete((result, trouble) -> waits.remove(wait));
+        var _ = wait.whenComplete((result, trouble) -> waits.remove(wait));
         if (stopped) {
             wait.cancel(false);
         }

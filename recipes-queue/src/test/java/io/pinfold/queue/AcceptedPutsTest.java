@@ -23,7 +23,7 @@ class AcceptedPutsTest {
     @SimulatedTest(members = 1)
     void closingANewClientStoresAllItems(SimulatedEnsemble ensemble, PinfoldClient reader) {
         PinfoldClient producer = ensemble.client("producer");
-        var unused = putMany(open(producer));
+        var _ = putMany(open(producer));
 
         producer.close();
 
@@ -34,7 +34,7 @@ class AcceptedPutsTest {
     void closingTheQueueAndItsClientStoresAllItemsAndLeavesNoMark(SimulatedEnsemble ensemble, PinfoldClient reader) {
         try (PinfoldClient producer = ensemble.client("producer");
                 WorkQueue<String> queue = open(producer)) {
-            var unused = putMany(queue);
+            var _ = putMany(queue);
         }
 
         assertEquals(ITEMS, open(reader).size());
@@ -46,7 +46,7 @@ class AcceptedPutsTest {
         PinfoldClient producer = ensemble.client("producer");
         WorkQueue<String> queue = open(producer);
         producer.exists("/");
-        var unused = putMany(queue);
+        var _ = putMany(queue);
         CompletableFuture<Void> outage =
                 ensemble.faults().dropReplyOf(producer, OpType.MULTI).once();
 
@@ -77,7 +77,7 @@ class AcceptedPutsTest {
     @SimulatedTest(members = 1)
     void closingTheClientDoesNotWaitForRoom(SimulatedEnsemble ensemble, PinfoldClient reader) {
         PinfoldClient producer = ensemble.client("producer");
-        var unused = putMany(bounded(producer, 5));
+        var _ = putMany(bounded(producer, 5));
 
         assertClosesSoon(ensemble, producer);
 
@@ -101,7 +101,7 @@ class AcceptedPutsTest {
         Shutdown shutdown = LeaseRunner.shutdown(producer.runtime());
         shutdown.admitLockedWork(true);
         shutdown.advanceTo(Phase.ENDING_TERMS);
-        var unused = putMany(queue);
+        var _ = putMany(queue);
 
         shutdown.admitLockedWork(false);
         producer.close();
@@ -110,7 +110,7 @@ class AcceptedPutsTest {
     }
 
     private static void putForEver(WorkQueue<String> queue) {
-        var unused = queue.putAsync("item").thenRun(() -> putForEver(queue));
+        var _ = queue.putAsync("item").thenRun(() -> putForEver(queue));
     }
 
     private static void assertClosesSoon(SimulatedEnsemble ensemble, PinfoldClient client) {

@@ -167,7 +167,7 @@ class BusyQueueTest implements ClientObserver {
         List<Boolean> wasAnswered = new ArrayList<>();
 
         open(client).consume(1, delivery -> {
-            var unused = ensemble.faults()
+            var _ = ensemble.faults()
                     .onRequest(client, OpType.MULTI, 2)
                     .thenRun(() -> wasAnswered.add(delivery.isOver()));
         });

@@ -149,7 +149,7 @@ class CancelModelTest {
             OpType op = List.of(OpType.MULTI, OpType.MULTI, OpType.SYNC, OpType.CHILDREN, OpType.GET)
                     .get(random.nextInt(5));
             Faults faults = ensemble.faults();
-            var unused =
+            var _ =
                     (random.nextBoolean() ? faults.dropReplyOf(client, op) : faults.dropRequestOf(client, op)).once();
         }
 
@@ -213,7 +213,7 @@ class CancelModelTest {
     void replyThatIsLostWithItsSessionIsUnknown(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         WorkQueue<String> queue = open(client);
         String id = queue.put("item").id();
-        var unused = ensemble.faults()
+        var _ = ensemble.faults()
                 .dropReplyOf(client, OpType.MULTI)
                 .once()
                 .thenRun(() -> ensemble.faults().isolate(client));

@@ -40,7 +40,7 @@ class CapacityModelTest {
                 Faults faults = ensemble.faults();
                 OpType op =
                         List.of(OpType.MULTI, OpType.CHILDREN, OpType.EXISTS).get(random.nextInt(3));
-                var unused = (random.nextBoolean() ? faults.dropReplyOf(client, op) : faults.dropRequestOf(client, op))
+                var _ = (random.nextBoolean() ? faults.dropReplyOf(client, op) : faults.dropRequestOf(client, op))
                         .once();
             }
             PutOptions options = PutOptions.DEFAULT
@@ -86,7 +86,7 @@ class CapacityModelTest {
         }
         ensemble.advance(IDLE);
 
-        var unused = idle.offer("late");
+        var _ = idle.offer("late");
 
         assertEquals(MAX_ITEMS, idle.size());
     }

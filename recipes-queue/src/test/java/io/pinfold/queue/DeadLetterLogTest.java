@@ -49,7 +49,7 @@ class DeadLetterLogTest {
                     if (delivery.item() == 2) {
                         throw new IllegalStateException("no database");
                     }
-                    var unused = delivery.rejectAsync("two\n lines");
+                    var _ = delivery.rejectAsync("two\n lines");
                 });
 
         ensemble.until(() -> observed.size() == 3);

@@ -74,7 +74,7 @@ class DeadLettersTest {
         List<String> ids = new ArrayList<>();
         queue.consume(8, item -> {
             ids.add(item.id());
-            var unused = item.rejectAsync("still broken");
+            var _ = item.rejectAsync("still broken");
         });
 
         assertEquals(401, queue.retryDeadLetters());

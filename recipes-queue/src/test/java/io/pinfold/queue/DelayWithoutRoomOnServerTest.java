@@ -49,7 +49,7 @@ class DelayWithoutRoomOnServerTest {
             Set<String> failed = ConcurrentHashMap.newKeySet();
             long startNanos = System.nanoTime();
 
-            try (var unused = queue.consume(1, item -> {
+            try (var _ = queue.consume(1, item -> {
                 if (failed.size() < failures) {
                     failed.add(item.id());
                     throw new IllegalStateException("The receiver is down: " + ITEM);

@@ -25,7 +25,7 @@ class DroppedPutLogTest {
     void closingAFullQueueWarnsOnceWithTheNumberOfItems(SimulatedEnsemble ensemble, PinfoldClient client)
             throws Exception {
         WorkQueue<String> queue = openSmall(client);
-        var unused = putMany(queue);
+        var _ = putMany(queue);
         var unusedGroup = queue.putAllAsync(List.of("a", "b"));
 
         queue.close();
@@ -39,7 +39,7 @@ class DroppedPutLogTest {
         PinfoldClient producer = ensemble.client("producer");
         WorkQueue<String> queue = openSmall(producer);
         queue.put("first");
-        var unused = putMany(queue);
+        var _ = putMany(queue);
 
         producer.close();
         ensemble.advance(Duration.ofSeconds(1));

@@ -31,7 +31,7 @@ class LateRejectionTest {
     void rejectionOutlastsAServerThatIsSilentForLongerThanTheTimeout() throws Exception {
         SlowLink.run(ROUND_TRIP, link -> {
             Delivery<String> delivery = takeUntilShortlyBeforeTheTimeout(link);
-            var unused = delivery.rejectAsync("late");
+            var _ = delivery.rejectAsync("late");
             link.advance(MARGIN.dividedBy(2));
 
             link.pauseServer(TIMEOUT.multipliedBy(2));
@@ -43,7 +43,7 @@ class LateRejectionTest {
     @Test
     void firstRejectionOfAClientOutlastsItsClose() throws Exception {
         SlowLink.run(ROUND_TRIP, link -> {
-            var unused = takeUntilShortlyBeforeTheTimeout(link).rejectAsync("late");
+            var _ = takeUntilShortlyBeforeTheTimeout(link).rejectAsync("late");
             link.advance(MARGIN.dividedBy(2));
 
             link.distant.close();

@@ -48,7 +48,7 @@ class LeftoverClaimTest {
         String leftover = client.create(first.path() + "-leftover", null).path();
         first.nack();
         List<Runnable> handlers = new ArrayList<>();
-        var unused = queue.consume(1, handlers::add, delivery -> {
+        var _ = queue.consume(1, handlers::add, delivery -> {
             throw new IllegalStateException("out of stock");
         });
         ensemble.until(() -> !handlers.isEmpty());
@@ -66,7 +66,7 @@ class LeftoverClaimTest {
         WorkQueue<String> queue = open(other);
         queue.put("item");
         List<Runnable> neverRun = new ArrayList<>();
-        var unused = open(client).consume(1, neverRun::add, delivery -> {});
+        var _ = open(client).consume(1, neverRun::add, delivery -> {});
         ensemble.until(() -> !neverRun.isEmpty());
 
         ensemble.faults().setDiskFull(1, true);
@@ -80,7 +80,7 @@ class LeftoverClaimTest {
             throws Exception {
         ensemble.faults().setDiskFull(1, false);
         List<String> handled = new ArrayList<>();
-        var unused = queue.consume(1, delivery -> handled.add(delivery.item()));
+        var _ = queue.consume(1, delivery -> handled.add(delivery.item()));
         ensemble.advance(Duration.ofMinutes(2));
 
         assertEquals(List.of("item"), handled);

@@ -24,7 +24,7 @@ class LostClaimTest {
             throws Exception {
         Delivery<String> delivery = withOneItem(client).take();
         var dropped = ensemble.faults().dropRequestOf(client, OpType.MULTI).once();
-        var unused = dropped.thenRun(() -> ensemble.faults().isolate(client));
+        var _ = dropped.thenRun(() -> ensemble.faults().isolate(client));
         CompletableFuture<Void> ack = delivery.ackAsync();
         ensemble.await(dropped);
         delivery.close(); // so the loss of the lease does not end the wait
@@ -40,7 +40,7 @@ class LostClaimTest {
             throws Exception {
         Delivery<String> delivery = withOneItem(client).take();
         var dropped = ensemble.faults().dropRequestOf(client, OpType.MULTI).once();
-        var unused = dropped.thenRun(() -> ensemble.faults().isolate(client));
+        var _ = dropped.thenRun(() -> ensemble.faults().isolate(client));
         CompletableFuture<Void> ack = delivery.ackAsync(Op.create("/result", new byte[0]));
         ensemble.await(dropped);
 

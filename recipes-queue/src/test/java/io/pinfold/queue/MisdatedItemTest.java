@@ -37,7 +37,7 @@ class MisdatedItemTest {
     @SimulatedTest(members = 1)
     void jumpIsNoticedAlthoughTheReplyIsLost(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         WorkQueue<String> queue = queueBeforeJump(ensemble, client, Duration.ofHours(2));
-        var unused = ensemble.faults().dropReplyOf(client, OpType.MULTI).once();
+        var _ = ensemble.faults().dropReplyOf(client, OpType.MULTI).once();
 
         Receipt misdated = queue.put("misdated", DELAYED);
 

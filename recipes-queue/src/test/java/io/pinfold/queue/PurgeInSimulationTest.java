@@ -70,7 +70,7 @@ class PurgeInSimulationTest {
         }
         List<String> handled = new ArrayList<>();
         open(worker).consume(2, item -> handled.add(item.id()));
-        var unused = ensemble.faults().dropReplyOf(client, OpType.MULTI).oneOf(3, ensemble.seed());
+        var _ = ensemble.faults().dropReplyOf(client, OpType.MULTI).oneOf(3, ensemble.seed());
         CompletableFuture<Integer> byRival = new CompletableFuture<>();
         ensemble.start("rival", () -> byRival.complete(open(rival).purge()));
 
@@ -102,7 +102,7 @@ class PurgeInSimulationTest {
             List<String> handled = new ArrayList<>();
             open(ensemble.client("worker")).consume(4, item -> handled.add(item.id()));
             ensemble.advance(Duration.ofSeconds(1));
-            var unused = ensemble.faults().dropReplyOf(operator, OpType.DELETE).nth(lostReply);
+            var _ = ensemble.faults().dropReplyOf(operator, OpType.DELETE).nth(lostReply);
 
             operator.deleteRecursively("/queue");
 

@@ -40,7 +40,7 @@ class PutGateTest implements ClientObserver {
         PinfoldClient client = ensemble.client("observed", builder -> builder.observer(this));
         WorkQueue<String> queue = open(client, 0, 2L * ITEM.length());
         queue.put(ITEM);
-        var unused = queue.putAsync(ITEM, PutOptions.DEFAULT);
+        var _ = queue.putAsync(ITEM, PutOptions.DEFAULT);
         ensemble.advance(Duration.ofSeconds(2));
         requests = 0;
 
@@ -65,7 +65,7 @@ class PutGateTest implements ClientObserver {
     private static long sizeAfterABurst(SimulatedEnsemble ensemble, WorkQueue<String> queue)
             throws InterruptedException {
         for (int i = 0; i < 40; i++) {
-            var unused = queue.putAsync(ITEM, PutOptions.DEFAULT);
+            var _ = queue.putAsync(ITEM, PutOptions.DEFAULT);
         }
         ensemble.advance(Duration.ofSeconds(2));
         long size = queue.size();

@@ -182,7 +182,7 @@ class QueueAtDataLimitTest {
                 .redeliveryPause(Duration.ofMinutes(1))
                 .build();
         CompletableFuture<Integer> handled = new CompletableFuture<>();
-        try (Consumption unused = numbers.consume(1, item -> handled.complete(item.item()))) {
+        try (Consumption _ = numbers.consume(1, item -> handled.complete(item.item()))) {
             assertEquals(42, handled.get(1, TimeUnit.MINUTES));
         }
     }

@@ -31,7 +31,7 @@ class RefusalReasonsTest {
     @SimulatedTest(members = 1)
     void claimThatIsDeletedDuringAMoveIsLost(PinfoldClient client, PinfoldClient other) throws Exception {
         Delivery<String> item = deliver(client);
-        var unused = other.async().delete(item.path());
+        var _ = other.async().delete(item.path());
 
         assertThrows(LeaseLostException.class, () -> item.moveTo(archive(other)));
     }

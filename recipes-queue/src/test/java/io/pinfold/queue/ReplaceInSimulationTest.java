@@ -56,7 +56,7 @@ class ReplaceInSimulationTest {
                 ensemble.faults().dropRequestOf(client, OpType.MULTI),
                 ensemble.faults().dropReplyOf(client, OpType.MULTI))) {
             queue.replace("old", KEY);
-            var unused = drop.once().thenRun(() -> ensemble.faults().isolate(client));
+            var _ = drop.once().thenRun(() -> ensemble.faults().isolate(client));
             assertThrows(OutcomeUnknownException.class, () -> queue.replace("unknown", KEY, SECOND));
             ensemble.faults().restore(client);
 

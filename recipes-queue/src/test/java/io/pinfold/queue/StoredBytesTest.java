@@ -60,7 +60,7 @@ class StoredBytesTest {
         String id = queue.put("hi", OPTIONS).id();
         long putMillis = queue.inspect().oldest().orElseThrow().toEpochMilli();
 
-        try (var unused = queue.consume(1, item -> {
+        try (var _ = queue.consume(1, item -> {
             throw new IllegalStateException("down");
         })) {
             ensemble.advance(Duration.ofSeconds(5));

@@ -71,7 +71,7 @@ class StoredRetryBacklogTest implements ClientObserver {
     }
 
     private static void keepDropping(SimulatedEnsemble ensemble, PinfoldClient consumer, int nth) {
-        var unused = ensemble.faults()
+        var _ = ensemble.faults()
                 .dropReplyOf(consumer, OpType.MULTI)
                 .nth(nth)
                 .thenRun(() -> keepDropping(ensemble, consumer, 10));
@@ -79,7 +79,7 @@ class StoredRetryBacklogTest implements ClientObserver {
 
     private PinfoldClient failEachItem(SimulatedEnsemble ensemble, String name) {
         PinfoldClient client = ensemble.client(name, builder -> builder.observer(this));
-        var unused = open(client).consume(4, task -> client.runtime().schedule(HANDLING, task), delivery -> {
+        var _ = open(client).consume(4, task -> client.runtime().schedule(HANDLING, task), delivery -> {
             handled.add(delivery.item());
             delivery.nack(Duration.ofHours(1));
         });

@@ -176,7 +176,7 @@ class StoredRetryTest {
 
     private static List<Duration> failEachDelivery(WorkQueue<String> queue, SimulatedEnsemble ensemble) {
         List<Duration> times = new ArrayList<>();
-        var unused = queue.consume(1, Runnable::run, item -> {
+        var _ = queue.consume(1, Runnable::run, item -> {
             times.add(ensemble.elapsed());
             throw new IllegalStateException("The receiver is down");
         });

@@ -71,7 +71,7 @@ class TimedDelayedPutTest {
         SlowLink.run(Duration.ofMillis(1), link -> {
             WorkQueue<String> queue = idleQueue(link, 100);
             link.setFsync(Duration.ofMillis(400));
-            var unused = queue.putAsync("delayed", DELAYED);
+            var _ = queue.putAsync("delayed", DELAYED);
             link.advance(SHORT);
 
             queue.put("timed", PutOptions.DEFAULT, Duration.ofMillis(650));

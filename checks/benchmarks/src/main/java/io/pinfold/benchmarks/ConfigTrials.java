@@ -81,7 +81,7 @@ final class ConfigTrials {
             for (int i = 0; i < times; i++) {
                 byte[] value = Integer.toString(i).getBytes(StandardCharsets.UTF_8);
                 long start = System.nanoTime();
-                var unused = writer.async().set(path + "/key", value, -1);
+                var _ = writer.async().set(path + "/key", value, -1);
                 seen.acquire(caches);
                 round.record(System.nanoTime() - start);
             }

@@ -171,7 +171,7 @@ final class GroupTrials {
         public void run(Round round) throws InterruptedException {
             long start = System.nanoTime();
             for (int i = 0; i < MEMBERS; i++) {
-                var unused = groups.get(i % PROCESSES).joinAsync("member-" + i, "10.0.0." + i);
+                var _ = groups.get(i % PROCESSES).joinAsync("member-" + i, "10.0.0." + i);
             }
             complete.await();
             round.record(System.nanoTime() - start);

@@ -21,7 +21,7 @@ final class PacedWriter implements AutoCloseable {
         this.path = path;
         this.ofAll = ofAll;
         client.create(path, DATA);
-        var unused = threads.scheduleWithFixedDelay(this::write, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = threads.scheduleWithFixedDelay(this::write, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void write() {

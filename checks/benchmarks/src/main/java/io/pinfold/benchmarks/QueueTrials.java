@@ -82,14 +82,14 @@ final class QueueTrials {
                 }
             }
             for (int i = 0; i < items; i++) {
-                var unused = queues.get(i % each).putAsync(PAYLOAD, PutOptions.DEFAULT);
+                var _ = queues.get(i % each).putAsync(PAYLOAD, PutOptions.DEFAULT);
             }
             handled.await();
             round.record(System.nanoTime() - start, items);
         }
 
         private static void next(WorkQueue<String> queue, CountDownLatch handled) {
-            var unused = queue.takeAsync()
+            var _ = queue.takeAsync()
                     .thenCompose(delivery -> delivery.ackAsync().thenRun(() -> {
                         handled.countDown();
                         next(queue, handled);

@@ -130,7 +130,7 @@ final class SlowLink implements AutoCloseable {
 
     /** A failure only ends the connection or the port of the task. */
     private void run(Task task) {
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             task.run();
             return null;
         });

@@ -101,7 +101,7 @@ class PartialListingTest {
         try (ApacheEnsemble old = ApacheEnsemble.start(dir)) {
             try (PinfoldClient first = connect(old.connectString());
                     PinfoldClient second = connect(old.connectString())) {
-                var unused = new LockQueue("/earlier", List.of(first, second));
+                var _ = new LockQueue("/earlier", List.of(first, second));
             }
             Path config = Files.writeString(
                     dir.resolve("follow.cfg"), """
@@ -147,7 +147,7 @@ class PartialListingTest {
                 for (int i = 0; i < 20; i++) {
                     int turn = i;
                     if (turn % 2 == 0) {
-                        var unused = ours.acquireAsync().thenAccept(lease -> {
+                        var _ = ours.acquireAsync().thenAccept(lease -> {
                             served.add(turn);
                             lease.close();
                         });

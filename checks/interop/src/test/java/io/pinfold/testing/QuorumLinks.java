@@ -80,7 +80,7 @@ final class QuorumLinks implements ApacheEnsemble.Network, AutoCloseable {
 
     /** A task ends with an exception when its socket is closed. */
     private void inBackground(Callable<Void> task) {
-        var unused = threads.submit(task);
+        var _ = threads.submit(task);
     }
 
     @Override

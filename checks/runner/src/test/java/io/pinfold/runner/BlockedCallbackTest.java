@@ -80,14 +80,14 @@ class BlockedCallbackTest {
     void stageThatDelaysLaterOnesIsLoggedOnce() {
         await().until(() -> {
             Thread caller = Thread.currentThread();
-            var unused = client.async().exists("/", null).thenRun(() -> {
+            var _ = client.async().exists("/", null).thenRun(() -> {
                 if (!Thread.currentThread().equals(caller)) {
                     hang();
                 }
             });
             return mayReturn.hasQueuedThreads();
         });
-        var unused = client.async().exists("/", null);
+        var _ = client.async().exists("/", null);
         client.exists("/");
 
         assertWarnings(1);

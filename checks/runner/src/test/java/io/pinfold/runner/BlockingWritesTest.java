@@ -106,7 +106,7 @@ class BlockingWritesTest {
     private static void assertFailsInOutage(
             SimulatedEnsemble ensemble, PinfoldClient client, Code call, Class<?> expected) throws Exception {
         ensemble.advance(Duration.ofSeconds(1));
-        var unused = ensemble.faults()
+        var _ = ensemble.faults()
                 .dropReplyOf(client, OpType.WRITE)
                 .once()
                 .thenRun(() -> ensemble.faults().isolate(client));

@@ -155,7 +155,7 @@ class JvmShutdownTest {
             throws Exception {
         DistributedLock.at(client, "/lock").acquire();
         mails(client).put("mail");
-        var unused = signal(ensemble, client);
+        var _ = signal(ensemble, client);
         var take = mails(client).takeAsync(SECOND);
         ensemble.advance(SECOND.multipliedBy(5));
         assertThat(take).isNotDone();
@@ -176,7 +176,7 @@ class JvmShutdownTest {
                         firstClaim.complete(null);
                     }
                 }));
-        var unused =
+        var _ =
                 firstClaim.thenRun(() -> LeaseRunner.shutdown(client.runtime()).advanceTo(Phase.GRACE));
         mails(client).putAll(List.of("first", "second"));
         List<Delivery<String>> batch = new ArrayList<>();

@@ -108,7 +108,7 @@ class MdcTest {
     @Test
     void failureOfALeaderTaskIsLoggedWithItsMdc(PinfoldClient client) {
         try (LeaderElection election = LeaderElection.at(client, "/task")) {
-            var unused = election.runAsync(term -> {
+            var _ = election.runAsync(term -> {
                 failFor("ada");
                 return new CompletableFuture<>();
             });

@@ -110,7 +110,7 @@ class RecipeRunnerTest extends RunnerContractTest {
                 .build();
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
 
-        var unused = inThread(() -> job.runIfDue(run -> {
+        var _ = inThread(() -> job.runIfDue(run -> {
             process.pause();
             process.fireTimers();
             run.lease().lost().join();
@@ -173,7 +173,7 @@ class RecipeRunnerTest extends RunnerContractTest {
         LeaderElection election = LeaderElection.at(client, "/last-stage");
         CompletableFuture<Void> leads = new CompletableFuture<>();
         CompletableFuture<Duration> took = new CompletableFuture<>();
-        var unused = election.runAsync(leadership -> {
+        var _ = election.runAsync(leadership -> {
             CompletableFuture<Void> stage = leadership.ended().thenRun(() -> took.complete(timeOf(client::close)));
             leads.complete(null);
             return stage;
@@ -188,7 +188,7 @@ class RecipeRunnerTest extends RunnerContractTest {
     @Test
     void leaderWithoutCodeIsNotWaitedFor() {
         LeaderElection election = LeaderElection.at(client, "/no-code");
-        var unused = election.start();
+        var _ = election.start();
 
         await().atMost(LIMIT).until(() -> election.hasLeadership() && !hasWork());
     }

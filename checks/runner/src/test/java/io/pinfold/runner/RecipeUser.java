@@ -187,12 +187,12 @@ enum RecipeUser implements RunnerUser {
         if (this == LEADER_BODY) {
             inThread(new Started(), () -> election.run(leadership -> code.run()));
         } else if (this == LEADER_TASK) {
-            var unused = election.runAsync(leadership -> {
+            var _ = election.runAsync(leadership -> {
                 code.runUnchecked();
                 return completedFuture(null);
             });
         } else {
-            var unused = election.start(new LeadershipListener() {
+            var _ = election.start(new LeadershipListener() {
                 @Override
                 public void elected(Leadership leadership) {
                     started.holds.complete(null);

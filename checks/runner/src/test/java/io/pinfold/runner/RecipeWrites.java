@@ -59,7 +59,7 @@ final class RecipeWrites {
                         .close());
         writes.put("queue", (client, path) -> {
             try (WorkQueue<String> queue = WorkQueue.at(client, path, Codec.TEXT)) {
-                var unused = queue.offer("item", PutOptions.DEFAULT, timeout);
+                var _ = queue.offer("item", PutOptions.DEFAULT, timeout);
             }
         });
         return writes;

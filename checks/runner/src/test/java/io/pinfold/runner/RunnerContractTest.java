@@ -258,7 +258,7 @@ public abstract class RunnerContractTest extends RunnerFixture {
         List<AtomicBoolean> toBeInterrupted = new ArrayList<>();
         for (RunnerUser user : allUsers()) {
             AtomicBoolean interruptedInTime = new AtomicBoolean();
-            Run unused = begin(user, () -> {
+            Run _ = begin(user, () -> {
                 try {
                     mayReturn.await();
                 } catch (InterruptedException e) {

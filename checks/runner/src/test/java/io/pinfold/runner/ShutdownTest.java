@@ -163,7 +163,7 @@ class ShutdownTest {
             queue.put("x".repeat(140_000));
         }
         CompletableFuture<Void> termEnded = new CompletableFuture<>();
-        var unused = LeaderElection.at(client, "/election")
+        var _ = LeaderElection.at(client, "/election")
                 .runAsync(term -> term.ended().thenRun(() -> termEnded.complete(null)));
         List<Delivery<String>> items =
                 WorkQueue.at(client, "/queue", Codec.TEXT).take(3, SECOND);

@@ -111,7 +111,7 @@ class AsyncTest {
     @ExtendWith(OutputCaptureExtension.class)
     void withoutEnableAsyncTheCallerDoesNotWaitAndIsWarned(CapturedOutput log) {
         Stack.with(Exports.class).run(context -> {
-            var unused = work.completeOnTimeout("the caller has waited", 1, TimeUnit.MINUTES);
+            var _ = work.completeOnTimeout("the caller has waited", 1, TimeUnit.MINUTES);
 
             assertThat(context.getBean(Exports.class).start(holder, work)).isNotDone();
             assertThat(log.getAll()).contains("lock-ends-before-future", "Exports.start");

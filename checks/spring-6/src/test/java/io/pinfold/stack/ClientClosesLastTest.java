@@ -125,7 +125,7 @@ class ClientClosesLastTest {
     void termEndsBeforeAnOlderBeanIsDestroyed() {
         application().run(context -> {
             LeaderElection election = LeaderElection.at(context.getBean(PinfoldClient.class), "/leader");
-            var unused = election.start(new LeadershipListener() {
+            var _ = election.start(new LeadershipListener() {
                 @Override
                 public void elected(Leadership leadership) {
                     outcomes.add("elected");
@@ -174,7 +174,7 @@ class ClientClosesLastTest {
     void sharedClientKeepsItsTerm(String bean, PinfoldClient shared) throws InterruptedException {
         boolean isView = bean.startsWith("/");
         try (LeaderElection election = LeaderElection.at(shared, "/shared")) {
-            var unused = election.start();
+            var _ = election.start();
             await().until(election::hasLeadership);
 
             application()

@@ -46,7 +46,7 @@ public final class SocketEnvironment extends SystemEnvironment {
         try (Socket socket = new Socket()) {
             socket.setTcpNoDelay(true);
             InetAddress.getLoopbackAddress().getHostAddress();
-            var unused = CompletableFuture.completedFuture("")
+            var _ = CompletableFuture.completedFuture("")
                     .thenApply(text -> text.chars().allMatch(c -> c > 0));
         } catch (IOException e) {
             // whoever connects says so

@@ -61,7 +61,7 @@ final class StaggeredConnect {
     ChannelFuture start(int maxAttempts) {
         if (maxAttempts > 1) {
             Runnable next = () -> {
-                var unused = start(maxAttempts - 1);
+                var _ = start(maxAttempts - 1);
             };
             timer = loop.schedule(next, SystemEnvironment.NEXT_ADDRESS_MILLIS, TimeUnit.MILLISECONDS);
         }
@@ -83,7 +83,7 @@ final class StaggeredConnect {
         }
         for (Channel channel : channels) {
             if (channel.isRegistered()) { // without a free file descriptor, Netty returns a placeholder
-                var unused = channel.close();
+                var _ = channel.close();
             }
         }
         channels.clear();
@@ -94,7 +94,7 @@ final class StaggeredConnect {
         @Override
         public void channelActive(ChannelHandlerContext context) {
             if (isOver) {
-                var unused = context.close();
+                var _ = context.close();
                 return;
             }
             channels.remove(context.channel());
@@ -112,7 +112,7 @@ final class StaggeredConnect {
         @SuppressWarnings("deprecation") // only the method of the same name in ChannelHandler is deprecated
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             onSetupFailure.accept(cause);
-            var unused = context.close();
+            var _ = context.close();
         }
 
         @Override

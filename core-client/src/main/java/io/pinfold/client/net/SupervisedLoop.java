@@ -38,7 +38,7 @@ final class SupervisedLoop {
     SupervisedLoop(ThreadFactory threads) {
         group = EventLoops.newLoop(loop -> threads.newThread(() -> run(loop)));
         // Netty reuses the object of a periodic task, so it needs no memory to schedule the next run.
-        var unused = group.scheduleWithFixedDelay(
+        var _ = group.scheduleWithFixedDelay(
                 this::recoverClients, INTERVAL_NANOS, INTERVAL_NANOS, TimeUnit.NANOSECONDS);
     }
 

@@ -350,7 +350,7 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
             boolean interruptedByOthers = otherInterrupts.getAsBoolean();
             boolean gotInterrupt = INTERRUPTED.remove(this) || outer != null && outer.wasInterrupted();
             if (gotInterrupt && thread.equals(Thread.currentThread())) {
-                var unused = Thread.interrupted();
+                var _ = Thread.interrupted();
                 if (interruptedByOthers || INTERRUPTED.stream().anyMatch(call -> call.thread.equals(thread))) {
                     InterruptOrigin.interrupt(thread);
                 }

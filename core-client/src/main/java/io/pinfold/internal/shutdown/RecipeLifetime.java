@@ -104,7 +104,7 @@ public final class RecipeLifetime {
                     release.run();
                 });
         if (!released.isDone()) {
-            var unused = released.thenRun(timers.apply(shutdown.recipeGrace(), () -> graceOver.complete(null)));
+            var _ = released.thenRun(timers.apply(shutdown.recipeGrace(), () -> graceOver.complete(null)));
         }
     }
 

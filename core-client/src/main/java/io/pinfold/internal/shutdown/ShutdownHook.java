@@ -18,7 +18,7 @@ public final class ShutdownHook {
         Thread hook = new Thread(null, task, name, 0, false);
         try {
             Runtime.getRuntime().addShutdownHook(hook);
-            var unused = end.whenComplete((result, failure) -> remove(hook));
+            var _ = end.whenComplete((result, failure) -> remove(hook));
         } catch (IllegalStateException shuttingDown) {
             return hook; // the application opened something in its own shutdown hook, and closes it there
         }

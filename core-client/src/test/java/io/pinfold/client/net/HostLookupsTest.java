@@ -36,7 +36,7 @@ class HostLookupsTest {
 
     @Test
     void nextAttemptTakesOverTheLookupOfOneThatGaveUp() {
-        var unused = lookups.resolve("known");
+        var _ = lookups.resolve("known");
         begun.get(0).run();
 
         assertEquals(LOOPBACK, lookups.resolve("known").getNow(null));

@@ -39,7 +39,7 @@ class SimultaneousAnswersTest {
             server.setSoTimeout(MINUTE_MILLIS);
             int backlog = fillBacklog(server);
             CompletableFuture<ServerConnection> connection = new CompletableFuture<>();
-            var unused = events.resolved.thenRun(() -> blockAfterSecondAttempt(environment));
+            var _ = events.resolved.thenRun(() -> blockAfterSecondAttempt(environment));
             environment.execute(() -> connection.complete(environment.connect("zk", server.getLocalPort(), events)));
 
             blocked.get(1, TimeUnit.MINUTES);

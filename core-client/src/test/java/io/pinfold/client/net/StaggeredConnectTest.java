@@ -27,7 +27,7 @@ class StaggeredConnectTest {
         clock.freezeTime();
         StaggeredConnect connect = new StaggeredConnect(clock.eventLoop(), this::attempt, handlers, connection::failed);
         connection.opening(connect);
-        var unused = connect.start(StaggeredConnect.MAX_ATTEMPTS);
+        var _ = connect.start(StaggeredConnect.MAX_ATTEMPTS);
         return connect;
     }
 
@@ -90,7 +90,7 @@ class StaggeredConnectTest {
         StaggeredConnect connect = start();
         pass(1_000);
 
-        var unused = attempts.get(1).close();
+        var _ = attempts.get(1).close();
         pass(1_000);
 
         assertFalse(connect.isOver());

@@ -47,7 +47,7 @@ class RecipeLifetimeTest {
         Entry work = begin();
         recipe.close(() -> events.add("released"));
         recipe.close(() -> events.add("released again"));
-        var unused = active.ended(any -> true).thenRun(() -> events.add("client closed"));
+        var _ = active.ended(any -> true).thenRun(() -> events.add("client closed"));
         assertEquals(RecipeState.CLOSED, recipe.state());
         assertFalse(isReleased(recipe));
 

@@ -39,7 +39,7 @@ final class EarlyEndHandler extends ChannelDuplexHandler {
     @Override
     public void read(ChannelHandlerContext ctx) {
         if (hasInputEnded) {
-            var unused = ctx.close();
+            var _ = ctx.close();
         } else {
             ctx.read();
         }

@@ -94,7 +94,7 @@ final class AddressProber {
 
     private void attemptOnce(ClusterMember at, long process, Consumer<String> onError) {
         CompletableFuture<String> error = new CompletableFuture<>();
-        var unused = error.thenAcceptAsync(onError, node.loop());
+        var _ = error.thenAcceptAsync(onError, node.loop());
         node.beside(() -> {
             InetSocketAddress to = new InetSocketAddress(at.host(), at.peerPort()); // blocks for the lookup
             if (to.isUnresolved()) {
@@ -114,7 +114,7 @@ final class AddressProber {
                 channel.pipeline().addLast(handler);
             }
         };
-        var unused = node.connect(to, CONNECT_TIMEOUT_MILLIS, initializer).addListener(done -> {
+        var _ = node.connect(to, CONNECT_TIMEOUT_MILLIS, initializer).addListener(done -> {
             if (!done.isSuccess()) {
                 error.complete(ProbeHandler.reasonOf(done.cause()));
             }

@@ -69,11 +69,11 @@ final class BackgroundTasks implements Executor {
                 execute(once);
             }
         };
-        var unused = loop.scheduleWithFixedDelay(tick, seconds, seconds, TimeUnit.SECONDS);
+        var _ = loop.scheduleWithFixedDelay(tick, seconds, seconds, TimeUnit.SECONDS);
     }
 
     private void scheduleRetry() {
-        var unused = loop.schedule(this::retry, ThreadShortage.RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(this::retry, ThreadShortage.RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void retry() {

@@ -28,7 +28,7 @@ public final class Probe {
         tls = new SslHandler(engine);
         tls.setHandshakeTimeoutMillis(0);
         channel = new EmbeddedChannel(tls);
-        var unused = channel.writeAndFlush(Unpooled.copiedBuffer(request, US_ASCII));
+        var _ = channel.writeAndFlush(Unpooled.copiedBuffer(request, US_ASCII));
     }
 
     /** {@return all that a server answers if the probe ends its output right after the request, as ncat does} */

@@ -68,7 +68,7 @@ final class ClosingClient {
         if (finished.isDone()) {
             client.close();
         } else {
-            var unused = finished.thenRun(() -> new Thread(client::close, THREAD).start());
+            var _ = finished.thenRun(() -> new Thread(client::close, THREAD).start());
         }
     }
 

@@ -156,7 +156,7 @@ final class LeaderCandidate {
             LeaderElection running = election;
             election = null;
             if (running != null) {
-                var unused = running.closeAsync();
+                var _ = running.closeAsync();
             }
         } finally {
             lock.unlock();
@@ -182,7 +182,7 @@ final class LeaderCandidate {
                     standby = false;
                     term = null;
                     begun.calls().interrupt();
-                    var unused = working.whenComplete(
+                    var _ = working.whenComplete(
                             (stopped, thrown) -> begun.calls().close());
                     return CompletableFuture.allOf(begun.calls().ended(), working);
                 });

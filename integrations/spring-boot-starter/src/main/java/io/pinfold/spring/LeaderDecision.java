@@ -85,7 +85,7 @@ final class LeaderDecision {
                     timedOut = true;
                     break;
                 }
-                var unused = changed.awaitNanos(Math.min(left, RECHECK_NANOS));
+                var _ = changed.awaitNanos(Math.min(left, RECHECK_NANOS));
                 now = role.get();
             }
             return now;

@@ -76,7 +76,7 @@ final class MinimumHold {
 
     /** Records the time of an extended lock. Does not block. */
     void change(LockConfiguration configuration) {
-        var unused = record(configuration).exceptionally(failure -> {
+        var _ = record(configuration).exceptionally(failure -> {
             LOG.warn(
                     "lock-at-least-not-recorded path={} reason={}",
                     path,

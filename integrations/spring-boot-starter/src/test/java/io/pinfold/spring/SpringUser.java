@@ -160,7 +160,7 @@ enum SpringUser implements RunnerUser {
         public void stop(Runnable callback) {
             boolean wasRunning = isRunning();
             stop();
-            var unused = inThread(wasRunning ? onStop : () -> {}).whenComplete((stopped, failure) -> callback.run());
+            var _ = inThread(wasRunning ? onStop : () -> {}).whenComplete((stopped, failure) -> callback.run());
         }
 
         @Override

@@ -61,7 +61,7 @@ final class QueueWatcher {
     void close() {
         closed = true;
         for (CompletableFuture<Subscription> watch : watches) {
-            var unused = watch.thenAccept(Subscription::close);
+            var _ = watch.thenAccept(Subscription::close);
         }
     }
 

@@ -52,7 +52,7 @@ class TerminatedRestoreTest extends BackupScene {
         }
         Path output = directory.resolve("output");
         try (ServerSocket olderServer = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            var unused = threads.submit(() -> relayWithoutJumps(olderServer));
+            var _ = threads.submit(() -> relayWithoutJumps(olderServer));
             Process restore = startRestore(olderServer.getLocalPort(), output);
             try {
                 await().until(() -> Files.readString(output), text -> text.contains("the rest takes about"));

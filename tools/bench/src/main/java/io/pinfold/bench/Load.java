@@ -53,13 +53,13 @@ public final class Load {
             }
             if (!result.toCompletableFuture().isDone()) {
                 long following = count + 1;
-                var unused = result.whenComplete((value, failure) -> {
+                var _ = result.whenComplete((value, failure) -> {
                     record(begun, failure);
                     next(operation, following, ended);
                 });
                 return;
             }
-            var unused = result.whenComplete(
+            var _ = result.whenComplete(
                     (value, failure) -> record(begun, failure)); // a loop, so that the stack stays short
         }
         ended.complete(null);

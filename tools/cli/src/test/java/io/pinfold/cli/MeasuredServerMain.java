@@ -35,7 +35,7 @@ final class MeasuredServerMain {
             long now = threads.getCurrentThreadCpuTime();
             longest.accumulateAndGet(now - previous.getAndSet(now), Math::max);
         };
-        var unused = loop.scheduleWithFixedDelay(measure, 0, 1, TimeUnit.MILLISECONDS);
+        var _ = loop.scheduleWithFixedDelay(measure, 0, 1, TimeUnit.MILLISECONDS);
         try (ServerSocket port =
                 new ServerSocket(Integer.parseInt(arguments[0]), 1, InetAddress.getLoopbackAddress())) {
             System.out.println("serving " + server.connectString());

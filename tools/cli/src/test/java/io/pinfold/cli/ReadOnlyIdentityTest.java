@@ -73,7 +73,7 @@ class ReadOnlyIdentityTest {
         client = PinfoldClient.connect(server.connectString());
         client.addAuth("digest", "shop:example".getBytes(UTF_8));
         DistributedLock.at(client, "/app/lock").acquire();
-        var unused = DistributedLock.builder(client, "/app/lock")
+        var _ = DistributedLock.builder(client, "/app/lock")
                 .owner("waiter")
                 .build()
                 .acquireAsync();

@@ -278,7 +278,7 @@ final class ChangeRequests {
                                 + " seconds; check it again");
             }
             CompletableFuture<Duration> left = new CompletableFuture<>();
-            var unused = console.schedule(() -> left.complete(patience.minus(PAUSE)), PAUSE.toMillis(), MILLISECONDS);
+            var _ = console.schedule(() -> left.complete(patience.minus(PAUSE)), PAUSE.toMillis(), MILLISECONDS);
             return left.thenCompose(rest -> awaitEnd(id, rest));
         });
     }

@@ -103,7 +103,7 @@ final class Clients {
         used.tasks--;
         used.idleSinceNanos = System.nanoTime();
         closeIdle();
-        var unused = console.schedule(this::closeIdle, IDLE_NANOS, TimeUnit.NANOSECONDS);
+        var _ = console.schedule(this::closeIdle, IDLE_NANOS, TimeUnit.NANOSECONDS);
     }
 
     private void closeIdle() {

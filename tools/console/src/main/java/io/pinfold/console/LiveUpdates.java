@@ -118,7 +118,7 @@ final class LiveUpdates {
         }
         if (!isAsking) {
             isAsking = true;
-            var unused = queries.askAt(News::take).whenComplete((news, failure) -> {
+            var _ = queries.askAt(News::take).whenComplete((news, failure) -> {
                 isAsking = false;
                 if (failure == null) {
                     take(news.changes, news.batch);
@@ -127,7 +127,7 @@ final class LiveUpdates {
             });
         }
         streams.forEach(stream -> stream.update(now, isBusy));
-        var unused = console.schedule(this::tick, isBusy ? BUSY_TICK_MILLIS : TICK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = console.schedule(this::tick, isBusy ? BUSY_TICK_MILLIS : TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void tell(MemberState state) {

@@ -45,7 +45,7 @@ record MemberQueries(AdminHttpServer.Member member, Executor executor) {
             done.complete(null);
             return;
         }
-        var unused = ask(scan::slice).whenComplete((hasMore, failure) -> {
+        var _ = ask(scan::slice).whenComplete((hasMore, failure) -> {
             if (failure != null) {
                 done.completeExceptionally(failure);
             } else {

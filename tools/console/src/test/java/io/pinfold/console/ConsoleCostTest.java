@@ -114,7 +114,7 @@ class ConsoleCostTest {
         byte[] data = new byte[100];
         for (int i = 0; i < WRITES; i++) {
             free.acquireUninterruptibly();
-            var unused = client.async().set("/written", data, -1).whenComplete((stat, failure) -> free.release());
+            var _ = client.async().set("/written", data, -1).whenComplete((stat, failure) -> free.release());
         }
         free.acquireUninterruptibly(AT_ONCE);
     }

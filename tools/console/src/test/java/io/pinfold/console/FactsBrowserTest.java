@@ -191,7 +191,7 @@ class FactsBrowserTest extends BrowserScene {
         try (PinfoldClient other = PinfoldClient.connect(server.connectString())) {
             lock(client, "/wanted", "holder").acquire();
             lock(client, "/unwanted", "holder").acquire();
-            var unused = lock(other, "/wanted", "Reports-7").acquireAsync();
+            var _ = lock(other, "/wanted", "Reports-7").acquireAsync();
             LoginTest.eventually(() -> client.children("/wanted").size() == 2);
 
             for (String filter :
@@ -218,7 +218,7 @@ class FactsBrowserTest extends BrowserScene {
 
             open(own, "locks?path=/passed"); // the console knows as little as after a restart
             awaitText(times, "unknownsecond");
-            var unused = lock(user, "/passed", "third").acquireAsync();
+            var _ = lock(user, "/passed", "third").acquireAsync();
             awaitText("aside", "third");
             held.close();
             awaitText(times, "third");

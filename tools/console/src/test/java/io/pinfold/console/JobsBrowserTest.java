@@ -75,7 +75,7 @@ class JobsBrowserTest extends BrowserScene {
             fail(job("/reports/" + name));
         }
         assertTrue(job("/reports/done").runIfDue(run -> {}));
-        JobRun unused = job("/reports/open").tryBegin().orElseThrow();
+        var _ = job("/reports/open").tryBegin().orElseThrow();
         List<Acl> unreadable = List.of(new Acl(Acl.ALL & ~Acl.READ, "world", "anyone"));
         client.setAcl("/reports/half-hidden/failure", unreadable);
         client.setAcl("/reports/hidden", unreadable);

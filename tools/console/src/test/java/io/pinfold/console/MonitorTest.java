@@ -260,7 +260,7 @@ class MonitorTest {
                 .redeliveryPause(Duration.ofHours(1))
                 .build()) {
             queue.putAll(List.of("failing", "behind"), PutOptions.DEFAULT.withKey("shop"));
-            try (var unused = queue.consume(1, hook -> {
+            try (var _ = queue.consume(1, hook -> {
                 throw new IllegalStateException("a secret");
             })) {
                 awaitAnswer(
@@ -364,7 +364,7 @@ class MonitorTest {
     void theNameOfAHolderCannotAddLines() throws Exception {
         start("");
         DistributedLock.builder(client, "/lock").owner("app\nready\tx").build().acquire();
-        var unused =
+        var _ =
                 DistributedLock.builder(client, "/lock").owner("other").build().acquireAsync();
 
         awaitAnswer("/status", "behind app?ready?x (session");
@@ -390,7 +390,7 @@ class MonitorTest {
         DistributedLock lock =
                 DistributedLock.builder(client, "/lock").owner("app").build();
         lock.acquire();
-        var unused = lock.acquireAsync();
+        var _ = lock.acquireAsync();
         client.create("/lock/lock-0000000007", null);
 
         String session = "session?id=0x" + Long.toHexString(client.session().id());

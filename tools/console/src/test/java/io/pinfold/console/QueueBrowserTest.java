@@ -59,7 +59,7 @@ class QueueBrowserTest {
         queue.put("rejected");
         queue.take().reject(ERROR);
         queue.put("failing");
-        try (var unused = queue.consume(1, item -> {
+        try (var _ = queue.consume(1, item -> {
             throw new IOException(ERROR);
         })) {
             await().until(() -> queue.inspect().delayed() == 1);

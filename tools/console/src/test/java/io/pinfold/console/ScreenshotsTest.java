@@ -58,7 +58,7 @@ class ScreenshotsTest {
                     .candidate("billing-1")
                     .build()
                     .campaign();
-            var unused = workload.scheduleWithFixedDelay(() -> work(billing), 0, 200, TimeUnit.MILLISECONDS);
+            var _ = workload.scheduleWithFixedDelay(() -> work(billing), 0, 200, TimeUnit.MILLISECONDS);
             browser.visit(console + "overview");
             await().atMost(Duration.ofMinutes(10))
                     .pollInterval(Duration.ofSeconds(1))

@@ -217,7 +217,7 @@ final class Uses {
         uses.put("alternating leaders", (client, other) -> {
             var elections = List.of(LeaderElection.at(client, "/election"), LeaderElection.at(other, "/election"));
             for (LeaderElection election : elections) {
-                var unused = election.start();
+                var _ = election.start();
             }
             var observer =
                     LeaderObserver.builder(other, "/election").everyTerm().build();
@@ -295,7 +295,7 @@ final class Uses {
                     WorkQueue.builder(client, "/queue", Codec.TEXT).maxItems(1).build();
             queue.put("item");
             return i -> {
-                var unused = queue.offer("more", PutOptions.DEFAULT, SHORT);
+                var _ = queue.offer("more", PutOptions.DEFAULT, SHORT);
                 cancel(i, queue.putAsync("more"));
             };
         });

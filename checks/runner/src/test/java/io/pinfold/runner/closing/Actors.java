@@ -68,7 +68,7 @@ final class Actors {
     }
 
     private void inThread(Body body) {
-        var unused = app.thread(body);
+        var _ = app.thread(body);
     }
 
     /** Like a web server or a scheduler, it knows nothing of the signal and survives exceptions. */
@@ -90,7 +90,7 @@ final class Actors {
     }
 
     private void asyncRequest() {
-        var unused = DistributedLock.at(app.client, app.newPath()).withLockAsync(lease -> {
+        var _ = DistributedLock.at(app.client, app.newPath()).withLockAsync(lease -> {
             Span span = app.begin(name, Kind.LOCKED_WORK, app.now(), lease);
             CompletableFuture<Void> done = new CompletableFuture<>();
             var unusedLoss = lease.lost().thenRun(() -> done.complete(null));
@@ -198,7 +198,7 @@ final class Actors {
 
         @Override
         public void onNext(Delivery<String> item) {
-            var unused = process(item).whenComplete((done, failure) -> subscription.request(1));
+            var _ = process(item).whenComplete((done, failure) -> subscription.request(1));
         }
 
         @Override

@@ -70,7 +70,7 @@ final class Application {
             hooks.add(thread(this::ownHook));
         }
         signal.complete(null);
-        var unused = thread(this::injectFault);
+        var _ = thread(this::injectFault);
         for (CompletableFuture<Void> hook : hooks) {
             ensemble.await(hook);
         }
@@ -136,7 +136,7 @@ final class Application {
     Span begin(String actor, Kind kind, long requested, Lease lease) {
         Span span = new Span(actor, kind, requested, now());
         history.spans.add(span);
-        var unused = lease.lost().thenAccept(why -> {
+        var _ = lease.lost().thenAccept(why -> {
             if (why.reason() == Reason.CLIENT_CLOSED) {
                 span.cutOff(now(), "its lease was lost");
             } else {

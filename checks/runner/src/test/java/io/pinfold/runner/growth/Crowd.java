@@ -28,7 +28,7 @@ final class Crowd implements AutoCloseable {
     PinfoldClient client(int number) {
         return clients.computeIfAbsent(
                 number,
-                unused -> PinfoldClient.builder(server.connectString())
+                _ -> PinfoldClient.builder(server.connectString())
                         .build(new CountingEnvironment(requests, traffic)));
     }
 

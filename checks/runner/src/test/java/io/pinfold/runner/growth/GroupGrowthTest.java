@@ -141,7 +141,7 @@ class GroupGrowthTest {
 
     private static Executable askWhoLeads(Crowd crowd, int candidates) throws InterruptedException {
         for (int i = 0; i < candidates; i++) {
-            var unused = LeaderElection.at(crowd.client(0), "/election").campaignAsync();
+            var _ = LeaderElection.at(crowd.client(0), "/election").campaignAsync();
         }
         LeaderObserver observer = LeaderObserver.at(crowd.client(0), "/election");
         await().until(() -> observer.leader().isPresent());

@@ -131,13 +131,13 @@ class LeaseGrowthTest {
     private static void queueNext(Crowd crowd, Queue<PinfoldClient> turns, Contend contend) {
         PinfoldClient client = turns.remove();
         turns.add(client);
-        var unused = contend.apply(client);
+        var _ = contend.apply(client);
         crowd.awaitSilence();
     }
 
     private static Executable lockBesideOthers(Crowd crowd, int others) throws InterruptedException {
         for (int i = 0; i < others; i++) {
-            Lease unused = DistributedLock.at(crowd.client(0), "/locks/" + i).acquire();
+            var _ = DistributedLock.at(crowd.client(0), "/locks/" + i).acquire();
         }
         return () -> DistributedLock.at(crowd.client(0), "/locks/own").withLock(Lease::ensureHeld);
     }

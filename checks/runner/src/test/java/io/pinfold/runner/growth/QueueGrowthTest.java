@@ -139,7 +139,7 @@ class QueueGrowthTest {
         try (Crowd crowd = new Crowd()) {
             WorkQueue<String> queue = queue(crowd).maxItems(0).build();
             fill(queue, items, QueueGrowthTest::dedupKey);
-            var unused = WorkQueue.at(crowd.client(1), "/queue", Codec.TEXT).takeAsync(); // an idle consumer
+            var _ = WorkQueue.at(crowd.client(1), "/queue", Codec.TEXT).takeAsync(); // an idle consumer
             long start = System.nanoTime();
             Cost all = crowd.measure(() -> assertEquals(items, queue.purge()), 1);
             Cost each = new Cost(all.requests() / items, all.bytes() / items, all.allocated() / items);

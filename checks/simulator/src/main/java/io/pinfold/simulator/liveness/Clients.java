@@ -62,7 +62,7 @@ final class Clients {
         PinfoldClient client = connect(members, DEFAULT_SESSION, process);
         CompletableFuture<Lease> lease =
                 DistributedLock.at(client, "/lock" + clients).acquireAsync();
-        var unused = lease.thenCompose(Lease::lost)
+        var _ = lease.thenCompose(Lease::lost)
                 .thenRun(() -> silenceBeforeLossNanos = OptionalLong.of(process.longestSilenceNanos()));
         return lease;
     }
@@ -107,7 +107,7 @@ final class Clients {
         if (inFlight.size() < MAX_IN_FLIGHT) {
             long sent = cluster.nowNanos();
             inFlight.add(sent);
-            var unused = client.set("/value0", new byte[] {1}, -1).whenComplete((stat, failure) -> {
+            var _ = client.set("/value0", new byte[] {1}, -1).whenComplete((stat, failure) -> {
                 inFlight.remove(sent);
                 if (failure == null) {
                     writes++;

@@ -101,7 +101,7 @@ final class FullLink {
         awaitInFlight(MAX_BYTES_IN_FLIGHT - value.length);
         bytesInFlight += value.length;
         peakBytesInFlight = Math.max(peakBytesInFlight, bytesInFlight);
-        var unused = client.set("/", value, -1).whenComplete((stat, failure) -> bytesInFlight -= value.length);
+        var _ = client.set("/", value, -1).whenComplete((stat, failure) -> bytesInFlight -= value.length);
     }
 
     private void awaitInFlight(long bytes) {

@@ -65,7 +65,7 @@ final class Sessions {
             process.holdUp(outage);
         }
         long[] lostNanos = {Long.MAX_VALUE};
-        var unused = former.lease.lost().thenRun(() -> lostNanos[0] = stage.cluster.nowNanos());
+        var _ = former.lease.lost().thenRun(() -> lostNanos[0] = stage.cluster.nowNanos());
         stage.pass(outage);
         stage.cluster.members().forEach(stage.faults::start);
         stage.await("LeaderElected", "elect a leader", 2 * stage.limits.election(), stage::isServed);

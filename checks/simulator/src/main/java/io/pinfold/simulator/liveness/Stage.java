@@ -103,7 +103,7 @@ final class Stage {
                     clients.connect(usable, Clients.DEFAULT_SESSION).async();
             long end = cluster.nowNanos() + 4 * limits.slowestFsync() + limits.recovery();
             for (int i = 0; cluster.nowNanos() < end; i++) {
-                var unused = Clients.store(client, "/early" + i + "-", 1, 0);
+                var _ = Clients.store(client, "/early" + i + "-", 1, 0);
                 pass(2 * Clients.WRITE_INTERVAL);
             }
             await("LeaderElected", "complete a handover", limits.recovery(), this::isServed);

@@ -34,7 +34,7 @@ final class CrowdProgram<L> implements ProgramGroup.Actor {
         unfinished = MIN_SIZE + run.below("size", MAX_SIZE - MIN_SIZE + 1);
         for (int i = unfinished; i > 0; i--) {
             AcquiringProgram.Acquisition<L> acquisition = acquisitions.next(run);
-            var unused = acquisition.ask().whenComplete((given, failure) -> {
+            var _ = acquisition.ask().whenComplete((given, failure) -> {
                 if (given == null) {
                     finished(run);
                 } else {

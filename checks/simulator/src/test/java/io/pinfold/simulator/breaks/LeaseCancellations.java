@@ -108,7 +108,7 @@ final class LeaseCancellations {
     private static void loss(Cancellation run) throws Exception {
         Lease lease = DistributedLock.at(run.client, PATH).acquire();
         CompletableFuture<LeaseLost> call = lease.lost().copy();
-        var unused = call.whenComplete((lost, cancelled) -> lease.lost().cancel(false));
+        var _ = call.whenComplete((lost, cancelled) -> lease.lost().cancel(false));
         run.start(() -> call);
         assertTrue(lease.isHeld(), "The lease has ended");
         run.ensemble.faults().expire(run.client);
@@ -167,7 +167,7 @@ final class LeaseCancellations {
         AtomicBoolean wasLeading = new AtomicBoolean();
         run.start(() -> {
             CompletableFuture<Boolean> transfer = leader.transferToAsync("c", LONG);
-            var unused = transfer.whenComplete((done, cancelled) -> wasLeading.set(leader.isHeld()));
+            var _ = transfer.whenComplete((done, cancelled) -> wasLeading.set(leader.isHeld()));
             return transfer;
         });
         run.finish();

@@ -227,7 +227,7 @@ final class QueueTrials {
         @Override
         public void onNext(Delivery<String> delivery) {
             handled.add(delivery.item());
-            CompletableFuture<?> unused = delivery.ackAsync().whenComplete((acknowledged, failure) -> {
+            CompletableFuture<?> _ = delivery.ackAsync().whenComplete((acknowledged, failure) -> {
                 Flow.Subscription current = Objects.requireNonNull(subscription);
                 if (handled.size() == Handling.ITEMS.size()) {
                     current.cancel();
@@ -391,7 +391,7 @@ final class QueueTrials {
         @Override
         public Optional<CompletableFuture<?>> callAsync(PinfoldClient client) {
             CompletableFuture<Delivery<String>> delivery = at.apply(client).takeAsync();
-            CompletableFuture<Void> unused = delivery.thenAccept(taken -> taken.nack(Duration.ZERO));
+            CompletableFuture<Void> _ = delivery.thenAccept(taken -> taken.nack(Duration.ZERO));
             return Optional.of(delivery);
         }
 

@@ -126,7 +126,7 @@ final class Trials {
 
     /** Releases the result of an asynchronous call. */
     static CompletableFuture<?> undone(CompletableFuture<? extends AutoCloseable> call) {
-        CompletableFuture<Void> unused = call.thenAccept(got -> {
+        CompletableFuture<Void> _ = call.thenAccept(got -> {
             try {
                 got.close();
             } catch (Exception e) {

@@ -273,7 +273,7 @@ final class WorkCancellations {
         @Override
         public void onSubscribe(Flow.Subscription subscription) {
             subscription.request(1);
-            var unused = first.whenComplete((delivery, cancelled) -> subscription.cancel());
+            var _ = first.whenComplete((delivery, cancelled) -> subscription.cancel());
         }
 
         @Override

@@ -79,7 +79,7 @@ class SlowLeaderTest {
     private void writeOnSlowDisks() {
         stage.hardware.setFsync(leader, 1_200 * MILLI);
         stage.hardware.setFsync(followers.get(1), 700 * MILLI);
-        var unused = stage.clients.startWriting(followers.subList(2, 4));
+        var _ = stage.clients.startWriting(followers.subList(2, 4));
         stage.pass(30 * SECOND);
     }
 

@@ -67,7 +67,7 @@ final class LoadRun {
 
     /** Starts a step again whenever it has completed. If it fails, the run fails. */
     void repeat(Supplier<CompletableFuture<?>> step) {
-        var unused = step.get().thenRun(() -> repeat(step)).exceptionally(failure -> {
+        var _ = step.get().thenRun(() -> repeat(step)).exceptionally(failure -> {
             failures.add(failure);
             return null;
         });

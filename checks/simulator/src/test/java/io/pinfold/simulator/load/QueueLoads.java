@@ -31,7 +31,7 @@ final class QueueLoads {
         run.repeat(() -> {
             while (items.get() < run.progress().servedCount() + 800) {
                 int item = items.getAndIncrement();
-                var unused = put(run, queue, item, PutOptions.DEFAULT.withKey(item % 50 == 0 ? "busy" : null));
+                var _ = put(run, queue, item, PutOptions.DEFAULT.withKey(item % 50 == 0 ? "busy" : null));
             }
             return run.delay(consumers, HANDLING);
         });

@@ -42,7 +42,7 @@ class SlowDiskCounterTest {
     }
 
     private void incrementForever(DistributedCounter counter) {
-        var unused = counter.addAsync(1).whenComplete((value, failure) -> {
+        var _ = counter.addAsync(1).whenComplete((value, failure) -> {
             if (failure == null) {
                 increments++;
                 incrementForever(counter);

@@ -177,7 +177,7 @@ final class TimedCalls {
 
     private static PendingAcquire<Boolean> grantedBySync(PinfoldClient client) {
         PendingAcquire<Boolean> pending = new PendingAcquire<>(client, PATH, granted -> {}, () -> {});
-        var unused = sync(client).thenRun(() -> pending.grant(true));
+        var _ = sync(client).thenRun(() -> pending.grant(true));
         return pending;
     }
 
@@ -259,7 +259,7 @@ final class TimedCalls {
                 client -> {
                     LeaderElection leader = election.with(client);
                     CompletableFuture<Void> leads = new CompletableFuture<>();
-                    var unused = leader.runAsync(leadership -> {
+                    var _ = leader.runAsync(leadership -> {
                         leads.complete(null);
                         return leadership.ended();
                     });
@@ -271,7 +271,7 @@ final class TimedCalls {
     }
 
     private static void addSuccessor(PinfoldClient client) {
-        var unused =
+        var _ =
                 LeaderElection.builder(client, PATH).candidate("next").build().campaignAsync();
     }
 

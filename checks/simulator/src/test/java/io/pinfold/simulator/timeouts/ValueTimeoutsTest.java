@@ -108,7 +108,7 @@ class ValueTimeoutsTest {
             scene.pauseServer(Duration.ofSeconds(10));
             var updated = config.updateAsync("limit", Codec.INT_TEXT, 0, limit -> {
                 if (seen.isEmpty()) {
-                    var unused = other.async().set("/config/limit", Codec.INT_TEXT.encode(5), -1);
+                    var _ = other.async().set("/config/limit", Codec.INT_TEXT.encode(5), -1);
                     scene.setFsync(Duration.ofSeconds(6));
                 }
                 seen.add(limit);

@@ -61,7 +61,7 @@ public final class HistoryRecorder implements AutoCloseable {
 
     /** Begins to record, until the console's thread ends. */
     public void start() {
-        var unused = console.scheduleWithFixedDelay(this::tick, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = console.scheduleWithFixedDelay(this::tick, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** {@return what was recorded} */
@@ -77,7 +77,7 @@ public final class HistoryRecorder implements AutoCloseable {
     private void tick() {
         if (!isAsking) {
             isAsking = true;
-            var unused = read().whenCompleteAsync((done, failure) -> isAsking = false, console);
+            var _ = read().whenCompleteAsync((done, failure) -> isAsking = false, console);
         }
     }
 
@@ -112,7 +112,7 @@ public final class HistoryRecorder implements AutoCloseable {
         if (history.eventsAdded() != savedEvents || presentNanos - savedNanos >= SAVE_NANOS) {
             savedEvents = history.eventsAdded();
             savedNanos = presentNanos;
-            var unused = history.save();
+            var _ = history.save();
         }
     }
 

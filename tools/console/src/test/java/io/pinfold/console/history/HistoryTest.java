@@ -271,7 +271,7 @@ class HistoryTest {
         assertEquals(1, writes.size());
 
         writes.get(0).run();
-        var unused = history.save();
+        var _ = history.save();
         writes.get(1).run();
 
         assertEquals(

@@ -47,7 +47,7 @@ class ObserverFeedTest {
             QuorumPacket greeting = new QuorumPacket(QuorumPacket.OBSERVER_INFO, 0, new byte[20]);
             ObserverFeed feed = new ObserverFeed(server, new DataInputStream(packets(greeting)), out);
 
-            var unused = sending.submit(() -> {
+            var _ = sending.submit(() -> {
                 feed.sendChanges(known);
                 return null;
             });

@@ -77,7 +77,7 @@ final class ShutdownHabit implements Habit {
 
         LeaderElection election = LeaderElection.at(client, PATH + "/leader");
         closers.add(election::close);
-        var unused = election.runAsync(leadership -> {
+        var _ = election.runAsync(leadership -> {
             Exclusive.Stay stay = enter("leader", name);
             return leadership.ended().thenRun(() -> finish(stay));
         });
