@@ -126,8 +126,7 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
 
     /** The inherited timeouts add a dependent stage, which would count as a receiver. */
     private CompletableFuture<T> endWith(CompletableFuture<T> timer) {
-        var _ =
-                timer.handle((value, failure) -> failure == null ? complete(value) : completeExceptionally(failure));
+        var _ = timer.handle((value, failure) -> failure == null ? complete(value) : completeExceptionally(failure));
         onDone(() -> timer.cancel(false));
         return this;
     }

@@ -55,8 +55,7 @@ final class OwnerlessCheck {
     }
 
     private void check(long expected) {
-        var _ = RetryingCalls.children(
-                        client.runtime(), client.async(executor), ZnodePath.child(path, "resources"))
+        var _ = RetryingCalls.children(client.runtime(), client.async(executor), ZnodePath.child(path, "resources"))
                 .thenAcceptAsync(
                         requested -> {
                             if (generation == expected) {

@@ -126,8 +126,7 @@ class SinglePermitsTest {
                         DistributedSemaphore.at(retrying, PATH).acquireAsync();
                 ensemble.advance(A_WHILE);
 
-                var _ =
-                        ensemble.faults().dropRequestOf(retrying, OpType.ANY).nth(1);
+                var _ = ensemble.faults().dropRequestOf(retrying, OpType.ANY).nth(1);
                 client.delete(second);
                 ensemble.advance(Duration.ofMillis(500));
                 String permit = PATH + "/leases/_c_stalled-lease-0000000000";

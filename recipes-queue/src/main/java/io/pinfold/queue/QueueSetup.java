@@ -62,8 +62,7 @@ final class QueueSetup {
             List<Op> deletions = parts().sorted(Comparator.reverseOrder())
                     .map(path -> Op.delete(path, 0))
                     .toList();
-            var _ =
-                    Attempts.repeat(context.runtime(), () -> context.async().multi(deletions));
+            var _ = Attempts.repeat(context.runtime(), () -> context.async().multi(deletions));
         }
     }
 

@@ -149,8 +149,7 @@ class CancelModelTest {
             OpType op = List.of(OpType.MULTI, OpType.MULTI, OpType.SYNC, OpType.CHILDREN, OpType.GET)
                     .get(random.nextInt(5));
             Faults faults = ensemble.faults();
-            var _ =
-                    (random.nextBoolean() ? faults.dropReplyOf(client, op) : faults.dropRequestOf(client, op)).once();
+            var _ = (random.nextBoolean() ? faults.dropReplyOf(client, op) : faults.dropRequestOf(client, op)).once();
         }
 
         assertEquals(

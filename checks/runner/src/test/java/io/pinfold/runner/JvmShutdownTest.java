@@ -176,8 +176,7 @@ class JvmShutdownTest {
                         firstClaim.complete(null);
                     }
                 }));
-        var _ =
-                firstClaim.thenRun(() -> LeaseRunner.shutdown(client.runtime()).advanceTo(Phase.GRACE));
+        var _ = firstClaim.thenRun(() -> LeaseRunner.shutdown(client.runtime()).advanceTo(Phase.GRACE));
         mails(client).putAll(List.of("first", "second"));
         List<Delivery<String>> batch = new ArrayList<>();
 

@@ -364,8 +364,7 @@ class MonitorTest {
     void theNameOfAHolderCannotAddLines() throws Exception {
         start("");
         DistributedLock.builder(client, "/lock").owner("app\nready\tx").build().acquire();
-        var _ =
-                DistributedLock.builder(client, "/lock").owner("other").build().acquireAsync();
+        var _ = DistributedLock.builder(client, "/lock").owner("other").build().acquireAsync();
 
         awaitAnswer("/status", "behind app?ready?x (session");
     }

@@ -28,8 +28,7 @@ final class Crowd implements AutoCloseable {
     PinfoldClient client(int number) {
         return clients.computeIfAbsent(
                 number,
-                _ -> PinfoldClient.builder(server.connectString())
-                        .build(new CountingEnvironment(requests, traffic)));
+                _ -> PinfoldClient.builder(server.connectString()).build(new CountingEnvironment(requests, traffic)));
     }
 
     /** {@return the average cost of an operation} */

@@ -271,8 +271,7 @@ final class TimedCalls {
     }
 
     private static void addSuccessor(PinfoldClient client) {
-        var _ =
-                LeaderElection.builder(client, PATH).candidate("next").build().campaignAsync();
+        var _ = LeaderElection.builder(client, PATH).candidate("next").build().campaignAsync();
     }
 
     private void barriers() {
