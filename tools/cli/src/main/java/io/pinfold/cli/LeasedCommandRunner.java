@@ -5,6 +5,7 @@ import io.pinfold.client.Subscription;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseLost;
 import io.pinfold.framework.LeaseState;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class LeasedCommandRunner {
     private static final int NOT_EXECUTABLE = 126;
     private static final int NOT_FOUND = 127;
-    private static final String NO_SUCH_FILE = "error=2,";
 
     private final PinfoldClient client;
     private final ServerOptions servers;
@@ -57,8 +58,7 @@ final class LeasedCommandRunner {
             return run(child, lease, over);
         } catch (IOException e) {
             err.println("pinfold: " + e.getMessage());
-            String reason = String.valueOf(e.getMessage());
-            return new Outcome(reason.contains(NO_SUCH_FILE) ? NOT_FOUND : NOT_EXECUTABLE, false);
+            return new Outcome(isMissing(options.command().getFirst()) ? NOT_FOUND : NOT_EXECUTABLE, false);
         } finally {
             news.close();
         }
@@ -95,6 +95,16 @@ final class LeasedCommandRunner {
             throw new IllegalStateException(e.getCause()); // neither fails
         }
         return over.isDone() ? null : ended.join();
+    }
+
+    /** Looks for the program as a shell does. Java reports why a start failed only in a message, which changes between releases. */
+    private static boolean isMissing(String program) {
+        if (program.contains(File.separator)) {
+            return !new File(program).exists();
+        }
+        String directories = System.getenv().getOrDefault("PATH", "");
+        return Stream.of(directories.split(File.pathSeparator, -1))
+                .noneMatch(directory -> new File(directory.isEmpty() ? "." : directory, program).isFile());
     }
 
     private Duration grace() {

@@ -227,7 +227,10 @@ class LockCommandTest extends CommandScene {
     }
 
     @Test
-    void saysWhatKeepsACommandFromRunning() {
+    void saysWhatKeepsACommandFromRunning() throws IOException {
+        Path notExecutable = Files.writeString(file("text"), "true\n");
+        assertEquals(126, lock("/locks/none", "--", notExecutable.toString()).exitCode());
+        assertEquals(127, lock("/locks/none", "--", file("absent").toString()).exitCode());
         assertEquals(127, lock("/locks/none", "--", "no-such-command-anywhere").exitCode());
         assertEquals(126, lock("/locks/none", "--", dir.toString()).exitCode());
         assertTrue(lockAt("/locks/none").inspect().isFree());
@@ -248,6 +251,15 @@ class LockCommandTest extends CommandScene {
         assertEquals(2, Invocation.of("lock", "/x").exitCode());
         assertEquals(2, lock("no-path", "--", "true").exitCode());
         assertEquals(2, lock("/x", "--wait", "soon", "--", "true").exitCode());
+    }
+
+    @Test
+    void fileOnThePathThatCannotBeExecutedIsNotReportedAsMissing() throws Exception {
+        Files.writeString(file("text"), "true\n");
+        ProcessBuilder pinfold = process("/locks/none", "--", "text");
+        pinfold.environment().merge("PATH", dir.toString(), (others, own) -> others + ":" + own);
+
+        assertEquals(126, pinfold.start().waitFor());
     }
 
     @Test
@@ -282,6 +294,10 @@ class LockCommandTest extends CommandScene {
     }
 
     private Process startProcess(String... args) throws IOException {
+        return process(args).start();
+    }
+
+    private ProcessBuilder process(String... args) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Stream<String> launcher = Stream.of(
                 java,
@@ -294,8 +310,7 @@ class LockCommandTest extends CommandScene {
                 server.connectString());
         return new ProcessBuilder(Stream.concat(launcher, Stream.of(args)).toList())
                 .redirectOutput(file("out").toFile())
-                .redirectError(file("err").toFile())
-                .start();
+                .redirectError(file("err").toFile());
     }
 
     private static DistributedLock lockAt(String path) {
