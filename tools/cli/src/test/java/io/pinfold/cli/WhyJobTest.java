@@ -121,14 +121,14 @@ class WhyJobTest extends CommandScene {
         String path = "/data/" + data.length();
         client.create(path, data.getBytes(UTF_8), CreateOptions.PERSISTENT.withParents());
 
-        assertSays(path, path + ": znode, nobody is here\n");
+        assertSays(path, path + ": znode, no holders, waiters or members\n");
     }
 
     @Test
     void largeDataAreNotReadEvenIfTheyResembleARecord() {
         client.create("/large", ("1 2 " + "x".repeat(100_000) + "\n" + TODAY).getBytes(UTF_8));
 
-        assertSays("/large", "/large: znode, nobody is here\n");
+        assertSays("/large", "/large: znode, no holders, waiters or members\n");
     }
 
     @Test

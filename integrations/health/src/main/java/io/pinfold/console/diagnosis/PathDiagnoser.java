@@ -196,7 +196,7 @@ public final class PathDiagnoser {
             return answer("znode", "not used by a known recipe");
         }
         if (seats.isEmpty()) {
-            return answer("znode", "nobody is here");
+            return answer("znode", "no holders, waiters or members");
         }
         if (orphans > 0) {
             faults.add(counted(orphans, "znode here belongs", "znodes here belong")
