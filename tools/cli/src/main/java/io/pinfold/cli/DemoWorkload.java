@@ -9,6 +9,8 @@ import io.pinfold.locks.Acquirable;
 import io.pinfold.locks.DistributedLock;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
+import io.pinfold.locks.JobGuard;
+import io.pinfold.locks.JobRun;
 import io.pinfold.queue.Delivery;
 import io.pinfold.queue.PutOptions;
 import io.pinfold.queue.WorkQueue;
@@ -22,7 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Some clients that use locks, an election and queues all the time, so that there is something to see. Thread-safe. */
+/** Some clients that use locks, an election, a job and queues all the time, so that there is something to see. Thread-safe. */
 final class DemoWorkload implements AutoCloseable {
     private static final int WORKERS = 5;
 
@@ -61,6 +63,10 @@ final class DemoWorkload implements AutoCloseable {
                     .build();
             closings.add(election::close);
             lead(election);
+            runWhenDue(JobGuard.builder(client, "/jobs/send-reminders")
+                    .period(Duration.ofSeconds(20))
+                    .owner(name)
+                    .build());
             WorkQueue<String> orders = WorkQueue.at(client, "/queues/orders", Codec.TEXT);
             closings.add(orders::close);
             if (i == 1) {
@@ -89,6 +95,20 @@ final class DemoWorkload implements AutoCloseable {
                 () -> election.campaignAsync()
                         .thenCompose(
                                 (Leadership leadership) -> after(20_000).thenCompose(over -> leadership.closeAsync())));
+    }
+
+    private void runWhenDue(JobGuard job) {
+        repeat(
+                2_000,
+                () -> job.tryBeginAsync()
+                        .thenCompose(due -> due.map(this::finish).orElse(CompletableFuture.completedFuture(null))));
+    }
+
+    private CompletableFuture<Void> finish(JobRun run) {
+        return after(5_000)
+                .thenCompose(done -> run.completeAsync())
+                .handle((recorded, failure) -> run.closeAsync())
+                .thenCompose(closed -> closed);
     }
 
     private void work(WorkQueue<String> orders) {
