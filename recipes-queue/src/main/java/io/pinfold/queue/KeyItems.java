@@ -59,7 +59,7 @@ public final class KeyItems<T> {
      * @throws InterruptedException if the thread is interrupted; some items may have been moved
      */
     public int retryDeadLetters() throws InterruptedException {
-        return queue.moveDeadLettersBack(key);
+        return queue.moveDeadLettersBack(key, null);
     }
 
     /**

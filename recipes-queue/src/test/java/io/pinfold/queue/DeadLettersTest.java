@@ -10,6 +10,7 @@ import io.pinfold.ConnectionLostException;
 import io.pinfold.QuotaExceededException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
+import io.pinfold.queue.internal.SingleRetry;
 import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
@@ -36,6 +37,36 @@ class DeadLettersTest {
                 "2 deliveries ended without an acknowledgement, a rejection or a move. The last handler threw"
                         + " java.lang.IllegalStateException: attempt 2, caused by java.io.IOException: no route",
                 queue.deadLetters().take().reason().orElseThrow());
+    }
+
+    @SimulatedTest(members = 1)
+    void reasonCountsOneDeliveryInTheSingular(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = builder(client).maxDeliveries(1).build();
+        queue.put("mail");
+
+        queue.consume(1, mail -> {
+            throw new IOException("no route");
+        });
+
+        assertEquals(
+                "1 delivery ended without an acknowledgement, a rejection or a move. The last handler threw"
+                        + " java.io.IOException: no route",
+                queue.deadLetters().take().reason().orElseThrow());
+    }
+
+    @SimulatedTest(members = 1)
+    void retryByIdMovesOnlyThatLetterUnlessItIsHeld(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        WorkQueue<String> queue = builder(client).build();
+        List<String> items = reject(queue, 3, PutOptions.DEFAULT);
+        Delivery<String> held = queue.deadLetters().take();
+        QueuedItem<String> last = queue.deadLetters().list().toList().getLast();
+
+        assertEquals(0, SingleRetry.run(queue, held.id()));
+        assertEquals(1, SingleRetry.run(queue, last.id()));
+        assertEquals(0, SingleRetry.run(queue, last.id()));
+
+        assertEquals(2, queue.deadLetters().size());
+        assertEquals(items.getLast(), queue.take().item());
     }
 
     @SimulatedTest(members = 1)

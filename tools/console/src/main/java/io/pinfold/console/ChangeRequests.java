@@ -221,7 +221,7 @@ final class ChangeRequests {
 
     private static void putAllBack(PinfoldClient client, String path, List<Acl> acl) {
         try {
-            if (DeadLetters.retryAll(client, path, acl) == 0) {
+            if (DeadLetters.retry(client, path, acl, null) == 0) {
                 throw new IllegalArgumentException(
                         "nothing was put back, because the dead letters are claimed or paused");
             }
