@@ -18,6 +18,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -25,6 +26,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class FileDiskTest {
@@ -108,6 +111,25 @@ class FileDiskTest {
             Files.delete(directory.resolve("lock"));
 
             assertEquals(OtherProcess.REFUSED, OtherProcess.lock(directory));
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void fullDeviceIsReportedAsAFullDisk() throws IOException {
+        Files.createSymbolicLink(directory.resolve("log"), Path.of("/dev/full"));
+        try (FileDisk disk = new FileDisk(directory);
+                DiskFile file = disk.open("log")) {
+            assertThrows(DiskFullException.class, () -> file.write(0, ByteBuffer.allocate(1)));
+        }
+    }
+
+    @Test
+    void nameOfADirectoryIsNotTakenForTheReasonOfAFailure() throws IOException {
+        Path service = Files.createDirectory(directory.resolve("quota-service"));
+        Files.createFile(service.resolve("log"));
+        try (FileDisk disk = new FileDisk(service)) {
+            assertThrows(FileAlreadyExistsException.class, () -> disk.create("log"));
         }
     }
 

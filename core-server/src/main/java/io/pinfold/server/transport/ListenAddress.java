@@ -43,14 +43,7 @@ public record ListenAddress(
         if (bound.isSuccess()) {
             return bound.channel();
         }
-        String reason = String.valueOf(bound.cause().getMessage());
-        if (reason.contains("already in use")) {
-            reason = "another program uses this port; end it, or choose another port";
-        } else if (reason.contains("ermission denied")) {
-            reason = "this user may not open this port; choose one above 1023";
-        } else if (reason.contains("assign requested address")) {
-            reason = "this machine does not have this address; correct it";
-        }
+        String reason = SocketFailures.explainBind(bound.cause());
         throw new IOException(served + " cannot be served on " + text(address) + ": " + reason, bound.cause());
     }
 

@@ -305,10 +305,10 @@ final class PeerHandler extends ChannelInboundHandlerAdapter implements PeerLink
     /** Failures of the engine do not come here, so this one concerns the link only. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof IOException) {
+        if (cause instanceof IOException failure) {
             reason = String.valueOf(cause.getMessage());
             // A reset shows that the other process is gone, and silence of the network shows nothing.
-            ended = !reason.contains("timed out");
+            ended = !SocketFailures.isTimeout(failure);
             ctx.close();
         } else {
             node.requestFailed("peer " + remote(), cause);
