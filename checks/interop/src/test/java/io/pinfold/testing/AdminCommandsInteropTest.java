@@ -44,6 +44,8 @@ class AdminCommandsInteropTest {
     private static final Set<String> WORDS = Set.of("srvr", "stat", "mntr", "cons", "conf", "dump");
     /** Commands that move the whole state have a test of their own, and the properties of a JVM always differ. */
     private static final Set<String> DIFFERENT = Set.of("snapshot", "restore", "system_properties");
+    /** The manual lists this command of ZooKeeper 3.10 as missing. */
+    private static final String UNSUPPORTED = "shed_connections";
 
     /** The two compared servers. */
     private record Pair(int theirs, int theirCommands, int ours, int ourCommands) {}
@@ -123,12 +125,14 @@ class AdminCommandsInteropTest {
     void everyCommandHasFieldsWithTheSameNamesAndTypes(boolean leading) throws Exception {
         Pair pair = leading ? leaders : alone;
         Set<String> names = names(pair.theirCommands);
+        assertTrue(names.remove(UNSUPPORTED));
         assertEquals(names, names(pair.ourCommands));
         assertTrue(names.removeAll(DIFFERENT));
         for (String name : names) {
             JsonNode theirs = ask(pair.theirCommands, name);
             JsonNode ours = ask(pair.ourCommands, name);
-            Set<String> known = shapes(theirs);
+            Set<String> known = new TreeSet<>();
+            shapes(theirs).forEach(shape -> known.add(shape.replace("jvm.memory.", "os.memory."))); // as before 3.10
             if (name.equals("monitor") || name.equals("mntr")) {
                 known.retainAll(shapes(ours)); // metrics of parts that this server does not have are missing
             }
@@ -187,12 +191,11 @@ class AdminCommandsInteropTest {
 
     @Test
     void listOfCommandsIsTheSame() throws Exception {
-        assertEquals(
-                get(alone.theirCommands, "/commands").body(),
-                get(alone.ourCommands, "/commands").body());
-        assertEquals(
-                get(alone.theirCommands, "/commands/").body(),
-                get(alone.ourCommands, "/commands/").body());
+        for (String path : List.of("/commands", "/commands/")) {
+            assertEquals(
+                    get(alone.theirCommands, path).body().replaceFirst(".*" + UNSUPPORTED + ".*\\R<br/>\\R", ""),
+                    get(alone.ourCommands, path).body());
+        }
         assertEquals(404, get(alone.ourCommands, "/").statusCode());
     }
 

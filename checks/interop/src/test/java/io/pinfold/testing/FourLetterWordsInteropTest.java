@@ -88,7 +88,8 @@ class FourLetterWordsInteropTest {
         "dirs, ^(\\w+): \\d+$",
     })
     void answersHaveTheSameKeys(String word, String key) throws IOException {
-        assertEquals(keys(ask(theirs.port(), word), key), keys(ask(ours.clientPort(), word), key));
+        String expected = ask(theirs.port(), word).replace("jvm.memory.", "os.memory."); // the names before 3.10
+        assertEquals(keys(expected, key), keys(ask(ours.clientPort(), word), key));
     }
 
     /** Metrics of parts that this server does not have are missing, instead of always 0. */

@@ -225,13 +225,13 @@ class RefusalsTest {
                 "/zookeeper/quota/limited/zookeeper_limits",
                 "count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=1".getBytes(UTF_8));
         own.create("/zookeeper/quota/limited/zookeeper_stats", null);
-        assertClients(Set.of("java-3.9", "curator-on-3.9", "c", "go"), "create /limited/n 0", REFUSED);
+        assertClients(Set.of("java-3.10", "curator-on-3.10", "c", "go"), "create /limited/n 0", REFUSED);
     }
 
     /** Only ZooKeeper's Java client has {@code multiRead}. */
     private void exceedReplySize() {
         own.set("/written", new byte[20_000]);
-        assertClients(Set.of("java-3.6", "java-3.9"), "read /written 1000", REFUSED);
+        assertClients(Set.of("java-3.6", "java-3.10"), "read /written 1000", REFUSED);
     }
 
     private void leaveEventsUnread(Limit limit, int watchers) throws Throwable {
@@ -320,9 +320,9 @@ class RefusalsTest {
         assertTrue(Files.isDirectory(Path.of("target/zookeeper-3.6")));
         Map<String, List<String>> commands = Map.of(
                 "java-3.6", java(older),
-                "java-3.9", java(""),
+                "java-3.10", java(""),
                 "curator-on-3.6", java(older),
-                "curator-on-3.9", java(""),
+                "curator-on-3.10", java(""),
                 "kazoo", languages.python(languages.resource("kazoo_limits.py")),
                 "c", languages.c(languages.resource("c_limits.c")),
                 "go", languages.go(languages.resource("go_limits.go")));
