@@ -31,16 +31,15 @@ public final class MultiReplyCodec {
     }
 
     private static void writeOne(JuteWriter out, OpCode op, OpResult result) {
-        if (result instanceof OpResult.Failed failed) {
-            writeError(out, failed.code());
-        } else if (result instanceof OpResult.Created created) {
-            writeCreated(out, op, created);
-        } else if (result instanceof OpResult.DataSet dataSet) {
-            MultiRequestCodec.writeHeader(out, OpCode.SET_DATA.number(), false, 0);
-            ReplyFieldCodec.writeStat(out, dataSet.stat());
-        } else {
-            OpCode type = result instanceof OpResult.Deleted ? OpCode.DELETE : OpCode.CHECK;
-            MultiRequestCodec.writeHeader(out, type.number(), false, 0);
+        switch (result) {
+            case OpResult.Failed failed -> writeError(out, failed.code());
+            case OpResult.Created created -> writeCreated(out, op, created);
+            case OpResult.DataSet dataSet -> {
+                MultiRequestCodec.writeHeader(out, OpCode.SET_DATA.number(), false, 0);
+                ReplyFieldCodec.writeStat(out, dataSet.stat());
+            }
+            case OpResult.Deleted _ -> MultiRequestCodec.writeHeader(out, OpCode.DELETE.number(), false, 0);
+            case OpResult.Checked _ -> MultiRequestCodec.writeHeader(out, OpCode.CHECK.number(), false, 0);
         }
     }
 
@@ -106,14 +105,16 @@ public final class MultiReplyCodec {
      */
     public static void writeReads(JuteWriter out, List<ReadResult> results) {
         for (ReadResult result : results) {
-            if (result instanceof ReadResult.Failed failed) {
-                writeError(out, failed.code());
-            } else if (result instanceof ReadResult.Data data) {
-                beginRead(out, OpCode.GET_DATA);
-                ReplyBodyCodec.writeData(out, data.data(), to -> ReplyFieldCodec.writeStat(to, data.stat()));
-            } else if (result instanceof ReadResult.Children children) {
-                beginRead(out, OpCode.GET_CHILDREN);
-                ReplyFieldCodec.writeStrings(out, children.names());
+            switch (result) {
+                case ReadResult.Failed failed -> writeError(out, failed.code());
+                case ReadResult.Data data -> {
+                    beginRead(out, OpCode.GET_DATA);
+                    ReplyBodyCodec.writeData(out, data.data(), to -> ReplyFieldCodec.writeStat(to, data.stat()));
+                }
+                case ReadResult.Children children -> {
+                    beginRead(out, OpCode.GET_CHILDREN);
+                    ReplyFieldCodec.writeStrings(out, children.names());
+                }
             }
         }
         MultiRequestCodec.writeEnd(out);

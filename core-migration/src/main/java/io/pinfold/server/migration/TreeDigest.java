@@ -39,18 +39,14 @@ public final class TreeDigest {
     }
 
     private static void addChanged(Txn.Body body, Set<String> paths) {
-        if (body instanceof Txn.Create create) {
-            addWithParent(create.path(), paths);
-        } else if (body instanceof Txn.Delete delete) {
-            addWithParent(delete.path(), paths);
-        } else if (body instanceof Txn.SetData set) {
-            paths.add(set.path());
-        } else if (body instanceof Txn.SetAcl set) {
-            paths.add(set.path());
-        } else if (body instanceof Txn.Multi multi) {
-            multi.ops().forEach(op -> addChanged(op, paths));
-        } else if (body instanceof Txn.CloseSession close) {
-            close.ephemerals().forEach(path -> addWithParent(path, paths));
+        switch (body) {
+            case Txn.Create create -> addWithParent(create.path(), paths);
+            case Txn.Delete delete -> addWithParent(delete.path(), paths);
+            case Txn.SetData set -> paths.add(set.path());
+            case Txn.SetAcl set -> paths.add(set.path());
+            case Txn.Multi multi -> multi.ops().forEach(op -> addChanged(op, paths));
+            case Txn.CloseSession close -> close.ephemerals().forEach(path -> addWithParent(path, paths));
+            case Txn.Check _, Txn.CreateSession _ -> {}
         }
     }
 

@@ -76,20 +76,15 @@ public final class ZooKeeperTree {
     }
 
     private void apply(Txn txn, Txn.Body op) {
-        if (op instanceof Txn.Create create) {
-            create(txn, create);
-        } else if (op instanceof Txn.Delete delete) {
-            delete(txn.zxid(), delete.path());
-        } else if (op instanceof Txn.SetData set) {
-            setData(txn, set);
-        } else if (op instanceof Txn.SetAcl set) {
-            setAcl(set);
-        } else if (op instanceof Txn.Multi multi) {
-            multi.ops().forEach(each -> apply(txn, each));
-        } else if (op instanceof Txn.CreateSession create) {
-            sessions.put(txn.sessionId(), create.timeoutMillis());
-        } else if (op instanceof Txn.CloseSession close) {
-            closeSession(txn, close.ephemerals());
+        switch (op) {
+            case Txn.Create create -> create(txn, create);
+            case Txn.Delete delete -> delete(txn.zxid(), delete.path());
+            case Txn.SetData set -> setData(txn, set);
+            case Txn.SetAcl set -> setAcl(set);
+            case Txn.Multi multi -> multi.ops().forEach(each -> apply(txn, each));
+            case Txn.CreateSession create -> sessions.put(txn.sessionId(), create.timeoutMillis());
+            case Txn.CloseSession close -> closeSession(txn, close.ephemerals());
+            case Txn.Check _ -> {}
         }
     }
 

@@ -166,54 +166,52 @@ public record ZooKeeperTxn(Txn txn, @Nullable Long digest, List<Integer> errors)
     }
 
     private static OpCode type(Txn.Body body) {
-        if (body instanceof Txn.Create create) {
-            return switch (create.kind()) {
-                case PERSISTENT, EPHEMERAL -> OpCode.CREATE2;
-                case CONTAINER -> OpCode.CREATE_CONTAINER;
-                case TTL -> OpCode.CREATE_TTL;
-            };
-        } else if (body instanceof Txn.Delete) {
-            return OpCode.DELETE;
-        } else if (body instanceof Txn.SetData) {
-            return OpCode.SET_DATA;
-        } else if (body instanceof Txn.SetAcl) {
-            return OpCode.SET_ACL;
-        } else if (body instanceof Txn.Check) {
-            return OpCode.CHECK;
-        } else if (body instanceof Txn.Multi) {
-            return OpCode.MULTI;
-        }
-        return body instanceof Txn.CreateSession ? OpCode.CREATE_SESSION : OpCode.CLOSE_SESSION;
+        return switch (body) {
+            case Txn.Create create ->
+                switch (create.kind()) {
+                    case PERSISTENT, EPHEMERAL -> OpCode.CREATE2;
+                    case CONTAINER -> OpCode.CREATE_CONTAINER;
+                    case TTL -> OpCode.CREATE_TTL;
+                };
+            case Txn.Delete _ -> OpCode.DELETE;
+            case Txn.SetData _ -> OpCode.SET_DATA;
+            case Txn.SetAcl _ -> OpCode.SET_ACL;
+            case Txn.Check _ -> OpCode.CHECK;
+            case Txn.Multi _ -> OpCode.MULTI;
+            case Txn.CreateSession _ -> OpCode.CREATE_SESSION;
+            case Txn.CloseSession _ -> OpCode.CLOSE_SESSION;
+        };
     }
 
     private static void write(Txn.Body body, JuteWriter out) {
-        if (body instanceof Txn.Create create) {
-            writeCreate(create, out);
-        } else if (body instanceof Txn.Delete delete) {
-            out.writeString(delete.path());
-        } else if (body instanceof Txn.SetData set) {
-            out.writeString(set.path());
-            out.writeBuffer(set.data());
-            out.writeInt(set.version());
-        } else if (body instanceof Txn.SetAcl set) {
-            out.writeString(set.path());
-            ReplyFieldCodec.writeAcls(out, set.acl());
-            out.writeInt(set.aversion());
-        } else if (body instanceof Txn.Check check) {
-            out.writeString(check.path());
-            out.writeInt(-1); // the version was right, and nobody compares it again
-        } else if (body instanceof Txn.Multi multi) {
-            out.writeInt(multi.ops().size());
-            for (Txn.Body op : multi.ops()) {
-                out.writeInt(type(op).number());
-                int mark = out.beginFrame();
-                write(op, out);
-                out.endFrame(mark);
+        switch (body) {
+            case Txn.Create create -> writeCreate(create, out);
+            case Txn.Delete delete -> out.writeString(delete.path());
+            case Txn.SetData set -> {
+                out.writeString(set.path());
+                out.writeBuffer(set.data());
+                out.writeInt(set.version());
             }
-        } else if (body instanceof Txn.CreateSession create) {
-            out.writeInt(create.timeoutMillis());
-        } else if (body instanceof Txn.CloseSession close) {
-            ReplyFieldCodec.writeStrings(out, close.ephemerals());
+            case Txn.SetAcl set -> {
+                out.writeString(set.path());
+                ReplyFieldCodec.writeAcls(out, set.acl());
+                out.writeInt(set.aversion());
+            }
+            case Txn.Check check -> {
+                out.writeString(check.path());
+                out.writeInt(-1); // the version was right, and nobody compares it again
+            }
+            case Txn.Multi multi -> {
+                out.writeInt(multi.ops().size());
+                for (Txn.Body op : multi.ops()) {
+                    out.writeInt(type(op).number());
+                    int mark = out.beginFrame();
+                    write(op, out);
+                    out.endFrame(mark);
+                }
+            }
+            case Txn.CreateSession create -> out.writeInt(create.timeoutMillis());
+            case Txn.CloseSession close -> ReplyFieldCodec.writeStrings(out, close.ephemerals());
         }
     }
 
