@@ -1,5 +1,6 @@
 package io.pinfold.client;
 
+import io.pinfold.internal.core.PoolSafeFuture;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The future of an asynchronous call. Callbacks run one after another, so a callback that waited for another call's
  * completion would wait for ever. Waiting therefore fails there, with an explanation. Thread-safe.
  */
-class CallbackFuture<T> extends CompletableFuture<T> {
+class CallbackFuture<T> extends PoolSafeFuture<T> {
     private static final String SELF_WAIT =
             "A callback must not wait for another asynchronous call of the same client: callbacks run one after"
                     + " another, so this call cannot complete before the callback returns. Use thenCompose(...), or the"
@@ -39,7 +40,7 @@ class CallbackFuture<T> extends CompletableFuture<T> {
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return source == null ? new CompletableFuture<>() : new CallbackFuture<>(source);
+        return source == null ? super.newIncompleteFuture() : new CallbackFuture<>(source);
     }
 
     @Override

@@ -122,7 +122,8 @@ public final class ClientBuilder {
      * @param executor must not run a task in the thread that submits it. Tasks that it refuses run on the shared
      *     threads. While all its threads are blocked, this client's recipes make no progress, and no listener learns
      *     that a lease was lost; {@code state()} still notices that the lease's time is over, but not always that its
-     *     znode was deleted. Two threads are enough for any number of recipes if no callback blocks
+     *     znode was deleted. Two threads are enough for any number of recipes if no callback blocks. Do not use
+     *     virtual threads, because they do not run while other virtual threads compute on all CPUs
      * @return this builder
      */
     public ClientBuilder callbacks(Executor executor) {

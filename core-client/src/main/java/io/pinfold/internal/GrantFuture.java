@@ -2,6 +2,7 @@ package io.pinfold.internal;
 
 import static java.util.Objects.requireNonNull;
 
+import io.pinfold.internal.core.PoolSafeFuture;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the grant
  */
-public final class GrantFuture<T> extends CompletableFuture<T> {
+public final class GrantFuture<T> extends PoolSafeFuture<T> {
     /** Null in a dependent stage. */
     private final @Nullable Consumer<? super T> release;
 
@@ -92,7 +93,7 @@ public final class GrantFuture<T> extends CompletableFuture<T> {
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return stage.needsDependents() ? new GrantFuture<>(this) : new CompletableFuture<>();
+        return stage.needsDependents() ? new GrantFuture<>(this) : super.newIncompleteFuture();
     }
 
     /** Stages of other futures, such as {@code other.thenCombine(this, ...)}, receive the grant through this method. */

@@ -6,6 +6,7 @@ import io.pinfold.client.UserCode;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.Futures;
+import io.pinfold.internal.core.PoolSafeFuture;
 import io.pinfold.internal.lease.CallerContext;
 import io.pinfold.internal.lease.EnclosingLease;
 import io.pinfold.internal.lease.LeaseRunner;
@@ -29,11 +30,13 @@ final class LockedWork {
     /** Waits for a lock without a timeout, unless the calling thread would wait for itself. */
     static <L> L acquire(Acquirable<L> lock) throws InterruptedException {
         if (lock instanceof ClientLock<L> own) {
-            for (String held : new LeaseRunner(own.runtime()).enclosingLeases()) {
-                if (own.isBlockedBy(held)) {
-                    throw new IllegalStateException("This thread already holds the lock " + ZnodePath.parent(held)
-                            + " and would wait for itself, because withLock is not reentrant. Pass the lease to the inner"
-                            + " code, or use NamedLocks, which is reentrant");
+            for (EnclosingLease held : new LeaseRunner(own.runtime()).enclosingLeases()) {
+                if (own.isBlockedBy(held.path())) {
+                    held.work().ensureSameTask();
+                    throw new IllegalStateException(
+                            "This thread already holds the lock " + ZnodePath.parent(held.path())
+                                    + " and would wait for itself, because withLock is not reentrant. Pass the lease to the inner"
+                                    + " code, or use NamedLocks, which is reentrant");
                 }
             }
         }
@@ -89,7 +92,7 @@ final class LockedWork {
         ClientRuntime runtime = runtimeOf(lock);
         LeaseRunner runner = new LeaseRunner(runtime).inOtherThreads().interruptOnLoss(true);
         Executor callbacks = runtime == null ? Runnable::run : SerialExecutor.forEach(runtime.callbackExecutor());
-        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<T> result = new PoolSafeFuture<>();
         Admission admission = runner.admission(Operation.LOCKED_WORK);
         CompletableFuture<L> attempt = lock.acquireAsync();
         Callable<CompletionStage<T>> body = CallerContext.capture(runtime, () -> code.call(attempt.join()));

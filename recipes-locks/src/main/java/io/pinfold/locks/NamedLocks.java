@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * DistributedLock} or a {@link LockSet}. A lease from {@code acquire()} or {@code asJavaLock()} is not reentered, and neither is that of
  * {@code withLockAsync} in the later stages of its work, so the thread would wait for itself.
  *
+ * <p>While a holder in a {@link java.util.concurrent.ForkJoinPool} waits for a future or a subtask, the pool can run other tasks in its
+ * thread. If such a task asks for the holder's lock, it gets an {@link IllegalStateException}.
+ *
  * <p><b>Deadlocks.</b> Several names are acquired in the order of a {@link LockSet}, so two such calls cannot deadlock. Nested calls
  * acquire their names in the order of the calls, and can deadlock if threads nest them in different orders.
  *
@@ -213,6 +216,7 @@ public final class NamedLocks {
         if (outer == null) {
             return acquire(DistributedLock.at(client, path), timeout, work);
         }
+        outer.work().ensureSameTask();
         LockedWork.runInside(client.runtime(), outer, work);
         return true;
     }
@@ -235,6 +239,7 @@ public final class NamedLocks {
             if (outer == null) {
                 missingNamesByPath.put(path, name);
             } else {
+                outer.work().ensureSameTask();
                 outer.lease().ensureHeld();
                 leases.put(name, new BorrowedLease(outer));
                 outerCalls.put(outer.work(), outer);

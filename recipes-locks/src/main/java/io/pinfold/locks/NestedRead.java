@@ -10,7 +10,10 @@ import java.util.function.Function;
 
 /**
  * Acquires a read lock for work inside other work under the same read lock. Such a call must not wait in the queue,
- * because a writer that has arrived in between waits for the outer lease. Stateless.
+ * because a writer that has arrived in between waits for the outer lease.
+ *
+ * <p>A task that a {@code ForkJoinPool} runs inside a reader's wait also counts as nested. Unlike with an exclusive lock, that is safe:
+ * readers do not exclude each other, and the outer work cannot end before that task does. Stateless.
  */
 final class NestedRead {
     private NestedRead() {}

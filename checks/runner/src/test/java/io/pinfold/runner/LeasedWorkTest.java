@@ -11,6 +11,7 @@ import io.pinfold.framework.Codec;
 import io.pinfold.framework.Lease;
 import io.pinfold.internal.lease.ApplicationCodec;
 import io.pinfold.internal.lease.CallerContext;
+import io.pinfold.internal.lease.EnclosingLease;
 import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.lease.LeasedWork;
 import io.pinfold.internal.shutdown.ActiveWork;
@@ -65,7 +66,9 @@ class LeasedWorkTest {
         LeaseRunner runner = new LeaseRunner(client.runtime());
         Lease lease = lease(client, "/lock");
         LeasedWork work = runner.begin(lease);
-        assertThat(work.tryRun(() -> assertThat(runner.enclosingLeases()).containsExactly(lease.path())))
+        assertThat(work.tryRun(() -> assertThat(runner.enclosingLeases())
+                        .extracting(EnclosingLease::path)
+                        .containsExactly(lease.path())))
                 .isTrue();
         assertThat(LeaseRunner.activeWork(client.runtime()).current()).isEmpty();
 

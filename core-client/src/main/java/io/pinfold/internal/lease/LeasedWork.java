@@ -215,6 +215,24 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
                         .map(path -> new EnclosingLease(path, lease, this)));
     }
 
+    /**
+     * Checks a call that needs a lock of this work. A {@code ForkJoinPool} runs other tasks in the holder's thread while the holder waits
+     * for a future. Such a task must not enter the lock, and it cannot wait for it, because the holder is below it on the stack.
+     *
+     * @throws IllegalStateException if the caller is such a task
+     */
+    public void ensureSameTask() {
+        long depth = TaskDepth.current();
+        if (depth > 0
+                && calls.stream()
+                        .anyMatch(call -> call.thread.equals(Thread.currentThread()) && call.taskDepth < depth)) {
+            throw new IllegalStateException("Another task of this thread holds " + String.join(", ", paths())
+                    + ". It waits for a future or a subtask, and its ForkJoinPool runs this task inside that wait, so this"
+                    + " task can neither enter the lock nor wait for it. Run these tasks in another kind of executor, such as"
+                    + " one with virtual threads");
+        }
+    }
+
     /** {@return whether no more code can start} */
     public boolean isOver() {
         return closed || interrupted || leases.stream().anyMatch(Lease::isOver);
@@ -324,6 +342,9 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
     public final class Call implements AutoCloseable {
         private final Thread thread = Thread.currentThread();
         private final @Nullable ClassLoader previousLoader = thread.getContextClassLoader();
+        /** Work that borrows a lease saves this stack walk, because the enclosing call of the outer work has the depth. */
+        private final long taskDepth = outer == null ? TaskDepth.current() : Long.MAX_VALUE;
+
         private final Runnable leave = entry.enter();
         private final boolean interruptible;
         private final BooleanSupplier otherInterrupts;

@@ -1,10 +1,10 @@
 package io.pinfold.spring;
 
+import io.pinfold.client.Blocking;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.config.ConfigTree;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -88,7 +88,7 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
         }
         ConfigTree tree = builder.build();
         try {
-            tree.ready().get(config.timeout().toMillis(), TimeUnit.MILLISECONDS);
+            Blocking.get(tree.ready(), Blocking.toNanos(config.timeout()));
         } catch (TimeoutException e) {
             if (tree.snapshot().entries().isEmpty()) {
                 throw new IllegalStateException(

@@ -22,6 +22,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +84,25 @@ class WithLockMethodsTest {
 
             assertThat(first.getBean(Balance.class).get()).isEqualTo(400);
         }));
+    }
+
+    @Test
+    void taskThatAPoolRunsInsideTheHoldersJoinIsRefused() {
+        bank.run(context -> {
+            Accounts accounts = context.getBean(Accounts.class);
+            try (ForkJoinPool pool = new ForkJoinPool(1)) {
+                FutureTask<String> sibling = new FutureTask<>(() -> accounts.now(7, () -> "overlapped"));
+                Future<String> holder = pool.submit(() -> accounts.now(7, () -> {
+                    CompletableFuture.runAsync(sibling, pool).join();
+                    return accounts.now(7, () -> "reentered");
+                }));
+
+                assertThat(holder.get()).isEqualTo("reentered");
+                assertThatThrownBy(sibling::get)
+                        .hasCauseInstanceOf(IllegalStateException.class)
+                        .hasMessageContaining("virtual threads");
+            }
+        });
     }
 
     @Test
