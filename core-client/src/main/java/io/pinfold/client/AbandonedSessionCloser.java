@@ -129,6 +129,14 @@ final class AbandonedSessionCloser implements ServerConnector.Driver, SessionEve
     public void heartbeatAnswered(long sentNanos) {}
 
     @Override
+    public void heartbeatUnconfirmed(long sentNanos, boolean isWriteInFlight) {}
+
+    @Override
+    public boolean needsProof() {
+        return false;
+    }
+
+    @Override
     public void bytesReceived(long nowNanos) {}
 
     @Override

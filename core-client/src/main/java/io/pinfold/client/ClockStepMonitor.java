@@ -23,6 +23,7 @@ final class ClockStepMonitor {
     /** Ordered, so that simulations are repeatable. */
     private final Set<Runnable> listeners = new LinkedHashSet<>();
 
+    private volatile boolean hasListeners;
     private @Nullable Cancellable timer;
     private boolean isStopped;
 
@@ -35,6 +36,7 @@ final class ClockStepMonitor {
         lock.lock();
         try {
             listeners.add(listener);
+            hasListeners = true;
             scheduleIfNeeded();
         } finally {
             lock.unlock();
@@ -45,9 +47,15 @@ final class ClockStepMonitor {
         lock.lock();
         try {
             listeners.remove(listener);
+            hasListeners = !listeners.isEmpty();
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Takes no lock, because each question to a lease calls it. */
+    boolean hasListeners() {
+        return hasListeners;
     }
 
     void notifyListeners() {

@@ -203,6 +203,11 @@ final class PendingCall<T> extends CallbackFuture<T> implements Call, Runnable {
     // ---- on its way ----------------------------------------------------------------------------------------------
 
     @Override
+    public boolean isWrite() {
+        return op.isWrite();
+    }
+
+    @Override
     public byte[] frame() {
         return frame;
     }

@@ -47,10 +47,12 @@ public interface Session {
      *
      * <p>Counted from the sending of the last ping or handshake that was answered, plus the timeout, minus the client's
      * lease margin (at most half of the timeout). The client sends a ping every sixth of the timeout. Answers to other
-     * requests do not count, because a follower answers them without the leader. A follower of Apache ZooKeeper
-     * answers pings without it too, so there a ping counts only once the leader has also answered a {@code sync}. This
-     * is a guarantee, as far as both clocks run at the same rate. On a ZooKeeper ensemble it needs at least the default
-     * lease margin, because the leader may only have heard of the previous ping.
+     * requests do not count, because a follower answers them without the leader. This is a guarantee, as far as both
+     * clocks run at the same rate.
+     *
+     * <p>Apache ZooKeeper answers pings without a quorum, so there it is a guarantee only while the session has a lease.
+     * The client then follows each ping with an empty transaction, and counts the ping once that is committed. This needs
+     * at least the default lease margin, because the leader may only have heard of the previous ping.
      *
      * <p>Also zero when the wall clock has advanced further than the monotonic clock since then, by more than the lease
      * margin: a suspended virtual machine may not have counted the time. It may also be that the wall clock was set

@@ -32,6 +32,7 @@ import io.pinfold.internal.SyncedRead;
 import io.pinfold.internal.core.BoundedLookback;
 import io.pinfold.internal.core.InlineBudget;
 import io.pinfold.internal.core.PartialListingCalls;
+import io.pinfold.internal.core.ProvableSession;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -345,7 +346,7 @@ final class ContenderCalls implements ContenderActions {
         if (session.id() != owner) {
             return Grant.STALE;
         }
-        if (session.remaining().isZero()) {
+        if (session.remaining().isZero() || session instanceof ProvableSession provable && !provable.prepareLease()) {
             return Grant.DOUBTED;
         }
         ClientObserver observer = placeOptions.isObserved() ? runtime.observer() : ClientObserver.NONE;

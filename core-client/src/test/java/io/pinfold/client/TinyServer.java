@@ -15,6 +15,7 @@ import io.pinfold.wire.ReplyBodyCodec;
 import io.pinfold.wire.ReplyFieldCodec;
 import io.pinfold.wire.Request;
 import io.pinfold.wire.RequestCodec;
+import io.pinfold.wire.ZooKeeperPassword;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -58,6 +59,9 @@ final class TinyServer {
      */
     final EnumSet<OpCode> unknown = EnumSet.noneOf(OpCode.class);
 
+    /** Whether the client takes this server for Apache ZooKeeper. */
+    boolean usesZooKeeperPasswords;
+
     boolean reapsContainers;
     long sessionId;
     private long zxid = 1;
@@ -83,8 +87,9 @@ final class TinyServer {
             if (request.sessionId() == 0) {
                 sessionId = 0x1000 + zxid++;
             }
+            byte[] password = usesZooKeeperPasswords ? ZooKeeperPassword.of(sessionId) : new byte[16];
             ConnectResponse response = new ConnectResponse(
-                    0, over ? 0 : request.timeoutMillis(), over ? 0 : sessionId, new byte[16], false, true);
+                    0, over ? 0 : request.timeoutMillis(), over ? 0 : sessionId, password, false, true);
             JuteWriter out = new JuteWriter();
             int mark = out.beginFrame();
             response.write(out);

@@ -45,6 +45,21 @@ class ContentionTest {
     }
 
     @Test
+    void waiterGetsItsLeaseOnlyWhenItsSessionIsProven() {
+        String before = client.put("/q/lock-", 1);
+        CompletableFuture<Optional<Lease>> answer = enter(OPTIONS);
+        client.answerAll();
+        client.session.lacksProof = true;
+
+        client.remove(before);
+        assertFalse(answer.isDone());
+
+        client.session.lacksProof = false;
+        client.answerAll();
+        assertTrue(answer.join().orElseThrow().isHeld());
+    }
+
+    @Test
     void freePlaceIsRequestedInOneFlushAndGrantedToTheCallerFirst() {
         CompletableFuture<Optional<Lease>> answer = enter(OPTIONS);
         assertEquals(List.of("create /q/_c_guid1-lock-", "children /q"), client.asked());

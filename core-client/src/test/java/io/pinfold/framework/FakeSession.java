@@ -3,12 +3,13 @@ package io.pinfold.framework;
 import io.pinfold.client.Session;
 import io.pinfold.client.SessionState;
 import io.pinfold.internal.core.ClockStepSource;
+import io.pinfold.internal.core.ProvableSession;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A session that the test keeps alive. Confined to one thread. */
-final class FakeSession implements Session, ClockStepSource {
+final class FakeSession implements Session, ClockStepSource, ProvableSession {
     static final Duration LIFE = Duration.ofSeconds(9);
 
     private final VirtualTime time;
@@ -18,6 +19,9 @@ final class FakeSession implements Session, ClockStepSource {
     /** Whether the wall clock has jumped since the last answer. */
     boolean inDoubt;
 
+    /** Whether a lease must wait for a write that confirms the session. */
+    boolean lacksProof;
+
     Duration life = LIFE;
     final List<Runnable> clockStepListeners = new ArrayList<>();
 
@@ -25,6 +29,11 @@ final class FakeSession implements Session, ClockStepSource {
         this.time = time;
         this.id = id;
         prove();
+    }
+
+    @Override
+    public boolean prepareLease() {
+        return !lacksProof;
     }
 
     /** Simulates an answer of the server at this moment. */

@@ -18,6 +18,7 @@ final class QuorumLinks implements ApacheEnsemble.Network, AutoCloseable {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Queue<Closeable> sockets = new ConcurrentLinkedQueue<>();
+    private final Queue<Closeable> followers = new ConcurrentLinkedQueue<>();
     private volatile int cutOffServer;
 
     @Override
@@ -30,6 +31,7 @@ final class QuorumLinks implements ApacheEnsemble.Network, AutoCloseable {
                 while (true) {
                     Socket follower = relay.accept();
                     sockets.add(follower);
+                    followers.add(follower);
                     inBackground(() -> connect(follower, Integer.parseInt(parts[1]), from, to));
                 }
             });
@@ -42,6 +44,14 @@ final class QuorumLinks implements ApacheEnsemble.Network, AutoCloseable {
     /** Cuts all links of the server with this ID. */
     void cutOff(int id) {
         cutOffServer = id;
+    }
+
+    /** Cuts all links of the leader with this ID, as a firewall does that rejects packets: only the followers notice it. */
+    void rejectFollowersOf(int id) throws IOException {
+        cutOff(id);
+        for (Closeable follower : followers) {
+            follower.close();
+        }
     }
 
     private Void connect(Socket follower, int port, int from, int to) throws IOException {

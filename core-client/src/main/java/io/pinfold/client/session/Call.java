@@ -34,6 +34,9 @@ public interface Call {
     /** {@return the whole frame, length included; the session writes the xid into its copy} */
     byte[] frame();
 
+    /** {@return whether the request succeeds only after a quorum has stored it} */
+    boolean isWrite();
+
     /** {@return the deadline of this call, by the loop's clock; {@link Long#MAX_VALUE} for none} */
     long deadlineNanos();
 

@@ -8,8 +8,8 @@ import java.util.ArrayDeque;
  * <p>The client sends a ping every T/6, whatever else it sends. Only answered pings and handshakes prove that the
  * session is alive: a server answers them after its leader has registered them. It answers reads by itself, and
  * continues to do so for a while after it lost the leader. The proof counts from the time of sending, because the
- * leader cannot have registered the ping earlier. On Apache ZooKeeper, a ping counts as answered with the {@code sync}
- * that follows it.
+ * leader cannot have registered the ping earlier. On Apache ZooKeeper, a later write must confirm the answer; see
+ * {@link HeartbeatConfirmer}.
  *
  * <p>The client drops a connection that was silent for T/3, which leaves time to reach another server. After 4/3 T of
  * silence it treats the session as expired: the server received our last message at most T/3 after we received its last

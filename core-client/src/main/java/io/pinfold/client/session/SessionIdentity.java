@@ -93,10 +93,10 @@ final class SessionIdentity {
     }
 
     /**
-     * {@return whether a ping proves the session only together with a {@code sync}} A follower of Apache ZooKeeper answers
-     * pings without its leader, and only the password shows that the server may be one. A read-only server proves nothing.
+     * {@return whether a heartbeat proves the session only together with a later write} Apache ZooKeeper answers
+     * heartbeats without a quorum, and only the password shows that the server may be one. A read-only server proves nothing.
      */
-    boolean needsPingSync() {
+    boolean needsConfirmingWrite() {
         return hasZooKeeperPassword && !readOnly;
     }
 

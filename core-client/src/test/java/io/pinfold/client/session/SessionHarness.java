@@ -36,12 +36,14 @@ final class SessionHarness implements SessionEffects, SessionEvents {
     final List<String> news = new ArrayList<>();
     final List<Long> heartbeatSent = new ArrayList<>();
     final List<Long> heartbeatAnswered = new ArrayList<>();
+    final List<Long> heartbeatUnconfirmed = new ArrayList<>();
     final List<Long> bytesReceived = new ArrayList<>();
     final List<ServerAddress> tried = new ArrayList<>();
     final List<Long> triedAt = new ArrayList<>();
     final List<AbandonedSession> abandoned = new ArrayList<>();
     final ArrayDeque<Seen> seen = new ArrayDeque<>();
     byte[] password = PASSWORD;
+    boolean needsProof;
     int sends;
     long now = 5_000_000_000L;
     int connection = -1;
@@ -293,6 +295,16 @@ final class SessionHarness implements SessionEffects, SessionEvents {
     public void heartbeatAnswered(long sentNanos) {
         assertTrue(heartbeatSent.contains(sentNanos), "answer to " + sentNanos + ", sent at " + heartbeatSent);
         heartbeatAnswered.add(sentNanos);
+    }
+
+    @Override
+    public void heartbeatUnconfirmed(long sentNanos, boolean isWriteInFlight) {
+        heartbeatUnconfirmed.add(sentNanos);
+    }
+
+    @Override
+    public boolean needsProof() {
+        return needsProof;
     }
 
     @Override

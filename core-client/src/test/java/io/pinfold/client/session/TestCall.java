@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A call that records its outcome. */
 final class TestCall implements Call {
     private final byte[] frame;
+    private final boolean isWrite;
     final List<String> fate;
 
     @Nullable
@@ -28,6 +29,7 @@ final class TestCall implements Call {
     TestCall(String name, Request request, List<String> fate) {
         this.name = name;
         this.fate = fate;
+        this.isWrite = request.opCode().isWrite();
         JuteWriter out = new JuteWriter();
         RequestCodec.writeFrame(out, 0, request);
         frame = out.toByteArray();
@@ -50,6 +52,11 @@ final class TestCall implements Call {
     TestCall until(long nanos) {
         deadline = nanos;
         return this;
+    }
+
+    @Override
+    public boolean isWrite() {
+        return isWrite;
     }
 
     @Override

@@ -85,6 +85,7 @@ final class ReadResponder {
                 replies.reply(connection, xid, out -> ReplyFieldCodec.writeAuthIds(out, Authentication.shown(asWhom)));
             case PING -> replies.reply(connection, Xid.PING, ErrorCode.OK);
             case SYNC -> replies.reply(connection, xid, out -> out.writeString(request.path()));
+            case MULTI -> replies.reply(connection, xid, out -> MultiReplyCodec.write(out, List.of(), List.of()));
             case ADD_WATCH -> watches.add(connection, xid, (Request.AddWatch) request);
             case CHECK_WATCHES -> watches.check(connection, xid, (Request.CheckWatches) request);
             case REMOVE_WATCHES -> watches.remove(connection, xid, (Request.RemoveWatches) request);

@@ -11,6 +11,8 @@ import io.pinfold.wire.Xid;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class SlowWritesTest {
     private static ForwardedRequest write(long seq, long connection, Request request) {
@@ -36,8 +38,13 @@ class SlowWritesTest {
         }
     }
 
-    @Test
-    void syncThatFollowsAPingIsAnsweredWhileTheDiskStalls() {
+    static List<Request> confirmations() {
+        return List.of(new Request.Multi(List.of()), new Request.Sync("/"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("confirmations")
+    void requestThatConfirmsAPingIsAnsweredWhileTheDiskStalls(Request confirmation) {
         EngineHarness harness = withLimitOfRequests(8);
         EngineHarness.Client holder = harness.session();
         writeUntilPaused(harness.session());
@@ -45,7 +52,7 @@ class SlowWritesTest {
         harness.turn();
 
         holder.send(Xid.PING, new Request.Ping());
-        holder.send(Xid.PING_SYNC, new Request.Sync("/"));
+        holder.send(Xid.PING_SYNC, confirmation);
         harness.turn();
 
         assertEquals(List.of(Xid.PING + " 0", Xid.PING_SYNC + " 0"), holder.received());
