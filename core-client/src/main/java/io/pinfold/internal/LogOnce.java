@@ -1,6 +1,7 @@
 package io.pinfold.internal;
 
 import io.pinfold.client.ClientRuntime;
+import io.pinfold.internal.core.Namespace;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +25,8 @@ public final class LogOnce {
      * @return whether the caller should log it
      */
     public static boolean shouldLog(ClientRuntime runtime, String event, Object... subject) {
-        Set<List<Object>> logged = runtime.shared(LogOnce.class, LogOnce::new)
+        Set<List<Object>> logged = runtime.shared(Namespace.class, Namespace::new)
+                .clientWide(LogOnce.class, LogOnce::new)
                 .subjectsByEvent
                 .computeIfAbsent(event, first -> ConcurrentHashMap.newKeySet());
         return logged.size() < MAX_SUBJECTS_PER_EVENT && logged.add(List.of(subject));

@@ -3,6 +3,7 @@ package io.pinfold.internal;
 import io.pinfold.client.ClientRuntime;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.internal.core.LogThrottle;
+import io.pinfold.internal.core.Namespace;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +29,9 @@ public final class LostLeaseLog {
      * @param reason the reason, as the end of a sentence
      */
     public static void report(ClientRuntime runtime, String path, long fencingToken, String reason) {
-        LogThrottle throttle = runtime.shared(LostLeaseLog.class, () -> new LostLeaseLog(runtime)).throttle;
+        LogThrottle throttle = runtime.shared(Namespace.class, Namespace::new)
+                .clientWide(LostLeaseLog.class, () -> new LostLeaseLog(runtime))
+                .throttle;
         throttle.log((suppressed, isLast) -> LOG.warn(
                 "lease-lost path={} token={} suppressed={} reason={}{}",
                 path,

@@ -61,6 +61,22 @@ class LockInOutageTest {
     }
 
     @SimulatedTest(members = 1)
+    void namespacesShareTheLimitOfTheLog(SimulatedEnsemble ensemble) throws Exception {
+        PinfoldClient holder = client(ensemble, "holder");
+        List<Lease> leases = new ArrayList<>();
+        for (int tenant = 0; tenant < 25; tenant++) {
+            holder.create("/tenant-" + tenant, null);
+            leases.add(DistributedLock.at(holder.namespace("/tenant-" + tenant), "/lock")
+                    .acquire());
+        }
+
+        ensemble.faults().kill(1);
+        ensemble.until(() -> leases.stream().allMatch(lease -> lease.lost().isDone()));
+
+        assertEquals(10, losses().size());
+    }
+
+    @SimulatedTest(members = 1)
     void holderDoesNotWaitBehindTheSessionThatItGaveUp(SimulatedEnsemble ensemble) throws Exception {
         DistributedLock lock = DistributedLock.at(client(ensemble, "holder"), "/lock");
         Lease lost = lock.acquire();

@@ -142,11 +142,11 @@ class RecipeRunnerTest extends RunnerContractTest {
                 .hasSize(1);
     }
 
-    /** The client remembers each job that it has logged. */
+    /** The client remembers each job that it has logged, in one place for all its namespaces. */
     @Test
     void onlyAThousandJobsBeforeTheirFirstPeriodAreLogged() throws Exception {
         for (int tenant = 0; tenant < 1_010; tenant++) {
-            JobGuard job = JobGuard.builder(client, "/tenant-" + tenant)
+            JobGuard job = JobGuard.builder(client.namespace("/region-" + tenant % 2), "/tenant-" + tenant)
                     .period(Period.ofDays(1), ZonedDateTime.parse("2200-01-01T00:00Z"))
                     .build();
             assertThat(job.runIfDue(run -> {})).isFalse();
