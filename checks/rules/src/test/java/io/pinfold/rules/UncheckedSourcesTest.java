@@ -2,7 +2,6 @@ package io.pinfold.rules;
 
 import static io.pinfold.rules.Repository.ROOT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 /** The list of files that Error Prone and NullAway skip can only shrink. */
 class UncheckedSourcesTest {
-    private static final int MAX_FILES = 1564;
+    /** An upper bound would let each removed file make room for a new one. */
+    private static final int FILES = 1558;
 
     /** A pattern would exempt new files, and so would the name of a deleted file when it is used again. */
     @Test
@@ -26,7 +26,9 @@ class UncheckedSourcesTest {
 
     @Test
     void listDoesNotGrow() throws IOException {
-        assertTrue(
-                Repository.uncheckedSources().size() <= MAX_FILES, "New files have to pass Error Prone and NullAway");
+        assertEquals(
+                FILES,
+                Repository.uncheckedSources().size(),
+                "New files have to pass Error Prone and NullAway. If you have removed a file, lower FILES");
     }
 }
