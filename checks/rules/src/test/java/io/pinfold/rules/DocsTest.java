@@ -48,6 +48,7 @@ class DocsTest {
             "mvn -q install -Dmaven.test.skip=true",
             ".ci/run",
             "mvn spotless:apply",
+            "mvn clean test spotless:check -P errorprone,benchmarks -Dtest=",
             "mvn -P mutants test-compile pitest:mutationCoverage",
             "mvn test -pl recipes-locks -am",
             "mvn test -pl samples -am -Dtest=",
