@@ -29,6 +29,7 @@ import io.pinfold.internal.ClosedClient;
 import io.pinfold.internal.FailureKind;
 import io.pinfold.internal.OwnWrites;
 import io.pinfold.internal.SyncedRead;
+import io.pinfold.internal.core.AcceptsPartialListing;
 import io.pinfold.internal.core.BoundedLookback;
 import io.pinfold.internal.core.InlineBudget;
 import io.pinfold.internal.core.PartialListingCalls;
@@ -251,7 +252,7 @@ final class ContenderCalls implements ContenderActions {
     }
 
     private boolean acceptsWindows() {
-        return placeOptions.ranking() instanceof FirstPlaceRanking;
+        return placeOptions.ranking() instanceof AcceptsPartialListing;
     }
 
     @Override

@@ -1,12 +1,13 @@
 package io.pinfold.framework;
 
+import io.pinfold.internal.core.AcceptsPartialListing;
 import java.util.Collection;
 
 /**
  * The ranking of locks and elections. It depends only on the places before the contender's own, which were all created
- * earlier, so a partial listing is enough for it. Every other {@link Ranking} gets the names of all children.
+ * earlier, so a partial listing is enough for it.
  */
-final class FirstPlaceRanking implements Ranking {
+final class FirstPlaceRanking implements Ranking, AcceptsPartialListing {
     private final Ranking firstOfOne;
 
     FirstPlaceRanking(PlaceNames names) {

@@ -1,16 +1,23 @@
 package io.pinfold.election;
 
+import static java.util.Objects.requireNonNull;
+
+import io.pinfold.NoAuthException;
 import io.pinfold.PinfoldException;
+import io.pinfold.ZnodePath;
 import io.pinfold.client.ClientRuntime.Cancellable;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.client.SessionState;
 import io.pinfold.client.Subscription;
 import io.pinfold.framework.Contention;
+import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.PendingAcquire;
+import io.pinfold.framework.PlaceTerms;
 import io.pinfold.framework.SerialExecutor;
 import io.pinfold.internal.ClosedClient;
 import io.pinfold.internal.Timers;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -18,13 +25,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One campaign, which may queue several times: a candidate leaves the queue while it is not healthy, and goes to the
- * end when the leader wants another successor.
+ * end when the leader wants another successor. It also stays out of the queue while it waits for Curator's selectors.
  *
  * <p>Confined to {@code executor}, except for {@code pending}.
  */
 final class ElectionAttempt {
+    /** A candidate that watched the last selector instead would lead in the moment in which that one queues again. */
+    private static final Duration SELECTOR_POLL_INTERVAL = Duration.ofSeconds(5);
+
     /** One place in the queue. Thread-safe. */
     private static final class Attempt {
+        private final SelectorsFirst ranking = new SelectorsFirst();
         private volatile boolean left;
         private @Nullable Contention contention;
     }
@@ -45,6 +56,7 @@ final class ElectionAttempt {
     private @Nullable Attempt attempt;
     private boolean leaving;
     private boolean unhealthy;
+    private Cancellable selectorPoll = () -> {};
     private Subscription gate = () -> {};
     private Subscription sessions = () -> {};
 
@@ -142,20 +154,26 @@ final class ElectionAttempt {
         onState.accept(ElectionState.CAMPAIGNING);
         Attempt begun = new Attempt();
         attempt = begun;
-        Contention contention = Contention.enter(
-                client,
-                settings.options().withOnPredecessorRead(data -> executor.execute(() -> onPredecessor(begun, data))));
+        PlaceTerms terms = settings.options().withOnPredecessorRead(data -> {
+            if (!standsByForSelector(begun)) {
+                executor.execute(() -> onPredecessor(begun, data));
+            }
+        });
+        Contention contention =
+                Contention.enter(client, settings.selectorCheck() == null ? terms : terms.withRanking(begun.ranking));
         begun.contention = contention;
         contention.onRefused(cause -> {
             pending.delayed(cause);
             onRefused.accept(cause);
         });
-        contention.onQueued(() -> {
-            entered.complete(null);
-            standby.complete(null);
-            pending.queued();
-        });
+        contention.onQueued(this::onQueued);
         contention.result().whenComplete((lease, failure) -> onAnswer(begun, lease, failure));
+    }
+
+    private void onQueued() {
+        entered.complete(null);
+        standby.complete(null);
+        pending.queued();
     }
 
     private void onAnswer(Attempt answered, @Nullable Optional<Lease> lease, @Nullable Throwable failure) {
@@ -163,14 +181,47 @@ final class ElectionAttempt {
             entered.complete(null);
             pending.grant(lease.orElseThrow());
         } else if (!answered.left && failure != null) {
-            pending.fail(failure);
+            boolean isHidden = Failures.innermost(failure) instanceof NoAuthException;
+            if (!isHidden || !standsByForSelector(answered)) {
+                pending.fail(failure);
+            }
         }
+    }
+
+    /** {@return whether the predecessor that has just been read is a selector} If so, the candidate leaves the queue. */
+    private boolean standsByForSelector(Attempt waiting) {
+        Optional<String> selector = waiting.ranking.selector();
+        selector.ifPresent(name -> executor.execute(() -> {
+            requireNonNull(settings.selectorCheck()).warnOnce(settings.path());
+            onQueued();
+            if (waiting == attempt) {
+                leave(() -> enterWhenGone(ZnodePath.child(settings.path(), name)));
+            }
+        }));
+        return selector.isPresent();
+    }
+
+    /** Polls with a read, because observers take even a short-lived znode of this candidate for that of the leader. */
+    private void enterWhenGone(String selector) {
+        if (pending.isDone() || attempt != null) {
+            return;
+        }
+        selectorPoll.cancel();
+        selectorPoll = Timers.schedule(client.runtime(), SELECTOR_POLL_INTERVAL, executor, () -> {
+            var _ = client.async(executor).exists(selector, null).whenComplete((stat, _) -> {
+                if (stat != null && stat.isPresent()) {
+                    enterWhenGone(selector);
+                } else {
+                    enter();
+                }
+            });
+        });
     }
 
     private void onPredecessor(Attempt waiting, byte[] data) {
         String successor = CandidateData.of(data).successor();
         if (waiting == attempt && !successor.isEmpty() && !successor.equals(settings.candidate())) {
-            leave(); // the leader has chosen another successor
+            leave(this::enter); // the leader has chosen another successor
         }
     }
 
@@ -181,12 +232,12 @@ final class ElectionAttempt {
         } else if (!pending.isDone()) {
             onState.accept(ElectionState.UNHEALTHY);
             pending.queued();
-            leave();
+            leave(this::enter);
         }
     }
 
-    /** Leaves the queue, and enters it again at the end when the old znode is deleted. */
-    private void leave() {
+    /** Leaves the queue, and runs the next step when the old znode is deleted. */
+    private void leave(Runnable next) {
         Attempt over = attempt;
         if (over == null || over.contention == null || pending.isDone()) {
             return;
@@ -202,12 +253,13 @@ final class ElectionAttempt {
                     if (pending.isDone()) {
                         gone.complete(null);
                     } else {
-                        enter();
+                        next.run();
                     }
                 }));
     }
 
     private void cleanUp() {
+        selectorPoll.cancel();
         gate.close();
         sessions.close();
         if (attempt != null && attempt.contention != null) {

@@ -19,7 +19,7 @@ public final class ElectionBuilder {
 
     private final RecipeClient client;
     private final String path;
-    private ElectionLayout layout = ElectionLayout.LATCH;
+    private @Nullable ElectionLayout layout;
     private List<Acl> acl = Acl.OPEN;
     private LeaseState revokeOn = LeaseState.LOST;
     private @Nullable String candidate;
@@ -70,6 +70,8 @@ public final class ElectionBuilder {
 
     /**
      * Sets the layout of the znodes, which is that of one of Apache Curator's elections; {@code LATCH} by default.
+     * Without this call, the candidate stands by while it finds Curator's {@code LeaderSelector} or mutex on its path, and
+     * checks again every five seconds.
      *
      * @param names the layout; must be the same for all candidates and observers of a path
      * @return this builder
@@ -197,7 +199,8 @@ public final class ElectionBuilder {
                 client,
                 new ElectionSettings(
                         path,
-                        layout,
+                        layout == null ? ElectionLayout.LATCH : layout,
+                        layout == null ? new SelectorCheck() : null,
                         id == null ? client.runtime().processName() : id,
                         metadata,
                         acl,

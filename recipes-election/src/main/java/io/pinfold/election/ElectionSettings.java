@@ -9,10 +9,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The options from an {@link ElectionBuilder}. Immutable. */
+/**
+ * The options from an {@link ElectionBuilder}. Thread-safe.
+ *
+ * @param selectorCheck null if the program has chosen the layout
+ */
 record ElectionSettings(
         String path,
         ElectionLayout layout,
+        @Nullable SelectorCheck selectorCheck,
         String candidate,
         String metadata,
         List<Acl> acl,

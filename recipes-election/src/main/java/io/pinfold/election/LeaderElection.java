@@ -57,7 +57,8 @@ import org.jspecify.annotations.Nullable;
  * with the default timeouts, or sooner with {@link ElectionBuilder#revokeOn}.
  *
  * <p><b>Layout.</b> The same as for Apache Curator's {@code LeaderLatch} or, as an option, its {@code LeaderSelector},
- * so candidates with either library take part in the same election. Znodes with other names are ignored.
+ * so candidates with either library take part in the same election. Znodes with other names are ignored, except that a
+ * candidate without a {@linkplain ElectionBuilder#layout chosen layout} stands by while it finds a selector.
  *
  * <p>Thread-safe. Only one run can be active at a time.
  */

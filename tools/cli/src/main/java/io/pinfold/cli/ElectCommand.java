@@ -65,7 +65,8 @@ final class ElectCommand implements Callable<Integer> {
 
     @Option(
             names = "--selector",
-            description = "Use the znode layout of Curator's LeaderSelector instead of its LeaderLatch.")
+            description = "Use the znode layout of Curator's LeaderSelector instead of its LeaderLatch. Without this"
+                    + " option, the candidate stands by while it finds a selector on PATH.")
     private boolean selector;
 
     @Mixin
@@ -127,7 +128,9 @@ final class ElectCommand implements Callable<Integer> {
         if (metadata != null) {
             settings.metadata(metadata);
         }
-        return settings.layout(selector ? ElectionLayout.SELECTOR : ElectionLayout.LATCH)
-                .build();
+        if (selector) {
+            settings.layout(ElectionLayout.SELECTOR);
+        }
+        return settings.build();
     }
 }

@@ -47,6 +47,10 @@ public final class LoggingConfigurator extends DefaultJoranConfigurator {
             // Its own settings say what it has, not how much is logged.
             logging.getLogger("io.pinfold.audit").setLevel(Level.INFO);
         }
+        if (root.getLevel().equals(Level.ERROR)) {
+            // Without this warning, nothing would explain why "pinfold elect" waits.
+            logging.getLogger("io.pinfold.election.SelectorCheck").setLevel(Level.WARN);
+        }
         String missing = System.getProperty("logback.configurationFile");
         if (missing != null) {
             root.warn("-Dlogback.configurationFile={} names no file; logging to standard error", missing);

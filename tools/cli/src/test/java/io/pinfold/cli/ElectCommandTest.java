@@ -3,6 +3,7 @@ package io.pinfold.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.pinfold.client.CreateOptions;
 import io.pinfold.election.Leader;
 import io.pinfold.election.LeaderObserver;
 import java.io.IOException;
@@ -63,6 +64,20 @@ class ElectCommandTest extends CommandScene {
             assertEquals(2, led.size());
             assertTrue(Long.parseLong(led.get(0)) < Long.parseLong(led.get(1)), led.toString());
         }
+    }
+
+    @Test
+    void standsByBesideCuratorsSelectorAndSaysWhy() throws Exception {
+        client.create(
+                "/elections/old/_c_43ed1e84-7d59-461d-8271-00e50b6125b1-lock-",
+                new byte[0],
+                CreateOptions.EPHEMERAL_SEQUENTIAL.withParents());
+
+        Invocation run = Invocation.withHeap(
+                64, dir, "elect", "-s", server.connectString(), "--wait", "1s", "/elections/old", "--", "true");
+
+        assertEquals(Failure.NOT_IN_TIME, run.exitCode(), run.err());
+        assertTrue(run.err().contains("pinfold elect --selector"), run.err());
     }
 
     private static Invocation elect(String... args) {
