@@ -3,6 +3,7 @@ package io.pinfold.queue;
 import io.pinfold.Acl;
 import io.pinfold.client.RecipeClient;
 import io.pinfold.framework.Codec;
+import io.pinfold.internal.Backoff;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,11 @@ record QueueOptions<T>(
     /** {@return whether an item may have a delivery with this number} */
     boolean allowsDelivery(int number) {
         return maxDeliveries <= 0 || number <= maxDeliveries;
+    }
+
+    /** {@return how long an item waits after the delivery with this number has failed} */
+    Duration retryDelayAfter(int number) {
+        return Backoff.delay(redeliveryPause, maxRedeliveryPause, number - 1);
     }
 
     /** {@return whether the handler of a delivery is interrupted when its claim is lost} */

@@ -1,7 +1,6 @@
 package io.pinfold.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Codec;
@@ -12,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 
 /** The examples and recommendations of the manual in deployments, and while their work fails. */
@@ -146,20 +146,22 @@ class QueueAdviceTest {
     }
 
     @SimulatedTest(members = 1)
-    void closingUsesUpTheDeliveriesAtOnceUnlessANackDelaysThem(SimulatedEnsemble ensemble, PinfoldClient client)
-            throws Exception {
+    void loopOfTakesOutlastsFourMinutesOfFailures(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         WorkQueue<String> orders = builder(client).build();
-        orders.putAll(List.of("nacked", "closed"));
-        try (Delivery<String> order = orders.take()) {
-            order.nack(MINUTE);
-        }
-        for (int i = 0; i < 10; i++) {
-            orders.tryTake().orElseThrow().close();
+        isDown = true;
+        orders.putAll(ORDERS);
+
+        while (orders.size() > 0) {
+            try (Delivery<String> order = orders.take()) {
+                isDown = ensemble.elapsed().compareTo(Duration.ofMinutes(4)) < 0;
+                track(order.item());
+                order.ack();
+            } catch (IOException _) {
+                assertEquals(0, orders.deadLetters().size());
+            }
         }
 
-        assertEquals(Optional.empty(), orders.take(Duration.ofSeconds(1)));
-        assertEquals(List.of("closed"), QueueContract.drain(orders.deadLetters()));
-        assertTrue(ensemble.elapsed().compareTo(MINUTE) < 0);
+        assertEquals(Set.copyOf(ORDERS), Set.copyOf(tracked));
     }
 
     @SimulatedTest(members = 1)
