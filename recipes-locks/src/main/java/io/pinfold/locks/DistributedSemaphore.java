@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Guarantee.</b> The permits that are held never exceed the size, except for those granted before the semaphore
  * was made smaller. A caller gets several permits at once: it never holds some while it waits for more. Callers of one
- * permit overtake each other only if a permit remains for each earlier one. All other callers, including those of Curator and of
- * 1.2.0, neither overtake nor are overtaken. A fencing token exceeds those of all acquisitions that returned before this one began.
+ * permit overtake each other only if a permit remains for each earlier one. All other callers, including those of
+ * Curator, neither overtake nor are overtaken. A fencing token exceeds those of all acquisitions that returned before this one began.
  * Holders learn of a loss like those of a {@link
  * DistributedLock}, before the server can grant the permits to another client.
  *

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UpgradeTest {
     private static final String CURRENT = "HEAD";
-    private static final String PREVIOUS = "89575048";
+    private static final String PREVIOUS = "b7cf2e68";
 
     private static final int SNAP_COUNT = 100;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -227,7 +227,6 @@ class UpgradeTest {
             workstation.run(workstation.emptyDirectory(commit), """
                     git clone -q %s .
                     git checkout -q %s
-                    rm .mvn/jvm.config # the flags of 1.2.0 conflict with those of the workstation
                     mvn -q -Dmaven.test.skip=true package -pl :pinfold-cli -am
                     cp "$(find . -path '*cli/target/pinfold.jar')" '%s'
                     """.formatted(Workstation.GIT_URL, commit, jar));

@@ -487,11 +487,6 @@ final class SmallMember implements ReplicaEffects, InMemoryEnsemble.Member<Small
         return true;
     }
 
-    /** Only the code of 1.2.0 asks this. */
-    boolean takesBlocksAhead(int peer) {
-        return true;
-    }
-
     @Override
     public boolean mayApply() {
         return true;

@@ -45,7 +45,7 @@ sealed interface PeerHandshakeFrame {
         @Override
         public void write(JuteWriter out) {
             writeHead(out, from, to, state);
-            out.writeBool(true); // 1.2.0 reads each of the five constant flags as the presence of a feature
+            out.writeBool(true); // 2.0.0 skips five constant flags, so they have to be there
             out.writeLong(process);
             out.writeLong(ageNanos);
             out.writeString(state.clients().plain());
@@ -59,7 +59,7 @@ sealed interface PeerHandshakeFrame {
         }
     }
 
-    /** Asks who answers. It begins like a {@link Hello} from and to member 0, and 1.2.0 accepts only exactly these bytes. */
+    /** Asks who answers. It begins like a {@link Hello} from and to member 0. */
     record Probe() implements PeerHandshakeFrame {
         @Override
         public void write(JuteWriter out) {
@@ -115,10 +115,7 @@ sealed interface PeerHandshakeFrame {
             return readHello(in);
         }
         if (kind == 2) {
-            String reason = in.readText();
-            return in.remaining() == 0 // 1.2.0 leaves out the rest if it is all zero
-                    ? new Refusal(reason, false, false, 0)
-                    : new Refusal(reason, in.readBool(), in.readBool(), in.readLong());
+            return new Refusal(in.readText(), in.readBool(), in.readBool(), in.readLong());
         }
         if (kind == 3) {
             byte[] key = in.readBuffer();

@@ -53,7 +53,7 @@ class PeerHandshakeFrameTest {
                 HexFormat.of().formatHex(bytes(new PeerHandshakeFrame.Probe())));
         assertEquals(
                 new PeerHandshakeFrame.Refusal("a", false, false, 0),
-                read(HexFormat.of().parseHex("020000000161")));
+                read(HexFormat.of().parseHex("02000000016100000000000000000000")));
     }
 
     @Test
