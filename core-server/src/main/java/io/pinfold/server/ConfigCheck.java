@@ -49,6 +49,10 @@ final class ConfigCheck {
         checkTrust(config.security().clients(), "ssl.clientAuth=none");
         checkTrust(config.security().onPlainPort(), "ssl.clientAuth=none");
         checkTrust(config.adminAddress() == null ? null : config.adminTls(), "admin.needClientAuth=false");
+        if (!config.members().isEmpty() && !config.security().hasPeerSecret()) {
+            checkPeerTrust(config.security().acceptingPeers());
+            checkPeerTrust(config.security().diallingPeers());
+        }
     }
 
     /** {@return the settings that contradict each other} A file with one is refused; a configuration in code gets a warning. */
@@ -157,18 +161,32 @@ final class ConfigCheck {
         }
     }
 
-    /** Without a readable trust store, Java trusts the public authorities, from which anybody can get a certificate. */
     private static void checkTrust(@Nullable TlsConfig clients, String alternative) {
+        if (clients != null && clients.clients() != TlsConfig.PeerCertificate.NOT_ASKED) {
+            requireTrustStore(
+                    clients,
+                    "clients are asked for certificates",
+                    "ssl.trustStore.location to the authority of your clients, or set " + alternative);
+        }
+    }
+
+    private static void checkPeerTrust(@Nullable TlsConfig peers) {
+        if (peers != null && !peers.hostNamesCompared()) {
+            requireTrustStore(
+                    peers,
+                    "members rely on certificates whose host names they do not verify",
+                    "ssl.quorum.trustStore.location to the authority of your members, or set"
+                            + " ssl.quorum.hostnameVerification=true");
+        }
+    }
+
+    /** Without a readable trust store, Java trusts the public authorities, from which anybody can get a certificate. */
+    private static void requireTrustStore(TlsConfig tls, String reason, String remedy) {
         String ofJvm = System.getProperty("javax.net.ssl.trustStore", "");
-        if (clients != null
-                && clients.clients() != TlsConfig.PeerCertificate.NOT_ASKED
-                && clients.trust() == null
-                && clients.managers() == null
-                && !isTrustStore(ofJvm)) {
+        if (tls.trust() == null && tls.managers() == null && !isTrustStore(ofJvm)) {
             String cause = ofJvm.isEmpty() ? "there is no trust store" : "Java cannot read " + ofJvm;
-            throw new ConfigException("clients are asked for certificates, but " + cause + ", so a certificate of"
-                    + " any public authority would be accepted. Set ssl.trustStore.location to the authority of your"
-                    + " clients, or set " + alternative);
+            throw new ConfigException(reason + ", but " + cause
+                    + ", so a certificate of any public authority would be accepted. Set " + remedy);
         }
     }
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TransportSecurityTest {
     private static final InetAddress EVERYWHERE = new InetSocketAddress(0).getAddress();
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+    private static final String TWO_MEMBERS = "server.1=127.0.0.1:1:2\nserver.2=127.0.0.1:3:4\n";
 
     @TempDir
     private Path directory;
@@ -361,6 +362,36 @@ class TransportSecurityTest {
         } finally {
             System.clearProperty("javax.net.ssl.trustStore");
         }
+    }
+
+    /** The last leaves the end that opens connections without a trust store. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "ssl.quorum.clientAuth=none", "ssl.quorum.server.trustStore.location=TLS/ca.pem"})
+    void membersThatWouldAcceptAnyPublicCertificateAreRefused(String line) {
+        ConfigException refusal = assertThrows(ConfigException.class, () -> checkUnverifiedMember(TWO_MEMBERS + line));
+
+        assertTrue(refusal.getMessage().contains("Set ssl.quorum.trustStore.location"), refusal::getMessage);
+    }
+
+    @Test
+    void oneProofOfMembershipIsEnough() throws IOException {
+        for (String proof : List.of(
+                "ssl.quorum.hostnameVerification=true",
+                "ssl.quorum.trustStore.location=TLS/ca.pem",
+                "pinfold.peerSecretFile=" + privateFile("secret", "more than 16 characters"))) {
+            assertDoesNotThrow(() -> checkUnverifiedMember(TWO_MEMBERS + proof), proof);
+        }
+        assertDoesNotThrow(() -> checkUnverifiedMember(""), "A server without peers needs none");
+    }
+
+    private void checkUnverifiedMember(String lines) throws IOException {
+        Files.writeString(Files.createDirectories(directory.resolve("data")).resolve("myid"), "1");
+        checkWithOwnCertificate("""
+                clientPort=0
+                sslQuorum=true
+                ssl.quorum.keyStore.location=TLS/server.pem
+                ssl.quorum.hostnameVerification=false
+                """ + lines);
     }
 
     private void checkWithOwnCertificate(String lines) throws IOException {
