@@ -103,6 +103,21 @@ class MemberLineTest {
         assertFalse(message.contains("out of range"), message);
     }
 
+    @Test
+    void idWithLeadingZerosIsTheSameNumber() throws IOException {
+        String lines = "server.01=a:1:2;2181\nserver.02=b:1:2;2182\nserver.010=c:1:2;2190\n";
+
+        assertEquals(2182, load(2, lines).clientPort());
+        assertEquals(2190, load(10, lines).clientPort());
+        assertTrue(refusal(lines + "server.1=d:1:2").contains("server.1 is listed twice"));
+        assertTrue(refusal(lines + "server.00=d:1:2").contains("Rename it to server.3 "));
+    }
+
+    private String refusal(String lines) {
+        return String.valueOf(
+                assertThrows(ConfigException.class, () -> load(1, lines)).getMessage());
+    }
+
     private ServerConfig load(int myId, String lines) throws IOException {
         Path data = Files.createDirectories(dir.resolve("data"));
         Files.writeString(data.resolve("myid"), myId + "\n");

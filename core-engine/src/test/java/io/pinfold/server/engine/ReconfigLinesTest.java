@@ -123,9 +123,10 @@ class ReconfigLinesTest {
         assertEquals(ONE, requireNonNull(membership().find(1)).line());
     }
 
-    @Test
-    void storedMalformedLineDoesNotRemoveItsMembersAgain() {
-        String malformed = String.join(" ", ONE, TWO, THREE);
+    @ParameterizedTest
+    @ValueSource(strings = {" server.", " server.0"})
+    void storedMalformedLineDoesNotRemoveItsMembersAgain(String key) {
+        String malformed = String.join(" ", ONE, TWO, THREE).replace(" server.", key);
         store(malformed);
         replaceAll(ErrorCode.BAD_ARGUMENTS, malformed);
     }

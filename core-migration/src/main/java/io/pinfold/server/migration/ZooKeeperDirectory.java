@@ -47,10 +47,10 @@ public record ZooKeeperDirectory(Path snapshots, Path logs) {
         return Files.isDirectory(inside) ? inside : dir;
     }
 
-    /** {@return which server this is: the number in its file {@code myid}; empty if the directory lacks that} */
+    /** {@return which server this is: the number in its file {@code myid}, without leading zeros; empty if the directory lacks that} */
     public String server() throws IOException {
         Path number = snapshots.resolveSibling("myid");
-        return Files.exists(number) ? Files.readString(number).strip() : "";
+        return Files.exists(number) ? Files.readString(number).strip().replaceFirst("^0+(?=[0-9])", "") : "";
     }
 
     /** {@return whether a server of an ensemble worked with it: only such a server has epochs} An export has one, but no log. */

@@ -141,6 +141,14 @@ class VerifyCommandTest {
         assertTrue(err.toString().contains("give the directories of 2 of the 3 servers"), err::toString);
     }
 
+    @Test
+    void serverIdMayHaveLeadingZeros() throws Exception {
+        String padded = directory(2, Acl.OPEN);
+        Files.writeString(Path.of(padded, "myid"), "02\n");
+
+        assertEquals(0, verify(directory(1, Acl.OPEN), padded), err::toString);
+    }
+
     /** It may be a copy of the other one. */
     @Test
     void directoryWithoutItsNumberDoesNotCount() throws Exception {

@@ -222,6 +222,16 @@ class EntrypointTest {
         assertRefused(advice);
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, server.02", "02, server.2", "002, server.02", "010, server.10"})
+    void healthCheckFindsItsPortIfTheIdHasLeadingZeros(String id, String key) throws Exception {
+        image.program("bin/curl", "#!/bin/sh\ncase $* in *telnet://127.0.0.1:2182) echo up ;; *) exit 7 ;; esac\n");
+        image.set("ZOO_MY_ID", id).set("ZOO_SERVERS", SERVERS.replace("server.2", key));
+
+        assertEquals(2182, start().clientPort());
+        assertEquals(new Result(0, ""), image.run("healthcheck"));
+    }
+
     @Test
     void volumeOfAnotherMemberIsRefused() throws Exception {
         image.write("var/lib/pinfold/myid", "1\n").set("ZOO_MY_ID", "2");

@@ -82,7 +82,7 @@ final class ImageRoot {
         return Files.readAllLines(path("started")).stream().skip(1).toList();
     }
 
-    private void program(String name, String text) throws IOException {
+    void program(String name, String text) throws IOException {
         write(name, text);
         Files.setPosixFilePermissions(path(name), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
