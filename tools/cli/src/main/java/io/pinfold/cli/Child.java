@@ -1,22 +1,26 @@
 package io.pinfold.cli;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toCollection;
 
 import io.pinfold.shell.UserLocale;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
- * A command that runs as a child of this process, with this process's input and output, and all that it started in turn.
- * Confined to the thread that started it.
+ * A command that runs as a child of this process, with this process's input, output and process group, and all of its processes. These
+ * are its descendants, the processes with its {@link RunMark}, and their descendants. Confined to the thread that started it.
  */
 final class Child {
     /** For processes that were killed to be gone. */
@@ -25,22 +29,23 @@ final class Child {
     private static final long POLL_NANOS = 20_000_000L;
 
     private final Process root;
-    /** Everybody who was seen: whose parent is gone cannot be found any more. */
-    private final Set<ProcessHandle> family = new LinkedHashSet<>();
-
-    private Child(Process root) {
-        this.root = root;
-    }
+    private final RunMark mark;
+    private final OrphanGuard guard;
+    /** The processes that have received SIGTERM from this one. Some programs take a second signal as a request to abort. */
+    private final Set<ProcessHandle> terminated = new HashSet<>();
+    /** The processes that ran at the last search. They stay known when their parents end, even without the mark. */
+    private Set<ProcessHandle> family;
 
     /** Starts a command with more in its environment. */
-    static Child start(List<String> command, Map<String, String> more) throws IOException {
+    Child(List<String> command, Map<String, String> more, RunMark mark, OrphanGuard guard) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().putAll(more);
-        return new Child(UserLocale.start(builder));
-    }
-
-    long pid() {
-        return root.pid();
+        mark.addTo(builder.environment());
+        this.root = UserLocale.start(builder);
+        this.mark = mark;
+        this.guard = guard;
+        this.family = Set.of(root.toHandle());
+        guard.guard(family);
     }
 
     /** {@return the exit code, when the command has ended; 128 and more for a signal} */
@@ -48,39 +53,97 @@ final class Child {
         return root.onExit().thenApply(Process::exitValue);
     }
 
-    /** Asks the command to end, as a signal to this process did; what it started is its own affair at first. */
-    void terminate() {
-        recordFamily();
-        root.destroy();
+    /** {@return the PIDs and programs of the processes that run} Their arguments may contain secrets. */
+    String remaining() {
+        return search().stream()
+                .map(each -> each.pid()
+                        + each.info()
+                                .command()
+                                .map(path -> " (" + new File(path).getName() + ")")
+                                .orElse(""))
+                .collect(joining(", "));
     }
 
-    /** Sees to it that nothing of the command is left: asks, and after a while, or when interrupted, does not ask. */
-    void end(Duration grace) throws InterruptedException {
-        recordFamily();
-        family.forEach(ProcessHandle::destroy);
-        boolean gone = false;
-        try {
-            gone = areGone(grace);
-        } finally {
-            if (!gone) {
-                recordFamily();
-                family.forEach(ProcessHandle::destroyForcibly);
+    /** {@return whether all processes have ended within a time, or the wait was called off} It sends no signal. */
+    boolean await(Duration timeout, Future<?> calledOff) throws InterruptedException {
+        return poll(timeout, () -> calledOff.isDone() || areGone());
+    }
+
+    /**
+     * Like {@link #await}, but sends SIGTERM to the command, and to its other processes once it has exited. Call it again to wait longer.
+     */
+    boolean terminate(Duration timeout, Future<?> calledOff) throws InterruptedException {
+        search();
+        return poll(timeout, () -> {
+            if (calledOff.isDone() || areGone()) {
+                return true;
             }
-        }
-        if (!gone) {
-            areGone(BURIAL);
+            if (family.contains(root.toHandle())) {
+                terminateOnce(root.toHandle());
+            } else {
+                terminateRest();
+            }
+            return false;
+        });
+    }
+
+    /**
+     * The first call signals all processes. What they start afterwards may be a step of their cleanup, and so is left to them. If its
+     * parent ends, however, nobody else would stop it.
+     */
+    private void terminateRest() {
+        boolean isFirst = terminated.stream().allMatch(root.toHandle()::equals);
+        family.stream()
+                .filter(each -> !terminated.contains(each))
+                .filter(each ->
+                        isFirst || each.parent().filter(family::contains).isEmpty())
+                .toList()
+                .forEach(this::terminateOnce);
+    }
+
+    private void terminateOnce(ProcessHandle process) {
+        if (terminated.add(process)) {
+            process.destroy();
         }
     }
 
-    private void recordFamily() {
-        family.add(root.toHandle());
-        root.descendants().forEach(family::add);
+    /** Sends SIGTERM to all processes, and SIGKILL after a grace period or when this thread is interrupted. */
+    void end(Duration grace) throws InterruptedException {
+        search().forEach(this::terminateOnce);
+        try {
+            poll(grace, this::areGone);
+        } finally {
+            search().forEach(ProcessHandle::destroyForcibly);
+            search().forEach(ProcessHandle::destroyForcibly); // Some may have started during the first search.
+        }
+        poll(BURIAL, this::areGone);
     }
 
-    private boolean areGone(Duration within) throws InterruptedException {
+    /** A search can miss a process that is just starting, so only two empty ones count. */
+    private boolean areGone() {
+        boolean isUnchanged = !family.isEmpty() && family.stream().allMatch(ProcFs::runs);
+        return !isUnchanged && search().isEmpty() && search().isEmpty();
+    }
+
+    private Set<ProcessHandle> search() {
+        Set<ProcessHandle> known = running(Stream.concat(family.stream(), mark.processes()));
+        // Each call of descendants() reads all processes of the system, so only the root of each tree gets one.
+        Stream<ProcessHandle> descendants = known.stream()
+                .filter(each -> each.parent().filter(known::contains).isEmpty())
+                .flatMap(ProcessHandle::descendants);
+        family = running(Stream.concat(known.stream(), descendants));
+        guard.guard(family);
+        return family;
+    }
+
+    private Set<ProcessHandle> running(Stream<ProcessHandle> processes) {
+        return processes.filter(each -> !guard.is(each) && ProcFs.runs(each)).collect(toCollection(LinkedHashSet::new));
+    }
+
+    private static boolean poll(Duration timeout, BooleanSupplier isDone) throws InterruptedException {
         long begun = System.nanoTime();
-        while (family.stream().anyMatch(Child::runs)) {
-            if (System.nanoTime() - begun >= within.toNanos()) {
+        while (!isDone.getAsBoolean()) {
+            if (System.nanoTime() - begun >= timeout.toNanos()) {
                 return false;
             }
             LockSupport.parkNanos(POLL_NANOS);
@@ -89,21 +152,5 @@ final class Child {
             }
         }
         return true;
-    }
-
-    /**
-     * {@return whether a process still does something} One that has ended exists until its parent asks for its exit code; the first
-     * process of a container often never does.
-     */
-    static boolean runs(ProcessHandle process) {
-        if (!process.isAlive()) {
-            return false;
-        }
-        try {
-            String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"), ISO_8859_1);
-            return !stat.startsWith(") Z", stat.lastIndexOf(')'));
-        } catch (IOException e) {
-            return process.isAlive(); // another operating system, or it has just ended
-        }
     }
 }

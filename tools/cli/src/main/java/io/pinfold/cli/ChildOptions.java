@@ -24,10 +24,16 @@ final class ChildOptions {
                     + " default, they have exited before the server can grant the lock or the leadership to another"
                     + " process. A lost connection alone does not end the lease, because the session may survive it.";
     static final String SIGNALS =
-            "Signals: pinfold forwards SIGTERM, SIGINT and SIGHUP to COMMAND as SIGTERM. When COMMAND has exited, pinfold"
-                    + " terminates the processes that it left behind and releases the lease. If pinfold itself receives"
-                    + " SIGKILL, a helper in /bin/sh ends COMMAND as if the lease were lost. Windows has neither that shell"
-                    + " nor SIGTERM, so COMMAND outlives a killed pinfold there, and is otherwise killed immediately.";
+            "Signals: pinfold forwards SIGTERM, SIGINT and SIGHUP to COMMAND as SIGTERM. When COMMAND has then exited, or"
+                    + " if its exit code says that such a signal, SIGQUIT or SIGKILL has ended it, its remaining processes"
+                    + " receive SIGTERM. pinfold holds the lease until all have ended, and lists them every 10 s. After any"
+                    + " other end of COMMAND, they keep running. If pinfold itself receives SIGKILL, a helper in /bin/sh"
+                    + " ends them as if the lease were lost. Windows has neither that shell nor SIGTERM, so COMMAND"
+                    + " outlives a killed pinfold there, and is otherwise killed immediately.%n%n"
+                    + "Processes: those of COMMAND are its descendants. On Linux, they include the processes in the session"
+                    + " of pinfold that have inherited the mark in PINFOLD_RUNS, and the whole session if pinfold was alone"
+                    + " in it, as under a service manager. Start a daemon that must outlive a signal or a loss with setsid"
+                    + " -f.";
 
     /** What to do when the connection is lost, and whoever holds may lose soon. */
     enum Uncertain {

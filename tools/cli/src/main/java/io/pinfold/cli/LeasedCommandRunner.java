@@ -12,10 +12,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a command while a lease is held, and ends it when the lease is lost. Confined to the thread that runs it, which is
@@ -24,6 +24,12 @@ import org.jspecify.annotations.Nullable;
 final class LeasedCommandRunner {
     private static final int NOT_EXECUTABLE = 126;
     private static final int NOT_FOUND = 127;
+    /** The exit codes after SIGHUP, SIGINT, SIGQUIT, SIGKILL and SIGTERM. Such a command has not left its processes on purpose. */
+    private static final Set<Integer> ENDED_BY_SIGNAL = Set.of(129, 130, 131, 137, 143);
+    /** A command that handles a signal to all processes can exit before this process has noticed that signal. */
+    private static final Duration SIGNAL_DELAY = Duration.ofSeconds(1);
+
+    private static final Duration REMINDER = Duration.ofSeconds(10);
 
     private final PinfoldClient client;
     private final ServerOptions servers;
@@ -34,7 +40,7 @@ final class LeasedCommandRunner {
      * How it ended.
      *
      * @param exitCode the command's own, or why there is none
-     * @param lost whether the lease was lost while the command ran
+     * @param lost whether the lease was lost while the command ran, and no signal has asked this process to end
      */
     record Outcome(int exitCode, boolean lost) {}
 
@@ -50,12 +56,11 @@ final class LeasedCommandRunner {
         CompletableFuture<String> over = new CompletableFuture<>();
         lease.lost().thenAccept(lost -> over.complete(sentence(lost.reason())));
         Subscription news = client.addSessionListener((session, state) -> stopIfUncertain(lease, over));
-        try (OrphanGuard guard = new OrphanGuard(grace())) {
+        RunMark mark = RunMark.create();
+        try (OrphanGuard guard = new OrphanGuard(mark, grace())) {
             stopIfUncertain(lease, over); // what happened before is not news
             tell("holding " + path + ", token " + lease.fencingToken());
-            Child child = Child.start(options.command(), environment(path, lease, more));
-            guard.guard(child);
-            return run(child, lease, over);
+            return run(new Child(options.command(), environment(path, lease, more), mark, guard), lease, over);
         } catch (IOException e) {
             err.println("pinfold: " + e.getMessage());
             return new Outcome(isMissing(options.command().getFirst()) ? NOT_FOUND : NOT_EXECUTABLE, false);
@@ -65,36 +70,37 @@ final class LeasedCommandRunner {
     }
 
     private Outcome run(Child child, Lease lease, CompletableFuture<String> over) throws InterruptedException {
-        Integer exitCode = firstOf(child, over);
-        if (exitCode != null && lease.state() != LeaseState.LOST) {
-            tell("the command exited with code " + exitCode);
-            return new Outcome(exitCode, false);
+        CompletableFuture<Integer> ended = child.ended();
+        boolean isSignalled = false;
+        try {
+            CompletableFuture.anyOf(ended, over).get();
+            if (!over.isDone() && ENDED_BY_SIGNAL.contains(ended.join())) {
+                terminate(child, lease, over);
+            } else {
+                child.await(SIGNAL_DELAY, over); // Unless a signal arrives, what the command has left lives on.
+            }
+        } catch (InterruptedException e) { // this process is to end: so is the command, in its own time
+            isSignalled = true;
+            tell("forwarding the signal");
+            terminate(child, lease, over);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause()); // neither fails
+        }
+        if (!over.isDone() && lease.state() != LeaseState.LOST) {
+            tell("the command exited with code " + ended.join());
+            return new Outcome(ended.join(), false);
         }
         String why = over.getNow("the lease was lost while the command was exiting");
         err.println("pinfold: lost " + lease.path() + ": " + why);
         child.end(grace());
-        return new Outcome(Failure.LOST, true);
+        return new Outcome(Failure.LOST, !isSignalled);
     }
 
-    /** {@return the exit code if the command ended first, null if it has to} */
-    private @Nullable Integer firstOf(Child child, CompletableFuture<String> over) throws InterruptedException {
-        CompletableFuture<Integer> ended = child.ended();
-        CompletableFuture<?> first = CompletableFuture.anyOf(ended, over);
-        try {
-            try {
-                first.get();
-            } catch (InterruptedException e) { // this process is to end: so is the command, in its own time
-                tell("forwarding the signal");
-                child.terminate();
-                first.get();
-                if (!over.isDone()) {
-                    child.end(grace());
-                }
-            }
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause()); // neither fails
+    /** Waits for as long as the lease is held, because SIGKILL would cut a slow planned stop short. */
+    private void terminate(Child child, Lease lease, CompletableFuture<String> over) throws InterruptedException {
+        while (!child.terminate(REMINDER, over)) {
+            err.println("pinfold: holding " + lease.path() + " until these processes have ended: " + child.remaining());
         }
-        return over.isDone() ? null : ended.join();
     }
 
     /** Looks for the program as a shell does. Java reports why a start failed only in a message, which changes between releases. */

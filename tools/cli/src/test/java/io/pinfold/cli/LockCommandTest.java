@@ -184,11 +184,11 @@ class LockCommandTest extends CommandScene {
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> parent.children().count() == 1);
             ProcessHandle ended = parent.children().findFirst().orElseThrow();
-            assertTrue(Child.runs(ended));
+            assertTrue(ProcFs.runs(ended));
 
             ended.destroy();
 
-            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !Child.runs(ended));
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !ProcFs.runs(ended));
             assertTrue(ended.isAlive(), "It is a zombie");
         } finally {
             parent.destroyForcibly();
@@ -272,7 +272,7 @@ class LockCommandTest extends CommandScene {
         try {
             pinfold.destroyForcibly();
 
-            Awaitility.await().until(() -> !Child.runs(child) && !Child.runs(grandchild));
+            Awaitility.await().until(() -> !ProcFs.runs(child) && !ProcFs.runs(grandchild));
         } finally {
             grandchild.destroyForcibly();
         }
