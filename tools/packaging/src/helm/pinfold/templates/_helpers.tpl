@@ -38,3 +38,8 @@
   {{- with $value }}{{ dict $key . | toYaml | nindent 2 }}{{ end }}
 {{- end }}
 {{- end }}
+
+{{/* Every advice to set a value includes this sentence, because "helm upgrade --set" alone resets all other values of the release. */}}
+{{- define "pinfold.howToSet" -}}
+Unless your helm upgrade command passes all of your values, keep them by adding --reset-then-reuse-values --set '{{ . }}' (Helm 3.14 or newer).
+{{- end }}

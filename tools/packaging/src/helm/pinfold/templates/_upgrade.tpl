@@ -5,10 +5,10 @@
 {{- with dig "data" "zoo.cfg" "" (lookup "v1" "ConfigMap" .Release.Namespace $name) }}
   {{- $members := len (regexFindAll "(?m)^server\\." . -1) }}
   {{- if ne $members (int $.Values.members) }}
-    {{- fail (printf "The ensemble has %d members, and an upgrade cannot change that to %d. Set members=%d, or first follow \"Change the number of members\" in docs/operations/containers.md." $members (int $.Values.members) $members) }}
+    {{- fail (printf "The ensemble has %d members, and an upgrade cannot change that to %d. Set members=%d, or first follow \"Change the number of members\" in docs/operations/containers.md. %s" $members (int $.Values.members) $members (include "pinfold.howToSet" (printf "members=%d" $members))) }}
   {{- end }}
   {{- if and (dig "spec" "replicas" 0 $set) (eq (regexMatch "(?m)^sslQuorum=true" .) (empty $.Values.tlsSecret)) }}
-    {{- fail (printf "Members with and without TLS cannot talk to each other. To turn TLS on or off, first stop all members with: kubectl scale statefulset %s --replicas=0" $name) }}
+    {{- fail (printf "Members with and without TLS cannot talk to each other. To turn TLS on or off, first stop all members with: kubectl scale --namespace %s statefulset %s --replicas=0" $.Release.Namespace $name) }}
   {{- end }}
 {{- end }}
 {{- $strategy := include "pinfold.updateStrategies" . | fromYamlArray | last }}
@@ -89,7 +89,7 @@ above the highest unready one are at risk, and only if the ready pods are a bare
 {{- if eq (len $unready) (div $members 2) }}
   {{- range $atRisk }}
     {{- if include "pinfold.isOutdated" (list $root $set .) }}
-      {{- fail (printf "This upgrade would restart %s, and the ensemble would lose its majority, because these pods are not ready: %s. Wait until they are ready, or repair them. If the upgrade is the repair, run it with updateStrategy=OnDelete, and delete the unready pods first. If the upgrade does not change the pods, another tool has changed their template; then run it with updateStrategy=OnDelete, and delete no pod. See \"Upgrades\" in docs/operations/containers.md." .metadata.name (join ", " $unready)) }}
+      {{- fail (printf "This upgrade would restart %s, and the ensemble would lose its majority, because these pods are not ready: %s. Wait until they are ready, or repair them. If the upgrade is the repair, run it with updateStrategy=OnDelete, and delete the unready pods first. If the upgrade does not change the pods, another tool has changed their template; then run it with updateStrategy=OnDelete, and delete no pod. %s See \"Upgrades\" in docs/operations/containers.md." .metadata.name (join ", " $unready) (include "pinfold.howToSet" "updateStrategy=OnDelete")) }}
     {{- end }}
   {{- end }}
 {{- end }}
@@ -140,15 +140,17 @@ above the highest unready one are at risk, and only if the ready pods are a bare
 {{/*
 The namespaces besides the release's own that may reach the client port, as a JSON array; "*" stands for all clients.
 
-Without the value, the port is open only if it needs a certificate, or if the chart cannot read the cluster and so cannot tell an
-installation from an upgrade. An upgrade is refused if it would lock out clients that the live policy admits.
+Without the value, the port is open only if it needs a certificate. The chart refuses an upgrade that would lock out clients that the
+live policy admits. Without a cluster it cannot tell such an upgrade from an installation, and so refuses both.
 */}}
 {{- define "pinfold.clientNamespaces" -}}
 {{- $name := include "pinfold.name" . }}
 {{- if not (kindIs "invalid" .Values.clientNamespaces) }}
   {{- compact .Values.clientNamespaces | toJson }}
-{{- else if or .Values.tlsSecret (not (lookup "apps/v1" "StatefulSet" .Release.Namespace "")) }}
+{{- else if .Values.tlsSecret }}
   {{- list "*" | toJson }}
+{{- else if not (lookup "apps/v1" "StatefulSet" .Release.Namespace "") }}
+  {{- fail "The chart cannot read the cluster, and so does not know which clients connect. Add clientNamespaces to your values: [] admits only the release's namespace, [a, b] also admits those namespaces, and [\"*\"] admits all clients. Pods with hostNetwork usually need the last." }}
 {{- else }}
   {{- $policy := lookup "networking.k8s.io/v1" "NetworkPolicy" .Release.Namespace $name }}
   {{- $admitsOthers := and (not $policy) (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
@@ -158,7 +160,7 @@ installation from an upgrade. An upgrade is refused if it would lock out clients
     {{- end }}
   {{- end }}
   {{- if $admitsOthers }}
-    {{- fail (printf "Clients outside the namespace %s can connect now, and this upgrade would lock them out. List their namespaces with --set 'clientNamespaces={a,b}'. To admit no others, use '{}'; to admit all clients, use '{*}'." .Release.Namespace) }}
+    {{- fail (printf "Clients outside the namespace %s can connect now, and this upgrade would lock them out. List their namespaces in the value clientNamespaces. %s To admit no others, use '{}'. To admit all clients, use '{*}', which pods with hostNetwork and clients outside the cluster usually need." .Release.Namespace (include "pinfold.howToSet" "clientNamespaces={a,b}")) }}
   {{- end }}
   {{- list | toJson }}
 {{- end }}

@@ -68,6 +68,7 @@ class DocsTest {
             "docker build -t pinfold",
             "docker run",
             "helm install pinfold",
+            "values=$(helm get values pinfold",
             "helm template pinfold",
             "kubectl create secret generic pinfold-logins",
             "kubectl delete pvc data-pinfold-",

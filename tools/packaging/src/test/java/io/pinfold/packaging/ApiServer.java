@@ -9,8 +9,10 @@ import java.util.UUID;
 final class ApiServer {
     static final String CHART = "tools/packaging/src/helm/pinfold";
     static final String INSTALL = "helm upgrade --install pinfold " + CHART + " ";
-    /** An upgrade of a release before 2.0.0 must say which clients it admits. */
+    /** A template without TLS, and an upgrade of a release before 2.0.0, must say which clients they admit. */
     static final String ALL_CLIENTS = "--set 'clientNamespaces={*}' ";
+    /** With this option, an upgrade that sets a value keeps the others. */
+    static final String KEEP_VALUES = "--reset-then-reuse-values ";
     /** A file that sets every value that the chart passes through. */
     static final String VALUES = "tools/packaging/src/test/resources/platform-values.yaml";
 
@@ -68,6 +70,11 @@ final class ApiServer {
     /** {@return the directory of the chart of the previous release} */
     static String previousChart(Sandbox sandbox) throws IOException, InterruptedException {
         return chartOf(sandbox, Sandbox.PREVIOUS_RELEASE);
+    }
+
+    /** {@return the directory of the chart of 1.2.0, the last release that admitted all clients by default} */
+    static String openChart(Sandbox sandbox) throws IOException, InterruptedException {
+        return chartOf(sandbox, "89575048");
     }
 
     /** {@return the directory of the chart of a commit} */

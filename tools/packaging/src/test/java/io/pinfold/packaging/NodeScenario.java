@@ -1,6 +1,7 @@
 package io.pinfold.packaging;
 
 import static io.pinfold.packaging.ApiServer.CHART;
+import static io.pinfold.packaging.ApiServer.KEEP_VALUES;
 import static io.pinfold.packaging.Sandbox.assertContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -106,8 +107,10 @@ final class NodeScenario {
     }
 
     private void upgrade() throws Exception {
-        // The earlier probes can fail on a slow machine, and the chart then refuses the upgrade.
-        String notes = retry("helm upgrade pinfold " + CHART + " --set members=5" + VALUES);
+        // The annotation stands for a new image, which restarts the pods. The chart refuses that while a slow pod is
+        // not ready.
+        String notes =
+                retry("helm upgrade pinfold " + CHART + " --set members=5,podAnnotations.upgraded=once" + VALUES);
         awaitRollout(5);
 
         assertEquals("5 5 5 5 5", run("kubectl get pods -l app=pinfold -o jsonpath={..readinessProbe.timeoutSeconds}"));
@@ -123,8 +126,9 @@ final class NodeScenario {
                         .replace("pinfold-4", "pinfold-3")
                         .replace("remove 5", "remove 4"));
 
-        run(Manual.resize(3).replace(" --set ", VALUES + " --set "));
-        run("helm upgrade pinfold " + CHART + " --set members=3" + VALUES);
+        run(Manual.resize(3));
+        run("helm upgrade pinfold " + CHART + " "
+                + Manual.command("--reset-then-reuse-values --set").replace("=5", "=3"));
         run(Manual.command("kubectl delete pvc data-pinfold-3"));
         awaitRollout(3);
 
@@ -218,7 +222,7 @@ final class NodeScenario {
         assertContains("yes", runInPod("pod pinfold get /kept"));
         assertEquals(before, run(configuration) + runInPod(members));
         // Helm must still own the configuration, or it would refuse to change it.
-        run("helm upgrade pinfold " + CHART + " --set prometheus.enabled=false" + VALUES);
+        run("helm upgrade pinfold " + CHART + " " + KEEP_VALUES + "--set prometheus.enabled=false");
     }
 
     private void awaitRollout(int members) throws IOException {
