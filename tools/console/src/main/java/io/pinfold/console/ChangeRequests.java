@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.pinfold.Acl;
 import io.pinfold.BadVersionException;
 import io.pinfold.ErrorCode;
+import io.pinfold.NoNodeException;
 import io.pinfold.Op;
 import io.pinfold.OutcomeUnknownException;
 import io.pinfold.Stat;
@@ -12,11 +13,9 @@ import io.pinfold.TransactionFailedException;
 import io.pinfold.ZnodePath;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.console.diagnosis.DeadLetters;
-import io.pinfold.framework.Codec;
+import io.pinfold.console.diagnosis.PathDiagnoser;
 import io.pinfold.framework.Failures;
 import io.pinfold.framework.Waiting;
-import io.pinfold.queue.Delivery;
-import io.pinfold.queue.WorkQueue;
 import io.pinfold.server.admin.ConsoleProvider.People;
 import io.pinfold.server.engine.AuditLine;
 import io.pinfold.server.engine.AuditLine.Result;
@@ -29,7 +28,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -41,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class ChangeRequests {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final String DONE = "{}";
 
     private final MemberQueries queries;
     private final Subtree subtree;
@@ -57,11 +56,11 @@ final class ChangeRequests {
     }
 
     /**
-     * Carries out a change; fails if it is refused.
+     * {@return the outcome of a change as JSON; fails if the change is refused}
      *
      * @param refusal why the viewer may change nothing; empty if that depends on the change
      */
-    CompletableFuture<Void> carryOut(Viewer viewer, Query change, String refusal) {
+    CompletableFuture<String> carryOut(Viewer viewer, Query change, String refusal) {
         return CompletableFuture.completedFuture(change)
                 .thenCompose(asked -> {
                     if (!refusal.isEmpty()) {
@@ -69,7 +68,7 @@ final class ChangeRequests {
                     }
                     return upToDate(viewer).thenCompose(done -> begin(viewer, asked));
                 })
-                .whenComplete((nothing, failure) -> people.audit(
+                .whenComplete((_, failure) -> people.audit(
                         AuditLine.Kind.SECURITY,
                         new AuditLine()
                                 .with("user", viewer.user())
@@ -92,13 +91,13 @@ final class ChangeRequests {
         return Failures.innermost(failure) instanceof OutcomeUnknownException ? Result.INVOKED : Result.FAILURE;
     }
 
-    private CompletableFuture<Void> begin(Viewer viewer, Query change) {
+    private CompletableFuture<String> begin(Viewer viewer, Query change) {
         return switch (change.view()) {
-            case "set" -> set(viewer, change);
-            case "delete" -> delete(viewer, change);
+            case "set" -> set(viewer, change).thenApply(_ -> DONE);
+            case "delete" -> delete(viewer, change).thenApply(_ -> DONE);
             case "retry" -> retry(viewer, change);
             case "retry-all" -> retryAll(viewer, ZnodePath.check(change.needed("path")));
-            case "end-session" -> endSession(viewer, change.hex("id"));
+            case "end-session" -> endSession(viewer, change.hex("id")).thenApply(_ -> DONE);
             default -> throw new IllegalArgumentException("the console cannot do " + change.view());
         };
     }
@@ -115,19 +114,26 @@ final class ChangeRequests {
         return change(
                 viewer,
                 client -> { // it may have waited for others, so it looks right before
-                    if (shown != 0 && client.exists(path).map(Stat::mzxid).orElse(0L) != shown) {
+                    Stat present = client.exists(path).orElseThrow(() -> gone(path));
+                    if (shown != 0 && present.mzxid() != shown) {
                         throw changed();
                     }
                     try {
                         client.set(path, value, version);
                     } catch (BadVersionException e) {
                         throw changed();
+                    } catch (NoNodeException e) {
+                        throw gone(path);
                     }
                 });
     }
 
     private static IllegalArgumentException changed() {
         return new IllegalArgumentException("nothing was saved, because the value changed after it was shown to you");
+    }
+
+    private static NoNodeException gone(String path) {
+        return new NoNodeException(path, "nothing was saved, because the znode is gone");
     }
 
     private interface Change {
@@ -182,57 +188,51 @@ final class ChangeRequests {
                 + " or something below it changed after it was shown to you; review it and try again");
     }
 
-    /** Puts the first dead letter back into its queue, if it is the one that was shown. It keeps its access control list. */
-    private CompletableFuture<Void> retry(Viewer viewer, Query change) {
+    /** Puts the dead letter that was shown back into its queue, or else the first one. It keeps its ACL. */
+    private CompletableFuture<String> retry(Viewer viewer, Query change) {
         String path = ZnodePath.check(change.needed("path"));
-        String shown = change.text("item");
-        return ItemsView.firstDeadLetter(queries, viewer, path).thenCompose(first -> {
-            if (!shown.isEmpty() && !shown.equals(first.item().id())) {
-                throw anotherIsFirst();
-            }
-            return clients.run(viewer.person(), first.acl(), client -> {
-                putBack(client, path, first.item().id());
-                return null;
-            });
-        });
+        return ItemsView.firstDeadLetter(queries, viewer, path, change.text("item"))
+                .thenCompose(letter -> moveBack(
+                        viewer,
+                        path,
+                        client -> DeadLetters.retryOne(
+                                client, path, letter.acl(), letter.item().id())));
     }
 
-    private static void putBack(PinfoldClient client, String path, String id) {
-        try (WorkQueue<byte[]> queue = WorkQueue.at(client, path, Codec.BYTES);
-                WorkQueue<byte[]> dead = queue.deadLetters()) {
-            Optional<Delivery<byte[]>> taken = dead.takeAsync(PATIENCE).join();
-            try (Delivery<byte[]> letter =
-                    taken.orElseThrow(() -> new IllegalArgumentException("there is no dead letter"))) {
-                if (!letter.id().equals(id)) {
-                    throw anotherIsFirst();
-                }
-                letter.moveTo(queue);
-            }
-        }
-    }
-
-    private CompletableFuture<Void> retryAll(Viewer viewer, String path) {
+    private CompletableFuture<String> retryAll(Viewer viewer, String path) {
         return ItemsView.aclOfDeadLetters(queries, viewer, path)
-                .thenCompose(acl -> clients.run(viewer.person(), acl, client -> {
-                    putAllBack(client, path, acl);
-                    return null;
-                }));
+                .thenCompose(acl -> moveBack(viewer, path, client -> DeadLetters.retry(client, path, acl, null)));
     }
 
-    private static void putAllBack(PinfoldClient client, String path, List<Acl> acl) {
-        try {
-            if (DeadLetters.retry(client, path, acl, null) == 0) {
-                throw new IllegalArgumentException(
-                        "nothing was put back, because the dead letters are claimed or paused");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new OutcomeUnknownException(path, "the console stopped before all dead letters were put back");
+    private interface Retry {
+        /** {@return the number of dead letters that were moved} */
+        int run(PinfoldClient client) throws InterruptedException;
+    }
+
+    /** {@return how many dead letters were moved, and how many remain; fails if none was moved} */
+    private CompletableFuture<String> moveBack(Viewer viewer, String path, Retry retry) {
+        return clients.run(viewer.person(), client -> {
+                    try {
+                        return retry.run(client);
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                        throw new OutcomeUnknownException(path, "the console stopped during the retry");
+                    }
+                })
+                .thenCompose(moved ->
+                        ItemsView.countDeadLetters(queries, viewer, path).thenApply(left -> retried(moved, left)));
+    }
+
+    private static String retried(int moved, int remaining) {
+        if (moved == 0) {
+            throw new IllegalArgumentException("nothing was put back, and "
+                    + PathDiagnoser.counted(remaining, "dead letter remains", "dead letters remain")
+                    + "; a letter cannot be retried while a client holds it, or while the dead letters are paused");
         }
-    }
-
-    private static IllegalArgumentException anotherIsFirst() {
-        return new IllegalArgumentException("nothing was put back, because a different dead letter is now first");
+        return Json.object(json -> {
+            json.writeNumberProperty("moved", moved);
+            json.writeNumberProperty("remaining", remaining);
+        });
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.pinfold.console;
 
-import io.pinfold.Acl;
 import io.pinfold.AuthId;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.net.LocalEnvironment;
@@ -40,13 +39,6 @@ final class Clients {
         }
     }
 
-    /**
-     * Who has a client. Immutable.
-     *
-     * @param acl of the znodes that the client creates
-     */
-    private record Actor(Person person, List<Acl> acl) {}
-
     /** A client, and what it does. */
     private static final class Open {
         final PinfoldClient client;
@@ -64,7 +56,7 @@ final class Clients {
     private final Executor blocking;
     private final ScheduledExecutorService console;
     /** Those that were used last are the last. */
-    private final Map<Actor, Open> open = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Person, Open> open = new LinkedHashMap<>(16, 0.75f, true);
     /** For whom closed clients acted, by session, the oldest first. */
     private final Map<Long, String> formerUsers = new LinkedHashMap<>();
 
@@ -76,24 +68,17 @@ final class Clients {
 
     /** Does something with a person's rights that may block. {@return its result, on the console's thread} */
     <T> CompletableFuture<T> run(Person person, Function<PinfoldClient, T> task) {
-        return run(person, Acl.OPEN, task);
-    }
-
-    /** As {@link #run(Person, Function)}, and gives new znodes an access control list. */
-    <T> CompletableFuture<T> run(Person person, List<Acl> acl, Function<PinfoldClient, T> task) {
-        Open used = open.computeIfAbsent(new Actor(person, acl), this::connect);
+        Open used = open.computeIfAbsent(person, this::connect);
         CompletableFuture<T> running = CompletableFuture.supplyAsync(() -> task.apply(used.client), blocking);
         used.tasks++; // only now, because the pool may fail to start a thread
         return running.whenCompleteAsync((result, failure) -> done(used), console);
     }
 
-    private Open connect(Actor actor) {
-        Person person = actor.person;
+    private Open connect(Person person) {
         return new Open(
                 SessionsView.user(person.proven()),
                 PinfoldClient.builder("this-member:1")
                         .name("console")
-                        .acl(path -> actor.acl)
                         .operationTimeout(PATIENCE)
                         .build(new LocalEnvironment((loop, listener) ->
                                 people.connect(person.address(), person.proven(), loop, listener))));

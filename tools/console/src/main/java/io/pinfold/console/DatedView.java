@@ -17,6 +17,11 @@ record DatedView(View view, MemberQueries queries) implements View {
     }
 
     @Override
+    public boolean mayBeExpensive() {
+        return view.mayBeExpensive();
+    }
+
+    @Override
     public CompletableFuture<String> read(Viewer viewer, Query query) {
         return view.read(viewer, query).thenCombine(queries.askAt(MemberState::of), DatedView::dated);
     }

@@ -1,17 +1,13 @@
 package io.pinfold.console;
 
-import io.pinfold.console.activity.Action;
 import io.pinfold.console.activity.ChangeBatch;
-import io.pinfold.console.monitor.TreeCursor;
 import io.pinfold.server.engine.EngineView;
 import io.pinfold.server.engine.stats.RecentChanges.Change;
 import io.pinfold.server.engine.stats.RecentChanges.Changes;
-import java.util.ArrayDeque;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -28,14 +24,15 @@ final class LiveUpdates {
 
     private static final long BUSY_TICK_MILLIS = 200;
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final int MOST_CHANGES = 1_000;
 
     private record News(Changes changes, ChangeBatch batch, MemberState state) {
         /** On the node loop. */
         static News take(EngineView view, long nowNanos) {
             Changes changes = view.recentChanges().take();
             return new News(
-                    changes, ChangeBatch.read(view, changes.changes(), MOST_CHANGES), MemberState.of(view, nowNanos));
+                    changes,
+                    ChangeBatch.read(view, changes.changes(), KeptChanges.MAX_CHANGES),
+                    MemberState.of(view, nowNanos));
         }
     }
 
@@ -46,11 +43,7 @@ final class LiveUpdates {
 
     private final RecipeIndex index;
     private final Set<EventStream> streams = new LinkedHashSet<>();
-    private final ArrayDeque<Action> latest = new ArrayDeque<>();
-    /** How many changes are behind those. */
-    private int latestChanges;
-    /** Since when no change is missing among the latest. */
-    private long completeSinceMillis;
+    private final KeptChanges kept = new KeptChanges();
 
     private boolean isOutdated;
     private boolean isBusy;
@@ -80,14 +73,9 @@ final class LiveUpdates {
         return index;
     }
 
-    /** {@return what the latest changes mean, the latest first} After a rest, there are none until the missed ones were taken. */
-    Iterator<Action> latest() {
-        return isIndexed ? latest.descendingIterator() : Collections.emptyIterator();
-    }
-
-    /** {@return since when the latest changes are all that there were, by the clock of the leader or of this member} */
-    long completeSinceMillis() {
-        return isIndexed ? completeSinceMillis : System.currentTimeMillis();
+    /** {@return the latest changes} After a rest, there are none until the missed ones were taken. */
+    KeptChanges.Snapshot latest() {
+        return isIndexed ? kept.snapshot() : new KeptChanges.Snapshot(List.of(), System.currentTimeMillis());
     }
 
     /** Somebody looks. */
@@ -118,13 +106,13 @@ final class LiveUpdates {
         }
         if (!isAsking) {
             isAsking = true;
-            var _ = queries.askAt(News::take).whenComplete((news, failure) -> {
-                isAsking = false;
-                if (failure == null) {
-                    take(news.changes, news.batch);
-                    tell(news.state);
-                }
-            });
+            var _ = queries.askAt(News::take)
+                    .thenCompose(news -> {
+                        CompletableFuture<Void> taken = take(news.changes, news.batch);
+                        tell(news.state);
+                        return taken;
+                    })
+                    .whenCompleteAsync((_, _) -> isAsking = false, console);
         }
         streams.forEach(stream -> stream.update(now, isBusy));
         var _ = console.schedule(this::tick, isBusy ? BUSY_TICK_MILLIS : TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -133,35 +121,18 @@ final class LiveUpdates {
     private void tell(MemberState state) {
         if (isOutdated != state.isOutdated()) {
             isOutdated = state.isOutdated();
-            streams.forEach(EventStream::everythingChanged);
+            streams.forEach(EventStream::memberChanged);
         }
         streams.forEach(stream -> stream.tell(state));
     }
 
-    private void take(Changes changes, ChangeBatch batch) {
+    /** {@return a future that completes when the next changes may be taken} */
+    private CompletableFuture<Void> take(Changes changes, ChangeBatch batch) {
         List<Change> news = changes.changes();
         isBusy = news.size() > BUSY_CHANGES;
-        if (!changes.isComplete()) {
-            latest.clear(); // an access list may have changed unnoticed
-            latestChanges = 0;
-        }
-        for (Action action : batch.actions()) {
-            if (action.changes().stream().anyMatch(change -> change.path().length() > 2 * TreeCursor.MAX_PATH_BYTES)) {
-                completeSinceMillis = action.timeMillis(); // a thousand such paths could fill the heap
-                continue;
-            }
-            latest.add(action);
-            latestChanges += action.changes().size();
-        }
-        while (latestChanges > MOST_CHANGES && latest.size() > 1) {
-            Action oldest = latest.remove();
-            latestChanges -= oldest.changes().size();
-            completeSinceMillis = oldest.timeMillis();
-        }
-        if (!changes.isComplete() || news.size() >= MOST_CHANGES) { // then the member does not record all
-            completeSinceMillis = System.currentTimeMillis();
-        }
-        if (changes.isComplete() && isIndexed) {
+        kept.add(changes, batch.actions(), System.currentTimeMillis());
+        boolean isFollowed = changes.isComplete() && isIndexed;
+        if (isFollowed) {
             news.forEach(index::changed);
             index.step();
             streams.forEach(stream -> stream.changed(isBusy ? null : news));
@@ -174,5 +145,8 @@ final class LiveUpdates {
             long now = System.nanoTime();
             streams.forEach(stream -> stream.update(now, isBusy));
         }
+        return isFollowed
+                ? NewJobs.find(queries, news).thenAccept(index::refresh)
+                : CompletableFuture.completedFuture(null);
     }
 }

@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.pinfold.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
@@ -43,6 +44,11 @@ record Query(String view, Map<String, List<String>> parameters, BooleanSupplier 
     String text(String name) {
         List<String> values = parameters.get(name);
         return values == null || values.isEmpty() ? "" : values.get(0);
+    }
+
+    /** {@return a text to search for, in lower case and without the spaces that come with a pasted name} */
+    String searchText(String name) {
+        return text(name).strip().toLowerCase(Locale.ROOT);
     }
 
     /** {@return a text that a change cannot do without} */

@@ -29,9 +29,10 @@ final class RecipeFilter implements Scan {
     private boolean hasHiddenWaiter;
     private int hidden;
 
+    /** Takes the result of {@link Query#searchText}. */
     RecipeFilter(Viewer viewer, String text) {
         this.viewer = viewer;
-        this.text = text.toLowerCase(Locale.ROOT);
+        this.text = text;
     }
 
     /** Adds a recipe, before the first step. */

@@ -29,7 +29,8 @@ final class StaticFiles {
             "frame.js",
             "lines.js",
             "locks.js",
-            "page.js");
+            "page.js",
+            "znode.js");
 
     private final Map<String, byte[]> files =
             NAMES.stream().collect(Collectors.toUnmodifiableMap(Function.identity(), StaticFiles::read));

@@ -39,7 +39,7 @@ record Subtree(MemberQueries queries) {
         private Search(Viewer viewer, Query query, int maxPaths) {
             this.viewer = viewer;
             this.top = query.path();
-            this.text = query.text("text").toLowerCase(Locale.ROOT).replaceFirst("(?<=.)/$", "");
+            this.text = query.searchText("text").replaceFirst("(?<=.)/$", "");
             this.maxPaths = maxPaths;
         }
 

@@ -25,6 +25,11 @@ interface View {
         return Duration.ofMillis(250);
     }
 
+    /** {@return whether a slow answer can mean much work for the member} */
+    default boolean mayBeExpensive() {
+        return true;
+    }
+
     /** {@return whether answers describe the present, and are out of date if the member is} */
     default boolean showsPresent() {
         return true;

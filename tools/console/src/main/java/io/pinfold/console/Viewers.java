@@ -39,7 +39,10 @@ final class Viewers {
     /** {@return why somebody with this key is not logged in, as the beginning of a sentence; empty if he never was} */
     String whyNot(Visitor visitor, String key) {
         Viewer known = byKey.get(key);
-        return known == null ? "" : whyNot(visitor, known);
+        if (known == null) {
+            return key.isEmpty() ? "" : "your login was lost, probably because the member was restarted";
+        }
+        return whyNot(visitor, known);
     }
 
     private static String whyNot(Visitor visitor, Viewer known) {

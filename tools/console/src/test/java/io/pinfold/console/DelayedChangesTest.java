@@ -75,7 +75,7 @@ class DelayedChangesTest {
 
     private void assertRefused(String change, Map<String, List<String>> parameters) {
         Query query = new Query(change, parameters, () -> true);
-        CompletableFuture<Void> done = CompletableFuture.completedFuture(query)
+        CompletableFuture<String> done = CompletableFuture.completedFuture(query)
                 .thenComposeAsync(asked -> changes.carryOut(ada, asked, ""), console);
 
         assertThrows(CompletionException.class, done::join);

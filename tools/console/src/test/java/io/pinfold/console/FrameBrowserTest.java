@@ -159,6 +159,7 @@ class FrameBrowserTest {
                 "lostAt: 15000, refusal: 'log in'    | false | No answers from member 2: log in. This page shows what was known at T.",
                 "outdated: 'has no leader', knownAt: 15000 | false | Member 2 has no leader. This page shows what was known at T.",
                 "outdated: 'has no leader', knownAt: 0 | false | Member 2 has no leader. This page shows what was known before it started.",
+                "lateSince: 15000                    | false | A part of this page is waiting for an update, and shows what was known at T.",
                 "parts: [{ awaitedSince: 15000 }]    | false | Waiting for an answer of member 2 since T.",
                 "parts: [{}, { error: 'it is gone', at: 15000 }] | false | A part of this page cannot be shown since T: it is gone.",
                 "parts: [{ partial: 'a' }, { partial: 'a' }, { partial: 'b' }] | true | Not everything is shown: a; b."

@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
+import io.pinfold.Stat;
 import io.pinfold.locks.JobGuard;
 import io.pinfold.locks.JobRun;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +55,48 @@ class JobsBrowserTest extends BrowserScene {
         awaitText("tbody td:nth-child(2)", "on billing-1");
         awaitNoText("tbody", "failure");
         awaitNoText("tbody td:nth-child(4)", "billing-1");
+    }
+
+    @Test
+    void restoredJobAppearsWithItsPeriodAndTheTimeOfTheRestore() throws Exception {
+        Instant then = Instant.now().minus(Duration.ofDays(3));
+        JobGuard late = JobGuard.builder(client, "/late")
+                .period(Duration.ofDays(1))
+                .clock(InstantSource.fixed(then))
+                .build();
+        assertTrue(late.runIfDue(_ -> {}));
+        open("jobs?filter=/restored");
+        awaitText(".sum", "0 jobs");
+        awaitNoText(".notice", "still looking");
+
+        client.create("/restored-at-once", client.get("/late").data());
+        client.create("/restored-later", null);
+        awaitText(".sum", "1 job");
+        client.set("/restored-later", client.get("/late").data());
+
+        awaitText(".sum", "2 jobs");
+        long start = then.truncatedTo(ChronoUnit.DAYS).toEpochMilli();
+        long restored = client.get("/restored-at-once").stat().mtime();
+        awaitText("tbody tr", "period start " + when(start) + "recorded at " + when(restored));
+        awaitText("section", "An atMostOnce job is recorded when it starts");
+    }
+
+    private String when(long millis) {
+        return browser.evaluate("import('./dom.js').then(dom => dom.when(" + millis + "))");
+    }
+
+    @Test
+    void runGetsItsDateAtMidnight() throws Exception {
+        assertTrue(job("/nightly").runIfDue(_ -> {}));
+        LoginTest.eventually(
+                () -> client.exists("/nightly/running").map(Stat::numChildren).orElse(0) == 0);
+        open("jobs?filter=/nightly");
+        awaitText("tbody", "recorded at");
+        long recorded = client.get("/nightly").stat().mtime();
+
+        browser.evaluate("import('./dom.js').then(dom => dom.setNow(dom.now() + 24 * 3600 * 1000))");
+
+        awaitText("tbody", "recorded at " + browser.evaluate("new Date(" + recorded + ").toLocaleDateString()"));
     }
 
     @Test

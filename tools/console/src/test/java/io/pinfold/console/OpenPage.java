@@ -18,8 +18,8 @@ final class OpenPage implements AutoCloseable {
                 .createSocket(http.address().getAddress(), http.address().getPort());
         String more = headers.length == 0 ? "" : String.join("\r\n", headers) + "\r\n";
         socket.getOutputStream()
-                .write(("GET /console/api/" + query + " HTTP/1.1\r\nHost: localhost\r\n" + cookie + "\r\n" + more
-                                + "\r\n")
+                .write(("GET /console/api/" + query + " HTTP/1.1\r\nHost: localhost:"
+                                + http.address().getPort() + "\r\n" + cookie + "\r\n" + more + "\r\n")
                         .getBytes(UTF_8));
         Thread reader = new Thread(this::read);
         reader.setDaemon(true);

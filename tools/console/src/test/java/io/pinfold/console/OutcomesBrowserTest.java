@@ -15,6 +15,7 @@ import io.pinfold.framework.Codec;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.server.tree.NodeKind;
 import io.pinfold.shell.Connector;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,6 +123,41 @@ class OutcomesBrowserTest extends BrowserScene {
     }
 
     @Test
+    void secondCopyOfAPathHasItsOwnFile(@TempDir Path downloads) {
+        String path = "/設定/東京";
+        Path file = downloads;
+        for (String version : List.of("older", "newer")) {
+            create(path, version);
+            open("tree?path=" + URLEncoder.encode(path, UTF_8));
+            click("Delete…");
+            file = downloadAndDelete(path, downloads);
+        }
+
+        restore(file);
+
+        assertEquals("newer", value(path));
+    }
+
+    @Test
+    void refusedDeletionShowsTheNewStateWithANewCopy(@TempDir Path downloads) {
+        create("/growing/first", "1");
+        open("tree?path=/growing");
+        click("Delete…");
+        awaitText("dialog", "Delete 2 znodes?");
+        create("/growing/second", "2");
+        enter("dialog input", "/growing");
+        click("Delete");
+
+        awaitText("dialog", "nothing was deleted");
+        awaitText("dialog", "Delete 3 znodes?");
+        awaitText("dialog", "/growing/second");
+        assertEquals("null", browser.evaluate("document.querySelector('a[download]')"), "the old copy is withdrawn");
+        restore(downloadAndDelete("/growing", downloads));
+
+        assertEquals("2", value("/growing/second"));
+    }
+
+    @Test
     void deletingHeldLocksWarnsAsEndingASessionDoes() throws Exception {
         lock(client, "/held/lock", "billing").acquire();
         open("tree?path=/held");
@@ -171,19 +207,12 @@ class OutcomesBrowserTest extends BrowserScene {
             click("Retry all dead letters");
             browser.evaluate(button("Retry all dead letters") + ".click()");
 
-            awaitText("aside", "The dead letters were put back.");
+            awaitText("aside", "1 dead letter was put back, and 0 remain.");
             awaitNoText("aside", "refused");
             awaitNoText("aside", "in the dead-letter queue");
             assertEquals("1", browser.evaluate("sent"));
             assertNoError();
         }
-    }
-
-    private void edit(String path, String text) {
-        create(path, "old");
-        open("tree?node=" + path);
-        click("Edit");
-        enter("textarea", text);
     }
 
     @Test

@@ -30,7 +30,7 @@ public record JobState(
     private static final int MAX_CHILDREN = 8;
 
     /** {@return whether a znode is worth a {@link RecipeScan} as a job} This builds no path. On the node loop. */
-    static boolean mayBeJob(Znode node) {
+    public static boolean mayBeJob(Znode node) {
         if (node.dataLength() > 0) {
             return recordIn(node) != null;
         }

@@ -1,7 +1,7 @@
 // Shows one page at a time, and keeps it up to date. The address after # says which page, and what is chosen on it.
-import { el, setNow } from './dom.js';
+import { el, modal, setNow, today } from './dom.js';
 import * as frame from './frame.js';
-import { get, isEditing, isNeeded, link, loadSession, post, session } from './page.js';
+import { address, get, isEditing, isNeeded, link, loadSession, post, session, updateClose } from './page.js';
 import changes from './changes.js';
 import ensemble from './ensemble.js';
 import jobs from './jobs.js';
@@ -18,11 +18,11 @@ const state = el('span', { class: 'alarm', role: 'status' });
 const PAUSE = 2_000; // before a member that refused is asked again
 let current;
 let stream;
+let answers = []; // for each query of the page, its view and its last data
 
 function show() {
-  const [name, query] = location.hash.replace(/^#\/?/, '').split('?');
+  const { name, parameters } = address();
   const page = pages.find(each => each.name === name) ?? pages[0];
-  const parameters = Object.fromEntries(new URLSearchParams(query ?? ''));
   if (current?.page !== page) {
     const section = el('section');
     main.replaceChildren(section);
@@ -35,43 +35,67 @@ function show() {
     }
   }
   current.choose?.(parameters);
+  updateClose();
   listen(page.queries(parameters));
 }
 
 function listen(queries) {
-  const address = 'api/events?' + new URLSearchParams([['user', session().user], ...queries.map(query => ['q', query])]);
-  if (stream?.address === address) return;
+  const source = 'api/events?' + new URLSearchParams([['user', session().user], ...queries.map(query => ['q', query])]);
+  if (stream?.source === source) return;
   stream?.close();
   stream = undefined;
   if (document.hidden || !queries.length) return;
-  const opened = new EventSource(address);
-  opened.address = address;
+  const opened = new EventSource(source);
+  opened.source = source;
+  const reopenSoon = () => setTimeout(() => stream === opened && reopen(), PAUSE);
+  answers = queries.map(query => ({ view: query.split('?')[0] }));
   frame.ask(queries);
   opened.onopen = () => frame.ask(queries); // also after an interruption
   opened.onerror = () => {
     frame.lose();
     if (opened.readyState !== EventSource.CLOSED) return; // the browser tries again itself, but not after an HTTP error
     checkLogin().then(() => get(queries[0])).catch(failure => frame.lose(failure.message));
-    setTimeout(() => {
-      if (stream !== opened) return;
-      stream = undefined;
-      listen(queries);
-    }, PAUSE);
+    reopenSoon();
   };
   opened.addEventListener('viewer', () => {
     opened.close();
     frame.lose('the login of this page has ended');
-    checkLogin();
+    forget();
+    checkLogin().catch(failure => frame.lose(failure.message));
+    reopenSoon();
   });
   opened.addEventListener('member', event => frame.hear(JSON.parse(event.data)));
   queries.forEach((query, i) => opened.addEventListener(String(i), event => {
     if (stream !== opened) return;
     const data = JSON.parse(event.data);
     frame.answer(i, data);
-    current.update(query.split('?')[0], data);
+    answers[i].data = data;
+    current.update(answers[i].view, data);
   }));
   stream = opened;
 }
+
+function reopen() {
+  stream?.close();
+  stream = undefined;
+  show();
+}
+
+const redraw = () => answers.forEach(({ view, data }) => data && current.update(view, data));
+
+// Removes all that the page has shown to a login that has ended. Typed text and the copy of a deletion stay.
+function forget() {
+  document.querySelector('dialog[open]')?.close();
+  answers.forEach(answer => { answer.data = { error: 'the login of this page has ended' }; });
+  redraw();
+}
+
+let day = today();
+setInterval(() => {
+  if (day === today()) return;
+  day = today();
+  redraw(); // the times of yesterday get their date
+}, 1000);
 
 // The login of this page may have ended, here or in another window.
 async function checkLogin() {
@@ -79,7 +103,9 @@ async function checkLogin() {
   const { user: now, ended } = await loadSession();
   if (now === user) return;
   if (!isNeeded()) return location.reload();
+  forget();
   header();
+  reopen();
   state.textContent = (ended || (now ? 'somebody else logged in' : 'your login ended')) + '; what is not saved is still here · ';
 }
 
@@ -89,9 +115,15 @@ async function loggedIn(dialog) {
   if (!isNeeded()) return location.reload();
   await loadSession();
   header();
-  stream?.close();
-  stream = undefined;
-  show();
+  reopen();
+}
+
+// A hidden tab has no stream that would tell it of the logout.
+const tabs = new BroadcastChannel('logout');
+tabs.onmessage = () => checkLogin().catch(forget);
+function loggedOut() {
+  tabs.postMessage('');
+  location.reload();
 }
 
 function login() {
@@ -100,29 +132,33 @@ function login() {
   const user = el('input', { autocomplete: 'username', required: true });
   const password = el('input', { type: 'password', autocomplete: 'current-password' });
   const send = values => post('login', values).then(() => loggedIn(dialog), failure => { problem.textContent = failure.message; });
-  const dialog = el('dialog', { onclose: () => dialog.remove() }, el('h1', {}, 'Log in'), el('form', { onsubmit: event => {
+  const dialog = modal(el('h1', {}, 'Log in'), el('form', { onsubmit: event => {
     event.preventDefault();
     send({ user: user.value, password: password.value });
   } }, el('p', { class: 'quiet' }, 'You see values, and everything that the access control lists let this user read.'),
   certificate && !obstacle && el('p', {}, el('button', { type: 'button', onclick: () => send({}) }, 'Log in as ' + certificate)),
   passwords && el('label', {}, 'User', user), passwords && el('label', {}, 'Password', password), problem,
   el('div', { class: 'end' }, el('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'), passwords && el('button', {}, 'Log in'))));
-  document.body.append(dialog);
-  dialog.showModal();
 }
 
 function header() {
   const me = session();
   state.textContent = me.ended ? me.ended + ' · ' : '';
   about.replaceChildren(state, 'member ' + me.member + ' · ', me.user
-    ? el('button', { class: 'plain', onclick: () => post('logout', {}).then(() => location.reload()) }, 'Log out ' + me.user)
+    ? el('button', { class: 'plain', onclick: () => post('logout', {}).then(loggedOut) }, 'Log out ' + me.user)
     : el('button', { class: 'plain', onclick: login }, 'Log in'));
 }
 
+// Each entry of the history is numbered, so that the page can undo a step without overwriting an entry.
+let entry = { number: history.state ?? 0, hash: location.hash };
+history.replaceState(entry.number, '');
 addEventListener('hashchange', event => {
-  const isOther = Boolean(event.oldURL); // not only another filter or other rows of the same page
-  if (isOther && isEditing() && !confirm('Leave this znode? What you typed is not saved.')) history.replaceState(null, '', event.oldURL);
-  else show();
+  const number = history.state ?? entry.number + (location.hash === entry.hash ? 0 : 1);
+  history.replaceState(number, '');
+  const isOther = event.oldURL && location.hash !== entry.hash; // not only another filter or other rows of the same page
+  if (isOther && isEditing() && !confirm('Leave this znode? What you typed is not saved.')) return history.go(entry.number - number);
+  entry = { number, hash: location.hash };
+  show();
 });
 // A browser opens six connections to a server at most, so a page that nobody sees gives its own back.
 addEventListener('visibilitychange', () => document.hidden ? (stream?.close(), stream = undefined) : show());

@@ -13,10 +13,18 @@ export function el(tag, properties = {}, ...children) {
 
 const TAIL = 8; // characters of a name that always show
 
+const POD = /^([^\s./:]+)(-[a-z\d]{1,5})([\s./:].*)$/; // only the end of their host names tells two Kubernetes pods apart
+
+// The parts of a long name. Those at even positions may be cut.
+function pieces(text) {
+  const ends = whole => [[...whole].slice(0, -TAIL).join(''), [...whole].slice(-TAIL).join('')];
+  const [, group, pod, rest] = POD.exec(text) ?? [];
+  return !pod ? ends(text) : rest.length > TAIL + 4 ? [group, pod, ...ends(rest)] : [group, pod + rest];
+}
+
 // A name or a path, which never breaks. Where it does not fit, it is cut in the middle and gets a button that copies it.
 export function label(text, href, punctuation) {
-  const letters = [...text];
-  const isLong = letters.length > TAIL + 4;
+  const isLong = [...text].length > TAIL + 4;
   const copy = event => {
     const button = event.currentTarget;
     event.preventDefault();
@@ -24,18 +32,18 @@ export function label(text, href, punctuation) {
   };
   return el('span', { class: 'name' },
     el(href ? 'a' : 'span', { class: isLong && 'ends', href, title: isLong && text },
-      ...isLong ? [el('span', { class: 'front' }, letters.slice(0, -TAIL).join('')), el('span', {}, letters.slice(-TAIL).join(''))] : [text]),
+      ...isLong ? pieces(text).map((piece, i) => el('span', { class: i % 2 === 0 && 'front' }, piece)) : [text]),
     isLong && el('button', { class: 'copy', type: 'button', title: 'Copy', 'aria-label': 'Copy ' + text, onclick: copy }), punctuation);
 }
 setInterval(() => {
   const text = new Range(); // scrollWidth is rounded, but a fraction of a pixel is enough for a cut
-  const names = [...document.querySelectorAll('.front')].map(front => {
+  const names = [...document.querySelectorAll('.ends')].map(ends => [ends.parentElement, [...ends.querySelectorAll('.front')].some(front => {
     text.selectNodeContents(front);
-    return [front.closest('.name'), text.getBoundingClientRect().width > front.getBoundingClientRect().width + 0.01];
-  });
+    return text.getBoundingClientRect().width > front.getBoundingClientRect().width + 0.01;
+  })]);
   for (const [name, isCut] of names) name.classList.toggle('cut', isCut);
 }, 500);
-// Browsers put a line break between the two halves of a name.
+// Browsers put a line break between the parts of a name.
 addEventListener('copy', event => {
   const selection = getSelection();
   if (event.target.matches?.('input, textarea') || selection.isCollapsed) return;
@@ -70,7 +78,12 @@ export function duration(millis) {
 
 export const time = millis => new Date(millis).toLocaleTimeString(undefined, { hourCycle: 'h23' }) + '.' + String(millis % 1000).padStart(3, '0');
 
-export const when = millis => (new Date(millis).toDateString() === new Date(now()).toDateString() ? '' : new Date(millis).toLocaleDateString() + ' ') + time(millis).slice(0, 8);
+export const today = () => new Date(now()).toDateString();
+
+// A time, with its date unless that is today. Whoever keeps the text has to make it again on the next day.
+export const when = millis => (new Date(millis).toDateString() === today() ? '' : new Date(millis).toLocaleDateString() + ' ') + time(millis).slice(0, 8);
+
+export const exactly = millis => when(millis) + time(millis).slice(8);
 
 export const count = (number, one, many) => number.toLocaleString('en') + ' ' + (number === 1 ? one : many);
 
@@ -154,6 +167,18 @@ export function arrows(event, container) {
   }
 }
 
+// Opens a dialog unless one is open, as after a double click.
+export function modal(...content) {
+  const dialog = el('dialog', { onclose: () => dialog.remove() }, ...content);
+  if (!document.querySelector('dialog[open]')) document.body.appendChild(dialog).showModal();
+  return dialog;
+}
+
+// Shows the outcome of an action on whatever page is open by now, and leaves that page as it is.
+export function announce(...content) {
+  (document.querySelector('aside') ?? document.querySelector('section')).prepend(el('div', { class: 'outcome', role: 'status' }, ...content));
+}
+
 // Asks before something that cannot be undone; what is to be typed again, if anything, is the last argument.
 export function confirmed(title, text, action, run, typed) {
   const problem = el('p', { class: 'alarm' });
@@ -165,14 +190,17 @@ export function confirmed(title, text, action, run, typed) {
     form.inert = true; // a second click would fail, because the first one has succeeded
     run().then(() => dialog.close(), failure => {
       problem.textContent = failure.message;
+      if (!dialog.open) announce(el('p', { class: 'alarm' }, failure.message));
       form.inert = false;
     });
   } }, text instanceof Node ? text : el('p', {}, text), again && el('label', {}, 'Type ', el('b', {}, typed), ' to go on', again), problem,
   el('div', { class: 'end' }, el('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'), go));
-  const dialog = el('dialog', { onclose: () => dialog.remove() }, el('h1', {}, title), form);
-  document.body.append(dialog);
-  dialog.showModal();
+  const dialog = modal(el('h1', {}, title), form);
 }
 
-// The problems of a lock or a queue, each with its explanation as a tooltip.
-export const badges = row => (row.problems ?? []).flatMap(({ name, text }) => [' ', el('span', { class: 'badge ' + (name === 'deadlock' ? 'critical' : 'degraded'), title: text }, name)]);
+const LARGE = 3; // seconds between two updates of a row, from which the row says so
+const badge = (tone, text, title) => [' ', el('span', { class: 'badge ' + tone, title }, text)];
+
+// The problems of a lock or a queue, each with its explanation as a tooltip, and how old its numbers may be.
+export const badges = row => [...(row.problems ?? []).flatMap(({ name, text }) => badge(name === 'deadlock' ? 'critical' : 'degraded', name, text)),
+  ...row.updateSeconds >= LARGE ? badge('', 'updated every ' + duration(row.updateSeconds * 1000), 'It has so many znodes that the member counts them less often.') : []];

@@ -14,8 +14,9 @@ let facts = { lostAt: now(), parts: [] };
 //   refusal  why it does not answer
 //   heardAt  when it last said that it is there
 //   outdated, knownAt  what keeps it from knowing the latest changes, and until when it knew them; 0 is before its start
+//   lateSince  since when a part of the page has been waiting for an update; 0 if none has for long
 //   parts    for each query of the page, since when its answer is awaited, or the error or the gap in the answer
-export function judge({ member, lostAt, refusal, heardAt, outdated, knownAt, parts }, at) {
+export function judge({ member, lostAt, refusal, heardAt, outdated, knownAt, lateSince, parts }, at) {
   const name = member ? 'member ' + member : 'this member';
   const old = (text, since) => ({ isOld: true, since, text: text + '. This page shows what was known ' + (since ? 'at ' + when(since) : 'before it started') + '.' });
   if (lostAt !== undefined) return old((refusal ? 'No answers from ' : 'Not connected to ') + name + (refusal ? ': ' + refusal : ''), lostAt);
@@ -25,6 +26,7 @@ export function judge({ member, lostAt, refusal, heardAt, outdated, knownAt, par
   if (awaited) return { since: awaited.awaitedSince, text: 'Waiting for an answer of ' + name + ' since ' + when(awaited.awaitedSince) + '.' };
   const failed = parts.find(part => part.error);
   if (failed) return { since: failed.at, text: 'A part of this page cannot be shown since ' + when(failed.at) + ': ' + failed.error + '.' };
+  if (lateSince) return { since: lateSince, text: 'A part of this page is waiting for an update, and shows what was known at ' + when(lateSince) + '.' };
   const gaps = [...new Set(parts.map(part => part.partial).filter(Boolean))];
   return gaps.length ? { isLive: true, text: 'Not everything is shown: ' + gaps.join('; ') + '.' } : { isLive: true, text: '' };
 }
@@ -48,5 +50,5 @@ export const meet = member => learn({ member });
 // All answers on the page are from before now.
 export const ask = queries => learn({ lostAt: facts.lostAt ?? now(), refusal: undefined, parts: queries.map(() => ({ awaitedSince: now() })) });
 export const lose = refusal => learn({ lostAt: facts.lostAt ?? now(), refusal });
-export const hear = ({ outdated, knownAt }) => learn({ lostAt: undefined, heardAt: now(), outdated, knownAt });
+export const hear = ({ outdated, knownAt, lateSince }) => learn({ lostAt: undefined, heardAt: now(), outdated, knownAt, lateSince });
 export const answer = (number, { error, partial }) => learn({ parts: facts.parts.map((part, i) => i !== number ? part : { error, partial, at: error && part.error ? part.at : now() }) });

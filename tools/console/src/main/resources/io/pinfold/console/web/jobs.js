@@ -5,6 +5,9 @@ const name = 'jobs';
 const quiet = text => el('span', { class: 'quiet' }, text);
 const by = ({ at, owner }) => [when(at), ' ', quiet('on'), ' ', label(owner || '?')];
 
+const recorded = ({ last }) => !last ? quiet('none')
+  : el('div', {}, last.periodStart !== undefined && el('div', {}, quiet('period start'), ' ', when(last.periodStart)), el('div', {}, quiet('recorded at'), ' ', ...by(last)));
+
 const failure = ({ failure }) => !failure ? '' : !failure.at ? el('span', { class: 'alarm' }, 'failed; not readable')
   : el('div', {}, el('div', { class: 'alarm' }, count(failure.count, 'failure', 'failures in a row')),
     el('div', {}, ...by(failure)), failure.exception && el('div', { class: 'quiet' }, label(failure.exception)));
@@ -23,20 +26,22 @@ export default {
     const filter = el('input', { type: 'search', placeholder: 'Path', 'aria-label': 'Filter', oninput: () => amend(name, { filter: filter.value }) });
     const list = table([
       { title: 'Path', cell: row => label(row.path, link('tree', { path: row.path })) },
-      { title: 'Last recorded run', cell: row => row.last ? el('span', {}, ...by(row.last)) : quiet('none') },
+      { title: 'Last recorded run', cell: recorded },
       { title: 'Failure', cell: failure },
       { title: 'Running on', cell: runner },
       { title: 'Holds the lock for', cell: row => row.runner?.since ? since(row.runner.since) : '', class: 'num wide' }
     ], row => row.path);
     const empty = el('p', { class: 'empty' });
-    section.append(el('div', { class: 'bar' }, filter, sum), list, empty);
+    const note = el('p', { class: 'quiet', hidden: true }, 'A run is recorded when it succeeds. An atMostOnce job is recorded when it starts, so its run may not have finished.');
+    section.append(el('div', { class: 'bar' }, filter, sum), list, empty, note);
     section.addEventListener('keydown', event => arrows(event, section));
     return {
       choose: chosen => follow(filter, chosen.filter),
       update(view, { error, rows = [], total, complete }) {
         list.update(rows);
-        list.hidden = !rows.length;
+        list.hidden = note.hidden = !rows.length;
         sum.textContent = error ?? (rows.length < total ? rows.length + ' of ' : '') + count(total, 'job', 'jobs');
+        empty.hidden = rows.length > 0;
         empty.textContent = rows.length || !complete ? '' : filter.value ? 'Nothing matches this filter.' : 'There are no jobs. A job appears here when it first runs.';
       }
     };

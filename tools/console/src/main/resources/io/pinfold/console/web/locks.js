@@ -1,5 +1,5 @@
 import { amend, follow, link, panel } from './page.js';
-import { arrows, badges, count, el, label, since, table, time } from './dom.js';
+import { arrows, badges, count, el, exactly, label, since, table } from './dom.js';
 
 const name = 'locks';
 let chosen = {};
@@ -73,12 +73,12 @@ function detail(path) {
   const token = el('dd', { class: 'mono' });
   const more = el('div', {}, el('dl', {}, el('dt', {}, 'Fencing token'), token));
   const history = table([
-    { title: 'Acquired at', cell: each => each.at ? time(each.at) : el('span', { class: 'quiet' }, 'unknown'), class: 'short' },
+    { title: 'Acquired at', cell: each => each.at ? exactly(each.at) : el('span', { class: 'quiet' }, 'unknown'), class: 'short' },
     { title: 'Holder', cell: each => label(each.holder || '?') },
     { title: 'Token', cell: each => label(each.token), class: 'mono' }
   ], each => each.token);
   const past = el('div', {}, el('h2', {}, 'Holders since the console was opened'), history);
-  panel(path, link(name, { ...chosen, path: undefined }), summary, problems, seats, more, past);
+  panel(path, 'path', summary, problems, seats, more, past);
   return ({ error, diagnosis, handOvers }) => {
     seats.hidden = more.hidden = past.hidden = true;
     if (error) {

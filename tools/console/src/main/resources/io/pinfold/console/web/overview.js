@@ -1,6 +1,6 @@
 // The first page: one sentence of health, what needs an operator, the members, and then the past.
 import { link } from './page.js';
-import { count, el, label, prose, when } from './dom.js';
+import { count, el, label, prose, today, when } from './dom.js';
 import { past } from './past.js';
 
 const MOST_OPEN = 5; // alarms; the others unfold
@@ -32,9 +32,9 @@ const entry = alarm => el('li', { class: alarm.isPending ? 'pending' : alarm.sev
 const chip = member => el('a', { href: link('ensemble'), class: !member.isUp || member.hasAlarm ? 'critical' : member.role === 'leader' ? 'leader' : '' },
   el('b', {}, 'Member ' + member.id), ' ', member.role + (member.isOwn ? ', this one' : ''));
 
-// Fills an element only if its data are new, so that focus and selection stay.
+// Fills an element only if its data or the day are new, so that focus and selection stay.
 function fill(element, data, content) {
-  const text = JSON.stringify(data);
+  const text = today() + JSON.stringify(data);
   if (element.shown === text) return;
   element.shown = text;
   element.replaceChildren(...content().filter(Boolean));

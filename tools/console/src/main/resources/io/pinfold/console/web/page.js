@@ -26,8 +26,8 @@ export const session = () => me;
 // Whether somebody typed something that is not saved yet: then the page must not be loaded again.
 export const isEditing = () => main.querySelector('textarea') !== null;
 
-// Whether the page has something that would be lost with it, as the only copy of what was deleted, or a question.
-export const isNeeded = () => document.querySelector('textarea, dialog[open], a[download]') !== null;
+// Whether the page has something that would be lost with it, such as the only copy of what was deleted.
+export const isNeeded = () => document.querySelector('textarea, a[download]') !== null;
 
 export const loadSession = async () => me = await get('me');
 
@@ -36,9 +36,17 @@ export const link = (page, parameters = {}) => {
   return '#/' + page + (chosen.length ? '?' + new URLSearchParams(chosen) : '');
 };
 
+// The name of the page in the address, and what is chosen on it.
+export function address() {
+  const [name, query] = location.hash.replace(/^#\/?/, '').split('?');
+  return { name, parameters: Object.fromEntries(new URLSearchParams(query ?? '')) };
+}
+
 // Changes the address and stays on the page. It adds an entry to the history only if asked to, so not while somebody types.
 export function amend(page, parameters, isNewEntry) {
-  history[isNewEntry ? 'pushState' : 'replaceState'](null, '', link(page, parameters));
+  if (address().name !== page) return; // a timer or an answer is late, and another page is open
+  if (isNewEntry) history.pushState(null, '', link(page, parameters));
+  else history.replaceState(history.state, '', link(page, parameters));
   dispatchEvent(new Event('hashchange'));
 }
 
@@ -47,8 +55,15 @@ export function follow(box, text = '') {
   if (box.value !== text) box.value = text;
 }
 
-// The panel beside a list, or above it on narrow screens.
-export function panel(title, close, ...content) {
+// Close leads to the present address without the parameter that opened the panel.
+export function updateClose() {
+  const close = main.querySelector('a[data-closes]');
+  const { name, parameters } = address();
+  if (close) close.href = link(name, { ...parameters, [close.dataset.closes]: undefined });
+}
+
+// The panel beside a list, or above it on narrow screens. It can be closed if a parameter of the address has opened it.
+export function panel(title, parameter, ...content) {
   let aside = main.querySelector('aside');
   if (!title) {
     aside?.remove();
@@ -60,8 +75,9 @@ export function panel(title, close, ...content) {
     main.append(aside);
     main.classList.add('split');
   }
-  aside.className = close ? '' : 'below';
+  aside.className = parameter ? '' : 'below';
   aside.replaceChildren(
-    el('div', { class: 'head' }, el('h1', {}, title), close && el('a', { class: 'quiet', href: close, title: 'Close (Esc)' }, 'Close')),
+    el('div', { class: 'head' }, el('h1', {}, title), parameter && el('a', { class: 'quiet', 'data-closes': parameter, title: 'Close (Esc)' }, 'Close')),
     ...content.filter(Boolean));
+  updateClose();
 }

@@ -1,6 +1,6 @@
 // The past on the overview: a small line for each measure, and below the lines what changed, all on one time axis.
 import { link } from './page.js';
-import { count, el, when } from './dom.js';
+import { count, el, today, when } from './dom.js';
 
 const MOST_OPEN = 6; // events; the others unfold
 const MINUTE = 60_000;
@@ -167,8 +167,9 @@ export function past() {
 
   function list({ span, events, omitted }) {
     heading.textContent = (events.length ? 'What changed' : 'Nothing changed') + ' in the last ' + span + ', as seen by this member';
-    if (listed === JSON.stringify(events)) return;
-    listed = JSON.stringify(events);
+    const text = today() + JSON.stringify(events);
+    if (listed === text) return;
+    listed = text;
     first.replaceChildren(...events.slice(0, MOST_OPEN).map(entry));
     others.replaceChildren(...events.slice(MOST_OPEN).map(entry));
     folded.hidden = events.length <= MOST_OPEN;

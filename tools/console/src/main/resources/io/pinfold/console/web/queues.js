@@ -78,7 +78,7 @@ function detail(path) {
     { title: 'Age', cell: item => since(item.since), class: 'num' }
   ];
   const items = table([...columns, { title: 'State', cell: state }, error('lastError', 'Last error')], item => item.id);
-  const dead = table([columns[0], columns[2], error('reason', 'Reason')], item => item.id);
+  const dead = table([{ ...columns[0], cell: item => el('div', {}, columns[0].cell(item), item.consumer && el('div', { class: 'accent' }, 'held by ', label(item.consumer))) }, columns[2], error('reason', 'Reason')], item => item.id);
   items.className = 'failures items';
   dead.className = 'failures';
   const problems = el('div');
@@ -88,22 +88,25 @@ function detail(path) {
     { title: 'Claims', cell: each => each.claims, class: 'num' }
   ], each => each.session);
   const watchers = el('p', { class: 'quiet' });
-  const problem = el('span', { class: 'alarm' });
+  const problem = el('p', { class: 'alarm' });
   const more = el('p', { class: 'quiet' });
-  let first;
-  let retried; // the letter that was first at the last click
+  let first; // the first letter that can be retried
+  let letters; // identifies the list; a letter that fails again has the same ID, but another age
+  let retried; // the list at the last click, which is out of date after a success
   let isRetrying = false;
   const outcome = el('p', { role: 'status' });
-  const allow = () => { retry.disabled = retryAll.disabled = isRetrying || first === undefined || first === retried; };
-  const change = async (click, action, values, success) => {
+  const allow = () => { retry.disabled = retryAll.disabled = isRetrying || first === undefined || letters === retried; };
+  const change = async (click, action, values) => {
     if (click.detail > 1) return; // the second half of a double click
     isRetrying = true;
-    retried = first;
+    retried = letters;
     problem.textContent = outcome.textContent = '';
     allow();
     try {
-      await post(action, values);
-      outcome.textContent = success;
+      const { moved, remaining } = await post(action, values);
+      const isPartial = action === 'retry-all' && remaining > 0;
+      (isPartial ? problem : outcome).textContent = count(moved, 'dead letter was', 'dead letters were') + ' put back, and ' + count(remaining, 'remains', 'remain') + '.'
+        + (isPartial ? ' A letter remains if a client holds it, or if it has failed in the meantime.' : '');
     } catch (failure) {
       problem.textContent = failure.message;
       retried = undefined;
@@ -111,11 +114,11 @@ function detail(path) {
     isRetrying = false;
     allow();
   };
-  const retry = el('button', { onclick: click => change(click, 'retry', { path, item: first }, 'The dead letter was put back.') }, 'Retry the first one');
-  const retryAll = el('button', { onclick: click => change(click, 'retry-all', { path }, 'The dead letters were put back.') }, 'Retry all dead letters');
+  const retry = el('button', { onclick: click => change(click, 'retry', { path, item: first }) }, 'Retry the first one');
+  const retryAll = el('button', { onclick: click => change(click, 'retry-all', { path }) }, 'Retry all dead letters');
   const given = el('div', {}, el('h2', {}, 'Dead letters'),
-    el('p', {}, ...!me().writable ? [(me().user ? '' : 'Log in to see the keys and the reasons. ') + 'To put them back from here, set pinfold.console=write.'] : me().user ? [retry, ' ', retryAll, ' ', problem] : ['Log in to see the keys and the reasons, and to put them back.']), more, dead);
-  panel(path, link(name, { ...chosen, path: undefined }), problems, consumers, watchers, outcome, given, el('h2', {}, 'Items'), note, items);
+    el('p', {}, ...!me().writable ? [(me().user ? '' : 'Log in to see the keys and the reasons. ') + 'To put them back from here, set pinfold.console=write.'] : me().user ? [retry, ' ', retryAll] : ['Log in to see the keys and the reasons, and to put them back.']), more, dead);
+  panel(path, 'path', problems, consumers, watchers, outcome, problem, given, el('h2', {}, 'Items'), note, items);
   const showRow = row => {
     problems.replaceChildren(...(row?.problems ?? []).map(({ text }) => el('p', { class: 'alarm' }, text)));
     consumers.update(row?.consumers ?? []);
@@ -131,7 +134,8 @@ function detail(path) {
     items.update(data.items);
     items.hidden = !data.items.length;
     dead.update(data.dead);
-    first = data.dead[0]?.id;
+    first = (data.dead.find(letter => !letter.consumer) ?? data.dead[0])?.id;
+    letters = data.deadTotal + data.dead.map(letter => letter.id + letter.since).join();
     more.textContent = data.dead.length < data.deadTotal ? 'Showing ' + data.dead.length + ' of ' + count(data.deadTotal, 'dead letter', 'dead letters') : '';
     given.hidden = !data.deadTotal;
     allow();

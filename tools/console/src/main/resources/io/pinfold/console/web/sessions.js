@@ -1,5 +1,5 @@
 import { amend, follow, link, panel, post, session as me } from './page.js';
-import { arrows, confirmed, count, duration, el, label, since, table } from './dom.js';
+import { announce, arrows, confirmed, count, duration, el, label, since, table } from './dom.js';
 
 const name = 'sessions';
 let chosen = {};
@@ -67,12 +67,12 @@ export default {
 };
 
 function detail(id) {
-  const close = link(name, { ...chosen, id: undefined });
-  const showEnd = () => panel(id, close, el('p', { role: 'status' }, 'The session has ended.'));
+  const showEnd = () => panel(id, 'id', el('p', { role: 'status' }, 'The session has ended.'));
   if (ended.has(id)) return showEnd();
   const endSession = async () => {
     await post('end-session', { id });
     ended.add(id);
+    if (!end.isConnected) return announce(el('p', {}, 'The session ' + id + ' has ended.'));
     amend(name, chosen);
     showEnd();
   };
@@ -84,12 +84,13 @@ function detail(id) {
   ], each => each.znode);
   const chain = el('div');
   const nothing = el('p', { class: 'quiet' });
-  const end = el('button', { class: 'danger', onclick: () => confirmed('End this session?', 'The client loses its locks, its leadership and its ephemeral znodes at once. If it is unreachable, it may keep acting as the holder for up to its session timeout, at the same time as the next holder. Stop its process first.', 'End the session', endSession) }, 'End this session…');
-  panel(id, close, nothing, owned, chain, me().writable && me().user && el('p', {}, end));
+  const end = el('button', { class: 'danger', hidden: true, onclick: () => confirmed('End this session?', 'The client loses its locks, its leadership and its ephemeral znodes at once. If it is unreachable, it may keep acting as the holder for up to its session timeout, at the same time as the next holder. Stop its process first.', 'End the session', endSession) }, 'End this session…');
+  panel(id, 'id', nothing, owned, chain, me().writable && me().user && el('p', {}, end));
   return data => {
     owned.update(data.owned ?? []);
     owned.hidden = !data.owned?.length;
     nothing.textContent = '';
+    end.hidden = Boolean(data.error);
     if (data.error) return chain.replaceChildren(el('p', { class: 'alarm' }, data.error));
     nothing.textContent = (!data.total ? 'This session owns no ephemeral znodes, so it holds no locks and waits for none.'
       : data.owned.length < data.total ? data.owned.length + ' of ' + count(data.total, 'ephemeral znode', 'ephemeral znodes') + ' shown.' : '') + (data.partial ? ' This list may be incomplete: ' + data.partial + '.' : '');
