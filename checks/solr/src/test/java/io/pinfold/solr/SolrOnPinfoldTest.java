@@ -16,8 +16,7 @@ import java.util.List;
 import java.util.Properties;
 import org.apache.kerby.kerberos.kerb.KrbException;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
-import org.apache.solr.client.solrj.SolrQuery;
-import org.apache.solr.client.solrj.impl.CloudHttp2SolrClient;
+import org.apache.solr.client.solrj.request.SolrQuery;
 import org.apache.solr.client.solrj.impl.CloudSolrClient;
 import org.apache.solr.client.solrj.request.CollectionAdminRequest;
 import org.apache.solr.common.SolrInputDocument;
@@ -61,7 +60,10 @@ class SolrOnPinfoldTest {
                 %s=%s
                 """.formatted(dir.resolve("data"), JAAS, System.getProperty(JAAS))));
         try (PinfoldServer server = PinfoldServer.start(config)) {
-            String servers = "localhost:" + server.clientPort();
+            try (PinfoldClient operator = PinfoldClient.connect("localhost:" + server.clientPort())) {
+                operator.create("/solr", null); // Solr 10.1 gives security.json a closed ACL only below a chroot
+            }
+            String servers = "localhost:" + server.clientPort() + "/solr";
             JettySolrRunner solr = startSolr(servers);
             try {
                 assertEquals(1, documentsFound(solr));
@@ -123,7 +125,6 @@ class SolrOnPinfoldTest {
                 <solr><solrcloud>
                   <str name="host">127.0.0.1</str>
                   <int name="hostPort">%d</int>
-                  <str name="hostContext">solr</str>
                   <str name="zkACLProvider">%s</str>
                 </solrcloud></solr>
                 """.formatted(port, SaslZkACLProvider.class.getName()));
@@ -149,7 +150,7 @@ class SolrOnPinfoldTest {
                 """);
         Files.writeString(configuration.resolve("solrconfig.xml"), """
                 <config>
-                  <luceneMatchVersion>9.12</luceneMatchVersion>
+                  <luceneMatchVersion>10.4</luceneMatchVersion>
                   <schemaFactory class="ClassicIndexSchemaFactory"/>
                   <updateHandler class="solr.DirectUpdateHandler2"><updateLog/></updateHandler>
                   <requestHandler name="/select" class="solr.SearchHandler"/>
@@ -157,7 +158,7 @@ class SolrOnPinfoldTest {
                 """);
         ZkMaintenanceUtils.uploadToZK(
                 solr.getCoreContainer().getZkController().getZkClient(), configuration, "/configs/orders", null);
-        try (CloudSolrClient client = new CloudHttp2SolrClient.Builder(
+        try (CloudSolrClient client = new CloudSolrClient.Builder(
                         List.of(solr.getBaseUrl().toString()))
                 .withDefaultCollection("orders")
                 .build()) {
