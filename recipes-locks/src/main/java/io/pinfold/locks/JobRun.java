@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,17 @@ public final class JobRun implements AutoCloseable {
      */
     public void complete() {
         Waiting.forChange(this::completeAsync, options.path());
+    }
+
+    /**
+     * {@return whether the slot is known to be recorded, so that no process will repeat it} This is the case once {@link #complete} has
+     * succeeded, and from the start if the job runs at most once.
+     *
+     * @since 3.0.0
+     */
+    public boolean isRecorded() {
+        CompletableFuture<Void> record = recorded.get();
+        return record != null && record.state() == Future.State.SUCCESS;
     }
 
     /** {@return whether the job has called {@link #complete} itself, whose outcome then counts} */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.LeaseLostException;
+import io.pinfold.client.Blocking;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.LeaseLost;
 import io.pinfold.framework.LeaseState;
@@ -74,6 +75,47 @@ class JobMaxHoldTest {
         assertThrows(LeaseLostException.class, () -> job.runIfDue(run -> ensemble.advance(LIMIT.multipliedBy(10))));
 
         assertTrue(ensemble.elapsed().compareTo(LIMIT.multipliedBy(2)) < 0, () -> "it took " + ensemble.elapsed());
+    }
+
+    @SimulatedTest(members = 1)
+    void limitSparesARunThatNobodyWillRepeat(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
+        JobGuard job = job(client).maxHold(LIMIT).build();
+
+        assertTrue(job.runIfDue(run -> {
+            run.complete();
+            assertTrue(run.isRecorded());
+            ensemble.advance(LIMIT.multipliedBy(2));
+            assertTrue(run.lease().isOver());
+            assertFalse(Thread.currentThread().isInterrupted());
+        }));
+
+        assertFalse(job.runIfDue(_ -> {}));
+    }
+
+    @SimulatedTest(members = 1)
+    void limitInterruptsACompletedRunThatAsksForIt(SimulatedEnsemble ensemble, PinfoldClient client) {
+        JobGuard job = job(client).maxHold(LIMIT).interruptOnLoss().build();
+
+        assertThrows(
+                LeaseLostException.class,
+                () -> job.runIfDue(run -> {
+                    run.complete();
+                    Blocking.get(new CompletableFuture<Void>());
+                }));
+    }
+
+    @SimulatedTest(members = 1)
+    void runWhoseRecordHasNotArrivedIsInterrupted(SimulatedEnsemble ensemble, PinfoldClient client) {
+        JobGuard job = job(client).build();
+
+        assertThrows(
+                LeaseLostException.class,
+                () -> job.runIfDue(run -> {
+                    ensemble.faults().isolate(client);
+                    var _ = run.completeAsync();
+                    assertFalse(run.isRecorded());
+                    Blocking.get(new CompletableFuture<Void>());
+                }));
     }
 
     @SimulatedTest(members = 1)

@@ -6,6 +6,7 @@ import io.pinfold.framework.Failures;
 import io.pinfold.framework.Lease;
 import io.pinfold.framework.LeaseState;
 import io.pinfold.framework.LeasedCode.Code;
+import io.pinfold.framework.SharedFuture;
 import io.pinfold.internal.core.MdcSnapshot;
 import io.pinfold.internal.core.Namespace;
 import io.pinfold.internal.shutdown.ActiveWork;
@@ -259,6 +260,19 @@ public final class LeasedWork implements ActiveWork.Work, AutoCloseable {
                 .orElse(leases.get(0))
                 .path();
         return new LeaseLostException(path, "The lease " + path + " was lost " + when + ". The work is not complete");
+    }
+
+    /**
+     * Interrupts the code when one of its present leases is lost, for recipes that can only decide this at the moment of the loss.
+     *
+     * @param isWanted makes the decision; must be fast
+     */
+    public void interruptOnLossIf(BooleanSupplier isWanted) {
+        leases.forEach(lease -> SharedFuture.beforeCallers(lease.lost(), _ -> {
+            if (isWanted.getAsBoolean()) {
+                interrupt();
+            }
+        }));
     }
 
     /** Interrupts the calls that are running, once, and lets no more code start. The interrupt ends with its call. */

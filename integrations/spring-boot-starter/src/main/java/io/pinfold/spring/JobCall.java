@@ -60,7 +60,7 @@ final class JobCall {
     }
 
     /** Runs the method if it is due. Its work is not done before the transaction commits, so the run is recorded then. */
-    void runInCallersTransaction(boolean interruptOnLoss) throws Exception {
+    void runInCallersTransaction() throws Exception {
         JobRun run = null;
         try {
             run = despitePause(guard::tryBegin).orElse(null);
@@ -71,7 +71,7 @@ final class JobCall {
             }
         }
         if (run != null) {
-            runUntilCompletion(run, interruptOnLoss);
+            runUntilCompletion(run);
         }
     }
 
@@ -92,8 +92,9 @@ final class JobCall {
         }
     }
 
-    private void runUntilCompletion(JobRun run, boolean interruptOnLoss) throws Exception {
-        LeasedWork work = runner.interruptOnLoss(interruptOnLoss).begin(run.lease());
+    private void runUntilCompletion(JobRun run) throws Exception {
+        LeasedWork work = runner.begin(run.lease());
+        work.interruptOnLossIf(() -> !run.isRecorded());
         LeaseScope.open(run.lease(), work).closeAfterTransaction(committed -> finish(run, work, committed && !failed));
         work.call(() -> {
             method.run(run);

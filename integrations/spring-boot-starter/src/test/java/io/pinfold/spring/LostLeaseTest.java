@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pinfold.LeaseLostException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.framework.Lease;
+import io.pinfold.locks.JobRun;
 import io.pinfold.spring.Applications.Balance;
 import io.pinfold.spring.Applications.Database;
 import io.pinfold.testing.junit.PinfoldTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -95,6 +97,29 @@ class LostLeaseTest {
                     .isInstanceOf(LeaseLostException.class);
 
             assertRolledBackAndRepeatable(annotation, context);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void jobInTheCallersTransactionIsInterruptedOnlyIfItWillBeRepeated(boolean completes, LiveEnsemble ensemble) {
+        Applications.with(Database.class, Methods.class).run(context -> {
+            AtomicReference<Boolean> interrupted = new AtomicReference<>();
+            Runnable job = () -> {
+                JobRun run = OncePerRun.current().orElseThrow();
+                if (completes) {
+                    run.complete();
+                }
+                Applications.lose(run.lease(), context.getBean(PinfoldClient.class), ensemble);
+                interrupted.set(Thread.currentThread().isInterrupted());
+            };
+
+            assertThatThrownBy(() -> context.getBean(TransactionTemplate.class)
+                            .executeWithoutResult(
+                                    _ -> context.getBean(Methods.class).job(job)))
+                    .isInstanceOf(LeaseLostException.class);
+
+            assertThat(interrupted).hasValue(!completes);
         });
     }
 
