@@ -46,7 +46,8 @@ final class SinglePermitRanking implements Ranking, BoundedLookback {
                 return waitFor(queue.get(i));
             }
         }
-        earlier = List.copyOf(queue.subList(0, rank));
+        // Each waiter has a listing of its own, so unshared names would grow with the square of the waiters.
+        earlier = queue.subList(0, rank).stream().map(String::intern).toList();
         return Standing.HELD;
     }
 
