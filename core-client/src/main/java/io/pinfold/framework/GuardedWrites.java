@@ -28,11 +28,11 @@ import java.util.concurrent.CompletableFuture;
  * <p>Immutable; thread-safe.
  */
 public final class GuardedWrites {
-    private final AsyncClient async;
+    private final RecipeClient client;
     private final Lease lease;
 
-    private GuardedWrites(AsyncClient async, Lease lease) {
-        this.async = async;
+    private GuardedWrites(RecipeClient client, Lease lease) {
+        this.client = client;
         this.lease = lease;
     }
 
@@ -45,8 +45,7 @@ public final class GuardedWrites {
     public static GuardedWrites under(RecipeClient client, Lease lease) {
         requireNonNull(client, "client");
         requireNonNull(lease, "lease");
-        return new GuardedWrites(
-                client.async(new SerialExecutor(client.runtime().callbackExecutor())), lease);
+        return new GuardedWrites(client, lease);
     }
 
     /**
@@ -120,6 +119,8 @@ public final class GuardedWrites {
         guarded.add(lease.checkOp());
         guarded.addAll(ops);
         CompletableFuture<List<OpResult>> answer = new CompletableFuture<>();
+        // Each call has an executor of its own, because a stage of its future may wait for the next call.
+        AsyncClient async = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
         async.multi(guarded).whenComplete((results, failure) -> {
             if (results != null) {
                 answer.complete(results.subList(1, results.size()));

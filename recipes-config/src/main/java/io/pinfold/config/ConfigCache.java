@@ -56,13 +56,11 @@ public final class ConfigCache implements AutoCloseable {
     private final RecipeClient client;
     private final KeyPaths keys;
     private final WatchedTree tree;
-    private final AsyncClient async;
     private final AsyncCache<String, Look> cache;
 
     private ConfigCache(RecipeClient client, KeyPaths keys, long maxBytes) {
         this.client = client;
         this.keys = keys;
-        this.async = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
         this.cache = Caffeine.newBuilder()
                 .maximumWeight(maxBytes)
                 .<String, Look>weigher((path, look) -> look.weight())
@@ -230,8 +228,7 @@ public final class ConfigCache implements AutoCloseable {
         if (expected.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        CompletableFuture<Look> read =
-                cache.get(path, (missing, executor) -> async.get(missing, null).handle(Look::new));
+        CompletableFuture<Look> read = cache.get(path, (missing, _) -> look(missing));
         return Failures.unwrapped(read.thenCompose(look -> {
             Node node = look.node();
             if (node != null && node.stat().mzxid() >= expected.get().stat().mzxid()) {
@@ -240,6 +237,12 @@ public final class ConfigCache implements AutoCloseable {
             cache.asMap().remove(path, read);
             return node == null ? look.without() : readEntry(key, path);
         }));
+    }
+
+    /** Each read has an executor of its own, because a caller's stage may wait for another key. */
+    private CompletableFuture<Look> look(String path) {
+        AsyncClient async = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
+        return async.get(path, null).handle(Look::new);
     }
 
     /** The result of a read. A failure is also a value, because Caffeine logs failed futures as errors. Immutable. */
