@@ -14,7 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.util.ClassUtils;
 
 /**
  * Locks for Spring Integration that all instances of the application share. They are reentrant, and given back when their
@@ -28,6 +30,8 @@ public final class PinfoldLockRegistry implements LockRegistry {
     private final Set<Held> held = ConcurrentHashMap.newKeySet();
 
     private final LeaseRunner runner;
+    /** The application's class loader, which a thread of the common pool may not have. */
+    private final @Nullable ClassLoader classLoader = ClassUtils.getDefaultClassLoader();
 
     PinfoldLockRegistry(RecipeClient client, RecipePaths recipePaths) {
         this.client = client;
@@ -39,14 +43,15 @@ public final class PinfoldLockRegistry implements LockRegistry {
      * {@return the lock of a key} Keys with the same {@code toString()} share a lock.
      *
      * @param lockKey an ID, such as a string, a number or a UUID
-     * @throws IllegalArgumentException if the key inherits {@link Object#toString}, as an array does
+     * @throws IllegalArgumentException if the key's text depends on the identity of an object, as that of an array does
      */
     @Override
     public Lock obtain(Object lockKey) {
-        if (KeyExpression.toStringOf(lockKey.getClass()).getDeclaringClass() == Object.class) {
+        if (KeyText.isInherited(lockKey)
+                || KeyText.valuesIn(lockKey).anyMatch(value -> KeyText.showsIdentity(value, classLoader))) {
             throw new IllegalArgumentException("A " + lockKey.getClass().getTypeName()
-                    + " is not a valid lock key: it inherits Object.toString, so two objects for the same entity could get"
-                    + " different locks. Use an ID, such as a string, a number or a UUID");
+                    + " is not a valid lock key: its text depends on the identity of an object, so two objects for the"
+                    + " same entity could get different locks. Use an ID, such as a string, a number or a UUID");
         }
         return locks.get(
                 recipePaths.lock(lockKey.toString()),

@@ -17,6 +17,7 @@ import io.pinfold.testing.junit.PinfoldTest;
 import io.pinfold.testing.scene.ClosedPort;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EventObject;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -145,7 +146,12 @@ class WithLockMethodsTest {
     void lockRegistryRefusesKeysWithoutTextAndKeepsTheZnodesOfOthers(PinfoldClient operator) {
         bank.withPropertyValues("pinfold.root=/registry").run(context -> {
             var registry = context.getBean(LockRegistry.class); // the type is generic only in newer versions
-            for (Object key : List.of(new Object(), new byte[] {7}, new String[] {"a"}, new Accounts())) {
+            for (Object key : List.of(
+                    new Object(),
+                    new byte[] {7},
+                    new String[] {"a"},
+                    new Accounts(),
+                    new EventObject(new Accounts()))) {
                 assertThatThrownBy(() -> registry.obtain(key))
                         .isInstanceOf(IllegalArgumentException.class)
                         .hasMessageContaining(key.getClass().getTypeName());
@@ -156,6 +162,7 @@ class WithLockMethodsTest {
                 assertThat(operator.exists("/registry/locks/" + key)).isPresent();
                 registry.obtain(key).unlock();
             }
+            assertThat(registry.obtain(new Id("java.lang.Object@1b6d3586"))).isNotNull();
         });
     }
 
