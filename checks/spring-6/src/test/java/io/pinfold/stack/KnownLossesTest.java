@@ -19,6 +19,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** Methods that look as if they would lose work stop the start, unless the application allows them. */
 @PinfoldTest
@@ -57,8 +58,100 @@ class KnownLossesTest {
         public void run(String region) {}
     }
 
+    static class SkippedNight {
+        @Scheduled(cron = "0 0 1 * * *", zone = "Europe/Berlin")
+        @OncePer("P1D")
+        public void run() {}
+    }
+
+    static class SkippedMonth {
+        @Scheduled(cron = "@monthly", zone = "Europe/London")
+        @OncePer("P1M")
+        public void run() {}
+    }
+
+    /** Each of these methods loses no run, or loses one only with some hosts, settings or years. */
+    static class UncertainNights {
+        @Scheduled(cron = "0 0 1 * * *", zone = "Europe/Berlin")
+        @OncePer(value = "P1D", zone = "Europe/Berlin")
+        public void sameZone() {}
+
+        @Scheduled(cron = "0 0 3 * * *", zone = "Europe/Berlin")
+        @OncePer("P1D")
+        public void atThree() {}
+
+        @Scheduled(cron = "0 0 1 * * *", zone = "Europe/Berlin")
+        @Scheduled(cron = "0 0 4 * * *", zone = "Europe/Berlin")
+        @OncePer("P1D")
+        public void twoSchedules() {}
+
+        @Scheduled(cron = "0 30 22 * * *")
+        @OncePer(value = "P1D", zone = "Europe/Berlin")
+        public void zoneOfTheHost() {}
+
+        @Scheduled(cron = "${cron:0 0 1 * * *}", zone = "Europe/Berlin")
+        @OncePer("P1D")
+        public void cronIsASetting() {}
+
+        @Scheduled(cron = "0 0 1 * * *", zone = "${zone:Europe/Berlin}")
+        @OncePer("P1D")
+        public void zoneIsASetting() {}
+
+        @Scheduled(cron = "0 0 1 * * *", zone = "Europe/Berlin")
+        @OncePer(value = "P1D", zone = "${zone:UTC}")
+        public void zoneOfThePeriodIsASetting() {}
+
+        @Scheduled(cron = "0 0 1 * * *", zone = "Europe/Berlin")
+        @OncePer("${period:P1D}")
+        public void periodIsASetting() {}
+
+        @Scheduled(cron = "0 0 1 * * *", zone = "Europe/Berlin")
+        @OncePer("PT24H")
+        public void hours() {}
+
+        @Scheduled(cron = "0 30 1 * * MON", zone = "Europe/Berlin")
+        @OncePer("P7D")
+        public void week() {}
+    }
+
+    @Test
+    void refusalOfASkippedNightNamesTheZoneToSet() {
+        Stack.checked(SkippedNight.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll("SkippedNight.run", "zone = \"Europe/Berlin\""));
+    }
+
+    @Test
+    void nightThatTheAnnotationsAloneDoNotLoseOnlyGetsAWarning(CapturedOutput log) {
+        Stack.checked(UncertainNights.class).run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(log.getAll())
+                .contains("job-zones-differ", ".week ", ".cronIsASetting ")
+                .doesNotContain(WARNING);
+    }
+
+    @Test
+    void refusalOfAJobWithoutAKeyFirstAdvisesToIgnoreItsArguments() {
+        Stack.checked(WithoutKey.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .message()
+                        .containsSubsequence("IGNORE_ARGUMENTS", "#tenantId")
+                        .doesNotContain("#p0"));
+    }
+
     @ParameterizedTest
-    @ValueSource(classes = {WithoutKey.class, AnonymousCaller.class, DirectCaller.class})
+    @ValueSource(
+            classes = {
+                WithoutKey.class,
+                AnonymousCaller.class,
+                DirectCaller.class,
+                SkippedNight.class,
+                SkippedMonth.class
+            })
     void refusalNamesTheSettingThatAllowsTheMethod(Class<?> bean, CapturedOutput log) {
         String setting = "pinfold.allow-methods=" + bean.getCanonicalName() + ".run";
 

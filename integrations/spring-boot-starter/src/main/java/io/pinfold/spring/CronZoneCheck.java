@@ -1,13 +1,18 @@
 package io.pinfold.spring;
 
+import io.pinfold.spring.KnownLosses.Loss;
 import java.lang.reflect.Method;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.Period;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.zone.ZoneOffsetTransition;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -19,7 +24,7 @@ import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.StringUtils;
 
 /**
- * Warns of a job whose cron expression and whose periods use different time zones, if that will cost it a run. Stateless.
+ * Finds a job whose cron expression and whose periods use different time zones, if that will cost it a run. Stateless.
  *
  * <p>For example, 01:30 in Berlin is 00:30 UTC on 29 March 2026. Summer time begins that night, so the next call is at
  * 23:30 UTC on the same day. A job that counts its days in UTC skips that call. The same job at 03:30 loses nothing.
@@ -29,7 +34,43 @@ final class CronZoneCheck {
     /** Five years of summer time, because the day on which it begins moves against periods of several days. */
     private static final int TRANSITIONS = 10;
 
+    /** For a period such as {@code P2D}, the verdict depends on the year, so an unchanged application could fail to start one day. */
+    private static final Set<Period> REFUSED_PERIODS = Set.of(Period.ofDays(1), Period.ofMonths(1));
+
     private CronZoneCheck() {}
+
+    /**
+     * {@return the loss of a run, if the annotations alone show it} A loss that depends on the host or on a placeholder would pass the tests
+     * and then stop production, and a second schedule may make up for the skipped call.
+     */
+    static Optional<Loss> certainLoss(Method method, OncePer job) {
+        List<Scheduled> schedules = List.copyOf(schedulesOf(method));
+        if (schedules.size() != 1 || schedules.getFirst().zone().isBlank()) {
+            return Optional.empty();
+        }
+        String name = AnnotatedBean.fullNameOf(method);
+        return literalPeriodOf(job)
+                .filter(period -> REFUSED_PERIODS.contains(period.days()))
+                .flatMap(period -> skippedCall(schedules.getFirst(), period, UnaryOperator.identity()))
+                .map(call -> new Loss(
+                        name,
+                        "The method " + name + " is scheduled in the time zone " + call.getZone()
+                                + ", but its periods begin in the zone " + job.zone() + ", so its call at "
+                                + call.toLocalDateTime() + " would be skipped when the clocks change.",
+                        "Set zone = \"" + call.getZone() + "\" in @OncePer."));
+    }
+
+    private static Optional<JobPeriod> literalPeriodOf(OncePer job) {
+        try {
+            return Optional.of(new JobPeriod(Duration.ZERO, Period.parse(job.value()), ZoneId.of(job.zone())));
+        } catch (DateTimeException _) {
+            return Optional.empty(); // a placeholder, or a period of hours
+        }
+    }
+
+    private static Set<Scheduled> schedulesOf(Method method) {
+        return AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class);
+    }
 
     /**
      * Logs each schedule of a method that loses a run.
@@ -37,8 +78,7 @@ final class CronZoneCheck {
      * @param placeholders resolves the placeholders in an attribute
      */
     static void warnOfSkippedRuns(Class<?> type, Method method, JobPeriod period, UnaryOperator<String> placeholders) {
-        for (Scheduled schedule :
-                AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class)) {
+        for (Scheduled schedule : schedulesOf(method)) {
             skippedCall(schedule, period, placeholders)
                     .ifPresent(call -> LOG.warn(
                             "job-zones-differ method={} reason=its cron expression uses the time zone {}, but its periods"

@@ -16,8 +16,6 @@ final class SkippedCalls {
     /** The annotations for the listeners of JMS, Kafka and RabbitMQ all have this annotation. */
     private static final String MESSAGE_MAPPING = "org.springframework.messaging.handler.annotation.MessageMapping";
 
-    private static final String ONE_JOB = " If one job is intended, set key = OncePer.IGNORE_ARGUMENTS.";
-
     private record Singleton(String name, Object target) {}
 
     /** The first singleton of each class that has a job without a key. */
@@ -33,16 +31,19 @@ final class SkippedCalls {
                         LeaderOnly.class,
                         "start and stop the listener's container in a Lifecycle bean with @LeaderOnly")));
         AnnotatedMethods.find(type, OncePer.class).forEach((method, job) -> {
+            CronZoneCheck.certainLoss(method, job).ifPresent(losses::add);
             if (isListener(method) && !job.key().equals(OncePer.IGNORE_ARGUMENTS)) {
                 losses.add(
                         droppedMessages(method, OncePer.class, "use @WithLock, and let the method ignore duplicates"));
             } else if (method.getParameterCount() > 0 && job.key().isEmpty()) {
-                losses.add(new Loss(
-                        fullNameOf(method),
-                        "The method " + fullNameOf(method)
-                                + " has @OncePer without a key, so only its first call in each"
-                                + " period would run, whatever its arguments are.",
-                        "For one job per argument, set a key, as in @OncePer(key = \"#p0\")." + ONE_JOB));
+                losses.add(
+                        new Loss(
+                                fullNameOf(method),
+                                "The method " + fullNameOf(method)
+                                        + " has @OncePer without a key, so only its first call in each"
+                                        + " period would run, whatever its arguments are.",
+                                "If it is one job, as a runner or a listener of the start is, set key = OncePer.IGNORE_ARGUMENTS."
+                                        + " For one job per entity, make its ID the key, as in @OncePer(key = \"#tenantId\")."));
             }
         });
         return losses;
@@ -63,7 +64,8 @@ final class SkippedCalls {
                         fullNameOf(method),
                         "The method " + fullNameOf(method) + " has @OncePer without a key, so only one of the beans "
                                 + first.name() + " and " + name + " would run it in each period.",
-                        "For one job per bean, set a key, as in @OncePer(key = \"#root.target.region\")." + ONE_JOB));
+                        "For one job per bean, set a key, as in @OncePer(key = \"#root.target.region\")."
+                                + " If one job is intended, set key = OncePer.IGNORE_ARGUMENTS."));
             }
         });
         return losses;
