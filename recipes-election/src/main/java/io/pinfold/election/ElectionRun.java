@@ -37,6 +37,8 @@ final class ElectionRun {
     private static final MistakeLog LOG = new MistakeLog(LeaderElection.class);
     /** A leader that takes longer to stop is logged. */
     private static final Duration MAX_STOP_TIME = Duration.ofMinutes(1);
+    /** A run that begins while Spring destroys its beans fails after this time, so that a loop around it does not spin. */
+    private static final Duration LATE_RUN_TIME = Duration.ofSeconds(1);
 
     /** Starts the work of one term, and returns a stage that completes when it has stopped. */
     @FunctionalInterface
@@ -125,11 +127,23 @@ final class ElectionRun {
     }
 
     void start() {
-        runner.stopWithClient(() -> endTerm(Reason.CLIENT_CLOSED), over);
+        boolean isLate = !runner.admission(Operation.HAND_OUT).isGranted();
+        runner.stopWithClient(() -> onTermsEnding(isLate), over);
         executor.executeInline(() -> {
             sessions = client.addSessionListener((session, now) -> endPauseWithClient(), executor);
             campaign();
         });
+    }
+
+    /** Outside Spring, the run fails when the client has closed. Spring does that only after its last bean, which may await this run. */
+    private void onTermsEnding(boolean isLate) {
+        if (!LeaseRunner.shutdown(client.runtime()).admitsLockedWork()) {
+            endTerm(Reason.CLIENT_CLOSED);
+        } else if (isLate) {
+            client.runtime().schedule(LATE_RUN_TIME, () -> stop(Reason.CLIENT_CLOSED));
+        } else {
+            stop(Reason.CLIENT_CLOSED);
+        }
     }
 
     /** Withdraws the campaign, or ends the term and waits for the leader to stop. */
@@ -259,6 +273,10 @@ final class ElectionRun {
     }
 
     private void finish(CompletableFuture<Void> deletion) {
+        if (stopping == Reason.CLIENT_CLOSED && !over.isDone()) {
+            fail(ClosedClient.failure(client.session(), settings.path()), deletion);
+            return;
+        }
         pause.cancel();
         sessions.close();
         entering.close();

@@ -199,7 +199,8 @@ public final class LeaderElection implements AutoCloseable {
      *
      * @param body the work of the leader
      * @throws InterruptedException if another thread interrupts this one; the candidate has resigned
-     * @throws io.pinfold.PinfoldException if the client is closed. If the servers refuse the candidate, for example because
+     * @throws io.pinfold.PinfoldException if the client is closed, or if a closing Spring context has ended its terms and the
+     *     body has returned. If the servers refuse the candidate, for example because
      *     a permission is missing, it tries again until that passes; {@link #failure()} and {@link
      *     io.pinfold.framework.StalledWork} show the reason
      * @throws IllegalStateException if this election is running already, or is closed

@@ -2,11 +2,13 @@ package io.pinfold.stack;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.pinfold.ClientClosedException;
 import io.pinfold.client.PinfoldClient;
 import io.pinfold.client.SessionState;
+import io.pinfold.election.ElectionState;
 import io.pinfold.election.LeaderElection;
 import io.pinfold.election.Leadership;
 import io.pinfold.election.LeadershipListener;
@@ -22,8 +24,11 @@ import io.pinfold.stack.FlushAtShutdownTest.Totals;
 import io.pinfold.testing.junit.PinfoldTest;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
@@ -140,6 +145,87 @@ class ClientClosesLastTest {
         });
 
         assertThat(outcomes).containsExactly("elected", "revoked", "destroyed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void awaitedRunOfAnElectionFailsWhileTheClientStaysOpen(boolean isStandby, PinfoldClient other, CapturedOutput log)
+            throws InterruptedException {
+        String path = "/" + UUID.randomUUID();
+        try (LeaderElection rival = LeaderElection.at(other, path)) {
+            if (isStandby) {
+                rival.campaign();
+            }
+            application().run(context -> {
+                PinfoldClient client = context.getBean(PinfoldClient.class);
+                LeaderElection election = LeaderElection.at(client, path);
+                CountDownLatch begun = new CountDownLatch(isStandby ? 0 : 1);
+                FutureTask<Boolean> run = new FutureTask<>(() -> {
+                    election.run(_ -> leadUntilInterrupted(begun));
+                    return true;
+                });
+                new Thread(run).start();
+                begun.await();
+                await().until(() -> election.state() != ElectionState.IDLE);
+                lastTask = () -> {
+                    assertThatThrownBy(run::get).hasCauseInstanceOf(ClientClosedException.class);
+                    return DistributedLock.at(client, "/flush").callWithLock(_ -> "flushed");
+                };
+            });
+        }
+
+        assertThat(outcomes).isEqualTo(isStandby ? List.of("flushed") : List.of("stopped", "flushed"));
+        assertThat(log.getAll()).doesNotContain(WARNING);
+    }
+
+    private void leadUntilInterrupted(CountDownLatch begun) throws InterruptedException {
+        try {
+            begun.countDown();
+            new CountDownLatch(1).await();
+        } finally {
+            outcomes.add("stopped");
+        }
+    }
+
+    @Test
+    void backgroundRunsFailAndSoDoesALaterRunAfterAPause(CapturedOutput log) {
+        application().run(context -> {
+            PinfoldClient client = context.getBean(PinfoldClient.class);
+            List<CompletableFuture<Void>> runs = List.of(
+                    LeaderElection.at(client, "/started").start(),
+                    LeaderElection.at(client, "/async").runAsync(Leadership::ended));
+            lastTask = () -> {
+                runs.forEach(run -> assertThatThrownBy(run::get).hasCauseInstanceOf(ClientClosedException.class));
+                long begun = System.nanoTime();
+                assertThatThrownBy(() -> LeaderElection.at(client, "/late").run(_ -> outcomes.add("led")))
+                        .isInstanceOf(ClientClosedException.class);
+                assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(500));
+                return client.sessionState();
+            };
+        });
+
+        assertThat(outcomes).containsExactly(SessionState.CONNECTED);
+        assertThat(log.getAll()).doesNotContain(WARNING);
+    }
+
+    /** The work lasts for several timeouts, and the waiting thread is blocked all that time. */
+    @Test
+    void runningWorkKeepsTheClientBesideACallThatWaitsForEver(PinfoldClient other, CapturedOutput log)
+            throws InterruptedException {
+        try (var _ = DistributedLock.at(other, "/kept").acquire()) {
+            application()
+                    .withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=1s")
+                    .run(context -> {
+                        PinfoldClient client = context.getBean(PinfoldClient.class);
+                        lastTask = () -> DistributedLock.at(client, "/work").callWithLock(_ -> {
+                            new Thread(new FutureTask<>(DistributedLock.at(client, "/kept")::acquire)).start();
+                            await().during(Duration.ofSeconds(3)).until(() -> true);
+                            return log.getAll().contains(WARNING) ? "closing" : "open";
+                        });
+                    });
+        }
+
+        assertThat(outcomes).containsExactly("open");
     }
 
     @Test

@@ -106,6 +106,7 @@ public final class ActiveWork {
     }
 
     private final AtomicLong entriesSoFar = new AtomicLong();
+    private final AtomicLong leasedWorkSoFar = new AtomicLong();
     /** Ordered, so that simulations are repeatable. */
     private final NavigableMap<Long, Entry> entries = new ConcurrentSkipListMap<>();
 
@@ -138,6 +139,9 @@ public final class ActiveWork {
      * @param work the work
      */
     public Entry add(Work work) {
+        if (!(work instanceof Requests)) {
+            leasedWorkSoFar.incrementAndGet();
+        }
         Entry entry = new Entry(work);
         entries.put(entry.number, entry);
         entry.index();
@@ -257,6 +261,16 @@ public final class ActiveWork {
      */
     public boolean has(Predicate<Work> which) {
         return entries.values().stream().anyMatch(entry -> which.test(entry.work));
+    }
+
+    /** {@return how often the application's work has begun} The requests of recipes do not count, because a blocked call makes them too. */
+    public long leasedWorkSoFar() {
+        return leasedWorkSoFar.get();
+    }
+
+    /** {@return whether any of the application's work is active that ends by itself} */
+    public boolean hasFinishingLeasedWork() {
+        return has(work -> work.isFinishing() && !(work instanceof Requests));
     }
 
     /** {@return the work whose code the calling thread is running} */

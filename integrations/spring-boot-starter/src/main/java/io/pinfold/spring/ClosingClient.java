@@ -77,11 +77,20 @@ final class ClosingClient {
         runner.awaitFinishingWork(timeout); // destroyed beans may have closed recipes
     }
 
-    /** A destroy method may await a call that only the closing of the client ends. Beans that are merely slow keep the client. */
+    /**
+     * A destroy method may await a call that only the closing of the client ends. Beans that are merely slow keep the client, and so does work
+     * under its leases: a blocked call's time begins again while such work begins or runs.
+     */
     private void closeIfBlocked() {
         Map<BlockedCall, Long> sinceNanos = new HashMap<>();
+        ActiveWork work = shutdown.work();
+        long begun = work.leasedWorkSoFar();
         try {
             while (!lastStep.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                if (work.leasedWorkSoFar() != begun || work.hasFinishingLeasedWork()) {
+                    begun = work.leasedWorkSoFar();
+                    sinceNanos.clear();
+                }
                 Set<BlockedCall> calls = BlockedCall.all();
                 sinceNanos.keySet().retainAll(calls);
                 long now = System.nanoTime();
