@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Distributed locks, semaphores and periodic jobs, with fencing tokens and reports of lost leases. */
+/** Distributed locks, semaphores and periodic jobs, with fencing tokens and reports of lost leases; and rate limiters. */
 @NullMarked
 @SuppressWarnings("module") // the modules named in the qualified export are built later
 module io.pinfold.locks {

@@ -1,4 +1,4 @@
-/** Distributed locks, semaphores and periodic jobs, with fencing tokens and reports of lost leases. */
+/** Distributed locks, semaphores and periodic jobs, with fencing tokens and reports of lost leases; and rate limiters. */
 @NullMarked
 package io.pinfold.locks;
 

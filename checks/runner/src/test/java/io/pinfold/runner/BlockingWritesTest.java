@@ -22,6 +22,7 @@ import io.pinfold.framework.Lease;
 import io.pinfold.groups.DistributedBarrier;
 import io.pinfold.groups.DistributedLatch;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.DistributedRateLimiter;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.JobGuard;
@@ -93,6 +94,7 @@ class BlockingWritesTest {
                 job::tryBegin,
                 DistributedLock.at(client, "/lock")::tryAcquire,
                 LockSet.of(client, "/a", "/b")::tryAcquire,
+                DistributedRateLimiter.at(client, "/rate", 1, TIMEOUT)::tryAcquire,
                 DistributedSemaphore.builder(client, "/permits").permits(1).build()::tryAcquire)) {
             assertFailsInOutage(ensemble, client, attempt, PinfoldException.class);
         }

@@ -18,6 +18,7 @@ import io.pinfold.groups.DistributedBarrier;
 import io.pinfold.groups.DistributedCyclicBarrier;
 import io.pinfold.groups.Group;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.DistributedRateLimiter;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.server.PinfoldServer;
@@ -97,6 +98,10 @@ class PasswordRotationTest {
                     DistributedSemaphore.builder(client, "/permits")
                             .permits(1)
                             .build()
+                            .acquireAsync());
+            waits.put(
+                    "rate limiter",
+                    DistributedRateLimiter.at(client, "/rate", 1, Duration.ofDays(1))
                             .acquireAsync());
             waits.put("election", LeaderElection.at(client, "/election").campaignAsync());
             waits.put(

@@ -15,6 +15,7 @@ import io.pinfold.groups.Group;
 import io.pinfold.groups.ServiceInstance;
 import io.pinfold.groups.ServiceRegistry;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.DistributedRateLimiter;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.JobGuard;
@@ -37,6 +38,10 @@ final class RecipeWrites {
         Map<String, Write> writes = new LinkedHashMap<>();
         addLeases(writes, timeout);
         addValues(writes);
+        writes.put(
+                "rate limiter",
+                (client, path) -> DistributedRateLimiter.at(client, path, 100, Duration.ofDays(1))
+                        .tryAcquire(timeout));
         writes.put("barrier", (client, path) -> {
             DistributedBarrier.at(client, path).lower();
             DistributedBarrier.at(client, path).raise();

@@ -18,6 +18,7 @@ import io.pinfold.internal.lease.LeaseRunner;
 import io.pinfold.internal.shutdown.ActiveWork;
 import io.pinfold.internal.shutdown.Phase;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.DistributedRateLimiter;
 import io.pinfold.queue.Delivery;
 import io.pinfold.queue.WorkQueue;
 import io.pinfold.testing.OpType;
@@ -35,6 +36,7 @@ class ShutdownTest {
     void runningWorkCanUseRecipesThatWereClosed(SimulatedEnsemble ensemble, PinfoldClient client) throws Exception {
         DistributedCounter counter = DistributedCounter.at(client, "/counter");
         IdGenerator ids = IdGenerator.blocksOf(10, client, "/ids");
+        DistributedRateLimiter limiter = DistributedRateLimiter.at(client, "/rate", 1, SECOND);
         ConfigTree config = ConfigTree.at(client, "/config");
         Group<String> group = Group.at(client, "/group", Codec.TEXT);
         LeaderObserver observer = LeaderObserver.at(client, "/election");
@@ -46,6 +48,8 @@ class ShutdownTest {
                     ensemble.advance(SECOND.multipliedBy(3));
                     assertThat(counter.incrementAndGet()).isEqualTo(1);
                     assertThat(ids.next()).isZero();
+                    limiter.acquire();
+                    limiter.acquire(); // it waits for a second
                     assertThat(config.value("limit", Codec.INT, 0).get()).isEqualTo(7);
                     config.update("limit", Codec.INT, 0, old -> old + 1);
                     group.join("member", "").close();

@@ -28,6 +28,7 @@ import io.pinfold.groups.ServiceInstance;
 import io.pinfold.groups.ServiceRegistry;
 import io.pinfold.locks.Acquirable;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.DistributedRateLimiter;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.JobGuard;
@@ -69,6 +70,7 @@ final class Uses {
         addClient(uses);
         addLocks(uses);
         addSharedLocks(uses);
+        addRateLimiters(uses);
         addElections(uses);
         addQueues(uses);
         addGroups(uses);
@@ -426,6 +428,20 @@ final class Uses {
             config.awaitReady(YEAR);
             return (CollectedCycle)
                     i -> config.value("limit", Codec.INT_TEXT, 1).get();
+        });
+    }
+
+    private static void addRateLimiters(Map<String, Use> uses) {
+        uses.put("rate limiter of two processes", (client, other) -> i -> {
+            var rival = DistributedRateLimiter.at(other, "/rate", 5, SHORT).acquireAsync();
+            DistributedRateLimiter.at(client, "/rate", 5, SHORT).acquire();
+            Waiting.forever(rival);
+        });
+        uses.put("exhausted rate limiter", (client, other) -> {
+            var limiter = DistributedRateLimiter.at(client, "/rate", 1, YEAR);
+            limiter.acquire();
+            var _ = limiter.acquireAsync();
+            return i -> cancel(i, limiter.acquireAsync());
         });
     }
 

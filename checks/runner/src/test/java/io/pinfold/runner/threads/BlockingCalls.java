@@ -39,6 +39,7 @@ import io.pinfold.groups.ServiceRegistry;
 import io.pinfold.groups.TypedServiceRegistry;
 import io.pinfold.locks.Acquirable;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.DistributedRateLimiter;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.JobGuard;
@@ -80,6 +81,7 @@ final class BlockingCalls {
         all.put("locks", BlockingCalls::locks);
         all.put("named-locks", BlockingCalls::namedLocks);
         all.put("shared-locks", BlockingCalls::sharedLocks);
+        all.put("rate-limiter", BlockingCalls::rateLimiter);
         all.put("job", BlockingCalls::job);
         all.put("election", BlockingCalls::election);
         all.put("puts", BlockingCalls::puts);
@@ -210,6 +212,19 @@ final class BlockingCalls {
         semaphore.acquire(2).close();
         semaphore.resize(3);
         semaphore.inspect();
+    }
+
+    private static void rateLimiter(PinfoldClient client) throws Exception {
+        DistributedRateLimiter limiter = DistributedRateLimiter.at(client, "/rate", 2, Duration.ofMillis(5));
+        limiter.tryAcquire();
+        limiter.acquire();
+        limiter.acquire(2);
+        limiter.tryAcquire(LONG);
+        limiter.tryAcquire(2, LONG);
+        limiter.decide();
+        limiter.decide(2, LONG);
+        limiter.acquireAsync().get();
+        limiter.decideAsync(1, LONG).join();
     }
 
     private static void job(PinfoldClient client) throws Exception {

@@ -24,6 +24,7 @@ import io.pinfold.groups.Group;
 import io.pinfold.groups.Membership;
 import io.pinfold.locks.Acquirable;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.DistributedRateLimiter;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.JobGuard;
@@ -147,6 +148,14 @@ class PublicFuturesTest {
         check(() -> semaphore.resizeAsync(2), () -> semaphore.resize(3));
         GuardedWrites writes = GuardedWrites.under(client, local.acquire());
         check(() -> writes.multiAsync(List.of(Op.check("/local"))), () -> writes.multi(Op.check("/local")));
+    }
+
+    @Test
+    void rateLimiter() {
+        DistributedRateLimiter limiter = DistributedRateLimiter.at(client, "/rate", 1, Duration.ofMillis(5));
+        check(limiter::acquireAsync, limiter::acquire);
+        check(() -> limiter.tryAcquireAsync(LONG), limiter::acquire);
+        check(() -> limiter.decideAsync(1, LONG), limiter::acquire);
     }
 
     @Test

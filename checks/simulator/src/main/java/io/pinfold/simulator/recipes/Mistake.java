@@ -99,7 +99,9 @@ public enum Mistake {
     /** The cyclic barrier is configured for too few programs. */
     ROUND_TOO_SMALL(RecipeFamily.CYCLIC_BARRIER),
     /** The latch is configured for too few names. */
-    LATCH_TOO_SMALL(RecipeFamily.LATCH);
+    LATCH_TOO_SMALL(RecipeFamily.LATCH),
+    /** A program asks for one permit and uses two. */
+    PERMITS_UNDERSTATED(RecipeFamily.RATE_LIMITER);
 
     private final RecipeFamily family;
 

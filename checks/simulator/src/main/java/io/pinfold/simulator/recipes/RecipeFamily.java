@@ -43,7 +43,9 @@ public enum RecipeFamily {
     /** The cyclic barrier. */
     CYCLIC_BARRIER(CyclicBarrierWorkload::new),
     /** The latch. */
-    LATCH(LatchWorkload::new);
+    LATCH(LatchWorkload::new),
+    /** The rate limiter. */
+    RATE_LIMITER(RateLimiterWorkload::new);
 
     private final RecipeWorkload.Maker maker;
 

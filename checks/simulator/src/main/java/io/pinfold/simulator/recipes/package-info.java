@@ -27,6 +27,7 @@
  *   <li>{@code locks}, {@code read-write}, {@code lock-set}: one holder, or readers only; fencing tokens grow; first
  *       come, first served; writes of former holders are refused.
  *   <li>{@code semaphore}: never more permits than its size; several permits at once or none.
+ *   <li>{@code rate-limiter}: no period of the leader's clock has more permits than the limit.
  *   <li>{@code jobs}: one run at a time; no period is completed twice.
  *   <li>{@code election}: one leader; observers see the terms in order.
  *   <li>{@code queue}: each item is handled by one consumer at a time, and acknowledged once; order per key;

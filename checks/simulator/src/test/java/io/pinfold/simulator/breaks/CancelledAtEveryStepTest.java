@@ -48,6 +48,7 @@ class CancelledAtEveryStepTest {
     static {
         LeaseCancellations.addTo(ROWS);
         WorkCancellations.addTo(ROWS);
+        RateTrials.addCancellationsTo(ROWS);
     }
 
     static Set<String> rows() {

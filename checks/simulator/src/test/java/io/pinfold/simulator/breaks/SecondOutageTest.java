@@ -60,6 +60,7 @@ class SecondOutageTest {
     @ValueSource(
             strings = {
                 "semaphore",
+                "rate limiter in use",
                 "job guard",
                 "election",
                 "ids",

@@ -25,6 +25,7 @@ final class Trials {
 
     static {
         LockTrials.addTo(ALL);
+        RateTrials.addTo(ALL);
         ElectionTrials.addTo(ALL);
         ConfigTrials.addTo(ALL);
         GroupTrials.addTo(ALL);

@@ -35,6 +35,8 @@ class ProgressTest {
                 row("queue with a busy key", QueueLoads::backlogWithBusyKey, ofSeconds(5)),
                 row("lock set", LeaseLoads::lockSet, ofSeconds(1)),
                 row("semaphore", LeaseLoads::unequalSemaphore, ofSeconds(1)),
+                row("rate limiter", RateLoads::processes, ofSeconds(1)),
+                row("overloaded rate limiter", RateLoads::overload, ofSeconds(2)),
                 row("election", LeaseLoads::election, ofSeconds(1)),
                 row("counter", ValueLoads::counter, ofSeconds(1)),
                 row("paced counter", ValueLoads::pacedCounter, ofSeconds(1)),

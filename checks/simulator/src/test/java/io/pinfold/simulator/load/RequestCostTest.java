@@ -40,6 +40,7 @@ class RequestCostTest {
                 row("idle queue", QueueLoads::idleConsumers, 5, 13),
                 row("lock set", LeaseLoads::lockSet, 5, 12),
                 row("full semaphore", LeaseLoads::fullSemaphore, 20, 22),
+                row("rate limiter", RateLoads::callers, 4, 4),
                 row("election", LeaseLoads::election, 5, 6.5),
                 row("job", LeaseLoads::job, 5, 7),
                 row("counter", ValueLoads::counter, 5, 11),

@@ -92,7 +92,7 @@ class ReplaceCheckerTest {
     }
 
     private void store(String path, String data, String... children) {
-        znodes.put(path, new CommittedZnode(data, 0, 0, 0, new TreeSet<>(List.of(children))));
+        znodes.put(path, new CommittedZnode(data, 0, 0, 0, 0, new TreeSet<>(List.of(children))));
     }
 
     private @Nullable Object answer(Method method, Object[] args) {

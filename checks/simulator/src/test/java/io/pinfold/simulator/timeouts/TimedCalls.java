@@ -27,6 +27,7 @@ import io.pinfold.groups.ServiceRegistry;
 import io.pinfold.groups.TypedServiceRegistry;
 import io.pinfold.locks.Acquirable;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.DistributedRateLimiter;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.LockSet;
@@ -83,6 +84,7 @@ final class TimedCalls {
         table.framework();
         table.copies();
         table.locks();
+        table.rateLimiters();
         table.elections();
         table.barriers();
         table.groups();
@@ -228,6 +230,23 @@ final class TimedCalls {
         waits(type + ".tryAcquire(Duration)", setup, lock -> lock.tryAcquire(TIMEOUT));
         waits(type + ".tryAcquireAsync(Duration)", setup, lock -> forever(lock.tryAcquireAsync(TIMEOUT)));
         waits(type + ".tryWithLock(Duration,Work)", setup, lock -> lock.tryWithLock(TIMEOUT, lease -> {}));
+    }
+
+    private void rateLimiters() {
+        Setup<DistributedRateLimiter> setup = client -> DistributedRateLimiter.at(client, PATH, 2, Duration.ofDays(1));
+        String type = "DistributedRateLimiter.";
+        waits(type + "tryAcquire(Duration)", setup, limiter -> limiter.tryAcquire(TIMEOUT));
+        waits(type + "tryAcquire(int,Duration)", setup, limiter -> limiter.tryAcquire(2, TIMEOUT));
+        waits(
+                type + "decide(int,Duration)",
+                setup,
+                limiter -> limiter.decide(2, TIMEOUT).isGranted());
+        waits(type + "tryAcquireAsync(Duration)", setup, limiter -> forever(limiter.tryAcquireAsync(TIMEOUT)));
+        waits(type + "tryAcquireAsync(int,Duration)", setup, limiter -> forever(limiter.tryAcquireAsync(2, TIMEOUT)));
+        waits(
+                type + "decideAsync(int,Duration)",
+                setup,
+                limiter -> forever(limiter.decideAsync(2, TIMEOUT)).isGranted());
     }
 
     private void elections() {

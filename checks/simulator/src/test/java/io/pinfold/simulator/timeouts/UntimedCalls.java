@@ -25,6 +25,7 @@ import io.pinfold.groups.ServiceInstance;
 import io.pinfold.groups.ServiceRegistry;
 import io.pinfold.locks.Acquirable;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.DistributedRateLimiter;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.JobGuard;
@@ -136,6 +137,10 @@ final class UntimedCalls {
                 client -> JobGuard.builder(client, PATH).period(LONG).build();
         returns("JobGuard.runIfDue", job, guard -> guard.runIfDue(run -> {}));
         returns("JobGuard.inspect", job, JobGuard::inspect);
+        Setup<DistributedRateLimiter> limiter =
+                after(client -> DistributedRateLimiter.at(client, PATH, 2, LONG), DistributedRateLimiter::acquire);
+        returns("DistributedRateLimiter.tryAcquire", limiter, DistributedRateLimiter::tryAcquire);
+        blocks("DistributedRateLimiter.acquire", limiter, each -> each.acquire(2));
     }
 
     private void held(String type, Setup<Acquirable<?>> setup) {
