@@ -16,6 +16,7 @@ import io.pinfold.framework.Lease;
 import io.pinfold.groups.Group;
 import io.pinfold.groups.Membership;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.DistributedRateLimiter;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.Permits;
@@ -222,6 +223,19 @@ class WhyCommandTest extends CommandScene {
     }
 
     @Test
+    void rateLimiterShowsWhatWasUsedAtTheLastWrite() throws InterruptedException {
+        DistributedRateLimiter.at(client, "/r", 5, Duration.ofHours(1))
+                .named("a")
+                .acquire(2);
+
+        assertSays(0, """
+                /r: rate limiter, 1 name
+                  /r/3600000ms/61/a: 2 of 5 permits in 3600000 ms were used at the last write, at T
+                  no fault was found in the znodes
+                """, why("/r"));
+    }
+
+    @Test
     void aSemaphoreHasASizeOrProcessesMayDiffer() throws InterruptedException {
         DistributedSemaphore semaphore = DistributedSemaphore.builder(client, "/s")
                 .permits(3)
@@ -384,7 +398,7 @@ class WhyCommandTest extends CommandScene {
     private static void assertSays(int exitCode, String expected, Invocation run) {
         String said = run.out()
                 .replaceAll("token \\d+", "token N")
-                .replaceAll("(since|requested):? [-0-9T:.]+Z", "$1 T")
+                .replaceAll("(since|requested|write, at):? [-0-9T:.]+Z", "$1 T")
                 .replaceAll("session 0x[0-9a-f]+", "session S");
         assertEquals(expected.replace("since: T", "since T"), said, run.err());
         assertEquals(exitCode, run.exitCode());

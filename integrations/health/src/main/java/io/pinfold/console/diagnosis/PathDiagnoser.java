@@ -94,7 +94,10 @@ public final class PathDiagnoser {
             return isQueue ? queue() : semaphore();
         }
         return kinds.isEmpty()
-                ? new JobDiagnoser(client, path).examine(children).orElseGet(() -> others(names))
+                ? new JobDiagnoser(client, path)
+                        .examine(children)
+                        .or(() -> RateLimiterDiagnoser.examine(client, children))
+                        .orElseGet(() -> others(names))
                 : places(kinds, names);
     }
 

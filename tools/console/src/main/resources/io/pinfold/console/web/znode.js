@@ -38,7 +38,7 @@ function preview(data) {
   const json = data.text && formatted(data.text);
   const box = el('pre', { class: 'mono', tabindex: '0' }, json || text);
   const as = (title, content) => el('button', { onclick: () => { box.textContent = content; } }, title);
-  return [text ? box : el('p', { class: 'quiet' }, 'The value is empty.'),
+  return [data.meaning && el('p', {}, 'Rate limiter: ' + data.meaning), text ? box : el('p', { class: 'quiet' }, 'The value is empty.'),
     data.text && el('p', { class: 'bar' }, json && as('JSON', json), as('Text', data.text), as('Hex', hex(data.text))),
     !data.isWhole && el('p', { class: 'quiet' }, 'Only the beginning is shown.')].filter(Boolean);
 }
