@@ -24,6 +24,7 @@ import io.pinfold.groups.Partitioner;
 import io.pinfold.groups.ServiceInstance;
 import io.pinfold.groups.ServiceRegistry;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.DistributedRateLimiter;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.JobGuard;
@@ -47,6 +48,8 @@ import java.util.Map;
 final class SampleWriter {
     static final Instant JOB_TIME = Instant.parse("2020-01-01T12:30:00Z");
     static final List<String> SHARDS = List.of("a", "b", "c");
+    /** The empty name, an escaped one, and one that is stored as a hash. */
+    static final List<String> TENANTS = List.of("", "größer/eu", "x".repeat(200));
     /** The session must outlive any test that opens the sample. */
     private static final Duration TIMEOUT = Duration.ofHours(1);
 
@@ -65,6 +68,7 @@ final class SampleWriter {
         SampleWriter writer = new SampleWriter(client);
         writer.locks();
         writer.failedJob();
+        writer.rateLimiter();
         writer.groups();
         writer.values(Path.of(args[1], "last-good"));
         writer.plainZnodes();
@@ -126,6 +130,18 @@ final class SampleWriter {
 
     static JobGuard.Builder job(PinfoldClient client, String path) {
         return JobGuard.builder(client, path).period(Duration.ofHours(1)).clock(() -> JOB_TIME);
+    }
+
+    private void rateLimiter() throws InterruptedException {
+        for (String tenant : TENANTS) {
+            limiter(client).named(tenant).acquire(2);
+            limiter(client).named(tenant).acquire(1);
+        }
+    }
+
+    /** The permits must count in any test that opens the sample. */
+    static DistributedRateLimiter limiter(PinfoldClient client) {
+        return DistributedRateLimiter.at(client, "/rate-limiter", 5, Duration.ofDays(36_500));
     }
 
     private void groups() throws Exception {

@@ -30,6 +30,7 @@ import io.pinfold.groups.Partitioner;
 import io.pinfold.groups.ServiceInstance;
 import io.pinfold.groups.ServiceRegistry;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.DistributedRateLimiter;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.JobFailure;
@@ -94,6 +95,9 @@ class StoredDataTest {
             if (isAtLeast(release, "2.0.0")) {
                 assertFailedJob(client);
             }
+            if (isAtLeast(release, "3.0.0")) {
+                assertRateLimiter(client);
+            }
             assertOthersTakeOver(client, sample.servers().get(0));
         }
     }
@@ -133,6 +137,14 @@ class StoredDataTest {
 
         assertTrue(job.runIfDue(run -> assertEquals(failure.slotBegin(), run.slotBegin())));
         assertThat(client.exists("/failed-job/failure")).isEmpty();
+    }
+
+    private static void assertRateLimiter(PinfoldClient client) throws InterruptedException {
+        for (String tenant : SampleWriter.TENANTS) {
+            DistributedRateLimiter limiter = SampleWriter.limiter(client).named(tenant);
+            assertFalse(limiter.tryAcquire(3, TIMEOUT));
+            assertTrue(limiter.tryAcquire(2, TIMEOUT));
+        }
     }
 
     private static void assertGroups(PinfoldClient client) throws InterruptedException {
