@@ -69,6 +69,7 @@ final class RecipesCommand implements Callable<Integer> {
             }
             FirstLockTrial.measure(comparison);
             SemaphoreTrial.measure(comparison);
+            RateLimiterTrial.measure(comparison);
             ElectionTrials.measure(comparison);
             QueueTrials.measure(comparison);
             PendingCallsTrial.measure(comparison);
