@@ -45,6 +45,10 @@ public final class Sample {
                     "three permits for two processes; one acquires two at once",
                     (environment, say) -> SemaphoreSample.run(environment.servers(), environment::endSession, say)),
             new Sample(
+                    "rate-limiter",
+                    "two processes limit the calls of each tenant; one loses its session",
+                    (environment, say) -> RateLimiterSample.run(environment.servers(), environment::endSession, say)),
+            new Sample(
                     "lock-set",
                     "transfers between the same accounts in both directions, under both locks",
                     (environment, say) -> LockSetSample.run(environment.servers(), environment::endSession, say)),

@@ -3,6 +3,7 @@ package io.pinfold.samples;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.example.CallPartner;
 import com.example.CallPayments;
 import com.example.ChangeSettings;
 import com.example.ChangeSettingsAsync;
@@ -189,6 +190,12 @@ class DocumentedCodeTest {
         expect("Searching the catalog", "Updating the catalog with token \\d+", "Checking the new catalog");
         run(UpdateCatalogAsync::main);
         expect("Updated the catalog with token \\d+");
+    }
+
+    @Test
+    void rateLimiter() throws Exception {
+        run(CallPartner::main);
+        expect("Sending call 1", "Sending call 2", "Sending call 3");
     }
 
     @Test

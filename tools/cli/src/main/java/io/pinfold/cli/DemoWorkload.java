@@ -7,6 +7,7 @@ import io.pinfold.framework.Codec;
 import io.pinfold.framework.Lease;
 import io.pinfold.locks.Acquirable;
 import io.pinfold.locks.DistributedLock;
+import io.pinfold.locks.DistributedRateLimiter;
 import io.pinfold.locks.DistributedReadWriteLock;
 import io.pinfold.locks.DistributedSemaphore;
 import io.pinfold.locks.JobGuard;
@@ -58,6 +59,9 @@ final class DemoWorkload implements AutoCloseable {
                             .build(),
                     5_000,
                     5_000);
+            DistributedRateLimiter partner =
+                    DistributedRateLimiter.at(client, "/limits/partner", 10, Duration.ofSeconds(10));
+            repeat(3_000, partner::acquireAsync);
             LeaderElection election = LeaderElection.builder(client, "/elections/scheduler")
                     .candidate(name)
                     .build();
