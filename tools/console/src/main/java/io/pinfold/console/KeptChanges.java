@@ -43,6 +43,11 @@ final class KeptChanges {
     private int changes;
     private long sinceMillis;
 
+    /** {@return whether the member may have left out changes of values while it recorded these changes} */
+    static boolean mayLackValues(List<Change> taken) {
+        return taken.size() >= MAX_CHANGES;
+    }
+
     Snapshot snapshot() {
         return new Snapshot(List.copyOf(entries.reversed()), sinceMillis);
     }
@@ -60,7 +65,7 @@ final class KeptChanges {
             restartAt(news.get(news.size() - MAX_CHANGES - 1).timeMillis());
         }
         actions.forEach(this::add);
-        if (news.size() >= MAX_CHANGES) {
+        if (mayLackValues(news)) {
             entries.add(new Gap(news.get(MAX_CHANGES - 1).timeMillis(), nowMillis, VALUES_MISSING));
         }
         while (changes > MAX_CHANGES || entries.size() > 2 * MAX_CHANGES) {

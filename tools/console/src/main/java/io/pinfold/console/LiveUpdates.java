@@ -134,6 +134,9 @@ final class LiveUpdates {
         boolean isFollowed = changes.isComplete() && isIndexed;
         if (isFollowed) {
             news.forEach(index::changed);
+            if (KeptChanges.mayLackValues(news)) {
+                index.valuesMissed();
+            }
             index.step();
             streams.forEach(stream -> stream.changed(isBusy ? null : news));
         } else {

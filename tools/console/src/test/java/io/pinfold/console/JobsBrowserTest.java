@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.pinfold.Acl;
+import io.pinfold.Op;
 import io.pinfold.Stat;
 import io.pinfold.locks.JobGuard;
 import io.pinfold.locks.JobRun;
@@ -13,6 +14,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -79,6 +82,23 @@ class JobsBrowserTest extends BrowserScene {
         long restored = client.get("/restored-at-once").stat().mtime();
         awaitText("tbody tr", "period start " + when(start) + "recorded at " + when(restored));
         awaitText("section", "An atMostOnce job is recorded when it starts");
+    }
+
+    @Test
+    void recordAppearsEvenIfTheMemberHadTooManyChangesToNoteIt() throws Exception {
+        assertTrue(job("/model").runIfDue(_ -> {}));
+        client.create("/hot", null);
+        try (JobRun _ = job("/busy").tryBegin().orElseThrow()) {
+            open("jobs?filter=/busy");
+            awaitText("tbody td:nth-child(2)", "none");
+            List<Op> ops =
+                    new ArrayList<>(Collections.nCopies(KeptChanges.MAX_CHANGES, Op.set("/hot", new byte[0], -1)));
+            ops.add(Op.set("/busy", client.get("/model").data(), -1));
+
+            client.multi(ops);
+
+            awaitText("tbody td:nth-child(2)", "recorded at");
+        }
     }
 
     private String when(long millis) {
