@@ -22,9 +22,17 @@ final class KeptChanges {
             "changes are missing whose paths have more than " + MAX_PATH_LENGTH + " characters";
 
     /** A row of the list. */
-    sealed interface Entry {}
+    sealed interface Entry {
+        /** {@return the end of the time that the entry describes} */
+        long toMillis();
+    }
 
-    record Recorded(Action action) implements Entry {}
+    record Recorded(Action action) implements Entry {
+        @Override
+        public long toMillis() {
+            return action.timeMillis();
+        }
+    }
 
     /** A time in which changes may be missing. It is newer than every action of that time, so none of them is shown without it. */
     record Gap(long fromMillis, long toMillis, String reason) implements Entry {}
@@ -94,12 +102,10 @@ final class KeptChanges {
     }
 
     private void removeOldest() {
-        switch (entries.remove()) {
-            case Recorded(Action action) -> {
-                changes -= action.changes().size();
-                sinceMillis = action.timeMillis();
-            }
-            case Gap gap -> sinceMillis = gap.toMillis;
+        Entry oldest = entries.remove();
+        sinceMillis = oldest.toMillis();
+        if (oldest instanceof Recorded(Action action)) {
+            changes -= action.changes().size();
         }
     }
 }

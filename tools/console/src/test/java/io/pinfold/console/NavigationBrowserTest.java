@@ -103,7 +103,7 @@ class NavigationBrowserTest extends BrowserScene {
 
         browser.await("document.querySelectorAll('tbody .cut').length === 2");
         assertEquals(
-                "-x2k4p/2718281,-12,.local/1",
+                "-x2k4p,-12,/1",
                 browser.evaluate(
                         "[...document.querySelectorAll('tbody .cut .ends > :not(.front)')].map(each => each.textContent).join()"));
     }

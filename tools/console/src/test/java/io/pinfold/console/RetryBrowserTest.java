@@ -64,19 +64,20 @@ class RetryBrowserTest extends BrowserScene {
         }
     }
 
+    /** The page lists the first bucket, whereas a consumer would take the urgent letter of the second. */
     @Test
-    void letterAtTheTopMovesWhateverThePriorityOfLaterOnes() throws Exception {
+    void shownLetterMovesWhateverThePriorityOfLaterOnes() throws Exception {
         try (WorkQueue<String> queue = WorkQueue.at(client, "/urgent", Codec.TEXT)) {
-            reject(queue, "ordinary", PutOptions.DEFAULT);
+            reject(queue, "shown", PutOptions.DEFAULT);
+            queue.deadLetters().putAll(Collections.nCopies(1_000, "other"));
             reject(queue, "urgent", PutOptions.DEFAULT.withPriority(1));
             open("queues?path=/urgent");
-            awaitText("aside", "reason of urgent");
-            String top = text("aside .failures td.error").replace("reason of ", "");
+            awaitText("aside .failures td.error", "reason of shown");
 
             click(ONE);
 
-            awaitText("aside", "1 dead letter was put back, and 1 remains.");
-            assertEquals(List.of(top), items(queue));
+            awaitText("aside", "1 dead letter was put back, and 1,001 remain.");
+            assertEquals(List.of("shown"), items(queue));
         }
     }
 

@@ -17,9 +17,9 @@ const POD = /^([^\s./:]+)(-[a-z\d]{1,5})([\s./:].*)$/; // only the end of their 
 
 // The parts of a long name. Those at even positions may be cut.
 function pieces(text) {
-  const ends = whole => [[...whole].slice(0, -TAIL).join(''), [...whole].slice(-TAIL).join('')];
+  const ends = (whole, tail) => [[...whole].slice(0, -tail).join(''), [...whole].slice(-tail).join('')];
   const [, group, pod, rest] = POD.exec(text) ?? [];
-  return !pod ? ends(text) : rest.length > TAIL + 4 ? [group, pod, ...ends(rest)] : [group, pod + rest];
+  return !pod ? ends(text, TAIL) : [group, pod, ...rest.length > TAIL ? ends(rest, 2) : [rest]];
 }
 
 // A name or a path, which never breaks. Where it does not fit, it is cut in the middle and gets a button that copies it.
