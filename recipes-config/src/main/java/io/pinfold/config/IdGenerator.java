@@ -1,6 +1,8 @@
 package io.pinfold.config;
 
 import io.pinfold.client.RecipeClient;
+import io.pinfold.framework.Codec;
+import io.pinfold.framework.Failures;
 import io.pinfold.framework.Waiting;
 import io.pinfold.internal.Futures;
 import java.util.ArrayDeque;
@@ -21,8 +23,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Guarantee.</b> Each number is returned once, whichever process asks. The numbers of one object increase. There
  * are gaps: the rest of a block is lost when its process ends, and so is a block whose reservation had an unknown
- * outcome. If somebody lowers or deletes the counter, numbers repeat: a generator that notices this logs {@code
+ * outcome. If somebody lowers the counter, numbers repeat: a generator that notices this logs {@code
  * id-counter-went-back}, and continues from there. For a start value, use {@link DistributedCounter#raiseTo}.
+ *
+ * <p><b>A lost counter.</b> If the counter's version has fallen together with its value, the znode was lost, deleted or
+ * restored. The generator then reserves nothing until the value has reached the end of its last block again. A generator
+ * that has reserved no block yet cannot notice that.
  *
  * <p><b>Cost.</b> One transaction for each block. The next block is fetched when half of the current one is used, so
  * callers only wait if a block is used up within a round trip.
@@ -35,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class IdGenerator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IdGenerator.class);
 
-    private final DistributedCounter counter;
+    private final AtomicValue<Long> counter;
     private final int blockSize;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -46,7 +52,12 @@ public final class IdGenerator implements AutoCloseable {
     private long reservedEnd = Long.MIN_VALUE;
     private boolean fetching;
 
-    private IdGenerator(DistributedCounter counter, int blockSize) {
+    /** The counter after the latest reservation; null before the first. Only one reservation is in flight at a time. */
+    private volatile @Nullable Versioned<Long> lastReservation;
+    /** Whether the counter was lost since then. Other writers can raise its version again before its value is safe. */
+    private volatile boolean isCounterLost;
+
+    private IdGenerator(AtomicValue<Long> counter, int blockSize) {
         this.counter = counter;
         this.blockSize = blockSize;
     }
@@ -64,7 +75,7 @@ public final class IdGenerator implements AutoCloseable {
         if (blockSize < 1) {
             throw new IllegalArgumentException("The block size must be positive, not " + blockSize);
         }
-        return new IdGenerator(DistributedCounter.at(client, path), blockSize);
+        return new IdGenerator(AtomicValue.at(client, path, Codec.LONG, 0L), blockSize);
     }
 
     /** {@return the path of the counter's znode} */
@@ -76,6 +87,7 @@ public final class IdGenerator implements AutoCloseable {
      * {@return an id that no other caller gets} Waits for the server only if the block is used up.
      *
      * @throws io.pinfold.PinfoldException if a new block is needed and cannot be reserved
+     * @throws IllegalStateException if the counter was lost, deleted or restored, and has not been raised since
      */
     public long next() {
         return Waiting.forChange(this::nextAsync, path());
@@ -117,12 +129,15 @@ public final class IdGenerator implements AutoCloseable {
     }
 
     private void fetch() {
-        counter.addAsync(blockSize).whenComplete((blockEnd, failure) -> {
+        Failures.unwrapped(counter.computeVersionedAsync(this::reserve)).whenComplete((after, failure) -> {
             Deque<Runnable> answers = new ArrayDeque<>();
             boolean more;
             lock.lock();
             try {
-                if (blockEnd != null) {
+                if (after != null) {
+                    lastReservation = after;
+                    isCounterLost = false;
+                    long blockEnd = after.value();
                     long previousEnd = reservedEnd;
                     answers.add(() -> warnIfLowered(previousEnd, blockEnd - blockSize));
                     reserved = blockEnd - blockSize;
@@ -139,6 +154,24 @@ public final class IdGenerator implements AutoCloseable {
                 fetch();
             }
         });
+    }
+
+    /** {@return the end of the next block} Each write raises the version, so a deliberate reset never lowers it. */
+    private long reserve(Versioned<Long> now) {
+        Versioned<Long> last = lastReservation;
+        if (last != null && now.value() < last.value()) {
+            if (now.version() - last.version() < 0) { // versions wrap around
+                isCounterLost = true;
+            }
+            if (isCounterLost) {
+                throw new IllegalStateException(
+                        "The counter " + path() + " was lost, deleted or restored: it has fallen from "
+                                + last.value() + " to " + now.value()
+                                + ", so IDs would repeat. Raise it above every ID that any"
+                                + " process has issued, with DistributedCounter.raiseTo");
+            }
+        }
+        return Math.addExact(now.value(), blockSize);
     }
 
     private void warnIfLowered(long previousEnd, long blockStart) {

@@ -10,6 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.pinfold.PinfoldException;
 import io.pinfold.client.PinfoldClient;
+import io.pinfold.framework.Codec;
 import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
@@ -122,6 +123,34 @@ class StartValueTest {
 
         assertTrue(draw(generator).contains(0L));
         assertEquals(List.of("id-counter-went-back path=/ids from=50 to=0"), warnings());
+    }
+
+    @SimulatedTest(members = 1)
+    void generatorStopsAfterTheLossOfItsCounterUntilItIsRaised(SimulatedEnsemble ensemble, PinfoldClient client) {
+        IdGenerator generator = IdGenerator.blocksOf(10, client, "/shop/ids");
+        long last = Collections.max(draw(generator));
+        PinfoldClient operator = ensemble.client("operator");
+        DistributedCounter counter = DistributedCounter.at(operator, "/shop/ids");
+        long reserved = counter.raiseTo(0);
+        operator.deleteRecursively("/shop");
+
+        IllegalStateException refusal = assertThrows(
+                IllegalStateException.class,
+                () -> Stream.generate(generator::next).limit(50).forEach(id -> assertTrue(id > last)));
+        assertTrue(refusal.getMessage().contains("/shop/ids"), refusal::getMessage);
+        assertEquals(
+                new Versioned<>(0L, 0),
+                AtomicValue.at(operator, "/shop/ids", Codec.LONG, 0L).get());
+
+        for (int i = 0; i < 20; i++) {
+            counter.incrementAndGet(); // the version is now higher than before the loss, but the value is not
+        }
+        assertThrows(IllegalStateException.class, generator::next);
+
+        counter.raiseTo(reserved + 10);
+        assertEquals(reserved + 10, generator.next());
+        counter.set(0);
+        assertTrue(draw(generator).contains(0L));
     }
 
     @SimulatedTest(members = 1)
