@@ -321,13 +321,28 @@ record ConfigWrites(RecipeClient client, KeyPaths keys) {
                     expected.put(path, before.get().stat());
                 }
             });
-            ConditionalWrite.once(async, ops, marks(), expected).whenComplete((results, failure) -> {
-                if (failure == null) {
-                    result.complete(decision.result().apply(wayBack(found, decision, ops, results)));
-                } else {
-                    again(Failures.causeOf(failure));
-                }
-            });
+            ConditionalWrite.once(async, ops, marksFor(found, newKeys), expected)
+                    .whenComplete((results, failure) -> {
+                        if (failure == null) {
+                            result.complete(decision.result().apply(wayBack(found, decision, ops, results)));
+                        } else {
+                            again(Failures.causeOf(failure));
+                        }
+                    });
+        }
+
+        /**
+         * {@return the directory for the transaction's marker} The client creates that directory outside the transaction, and
+         * its missing parents with the default ACL. So it must not be below a znode that the transaction protects.
+         */
+        private String marksFor(SortedMap<String, Optional<Node>> found, NewKeys newKeys) {
+            return found.entrySet().stream()
+                    .filter(znode -> znode.getValue().isEmpty())
+                    .map(Map.Entry::getKey)
+                    .findFirst()
+                    .filter(top -> top.length() < root().length() && newKeys.protects(top))
+                    .map(top -> ZnodePath.child(ZnodePath.parent(top), MARKS))
+                    .orElse(marks());
         }
 
         private List<Undo> wayBack(

@@ -44,6 +44,10 @@ import java.util.concurrent.CompletableFuture;
  * lost. A step runs after all earlier ones. A program with fewer steps than those already made is an older version, and
  * changes nothing.
  *
+ * <p><b>Access control.</b> A znode that a step creates with the default ACL copies the ACL of its nearest existing
+ * ancestor, like a new root of a {@link ConfigTree}, whose Javadoc has the exceptions. So do the missing parents of the
+ * markers. The hash of a step does not cover the copy.
+ *
  * <p>Not thread-safe while steps are being added.
  */
 public final class Migrations {
@@ -96,6 +100,8 @@ public final class Migrations {
      * @throws TransactionFailedException if the server refuses a step; the message names it, and {@link
      *     TransactionFailedException#failedOp()} is the index of the failed change within the step. Earlier steps
      *     remain in effect
+     * @throws io.pinfold.NoAuthException if the client cannot read all of an ACL that a step must copy; the message names
+     *     the step, and earlier steps remain in effect
      * @throws OutcomeUnknownException if the reply to a step was lost and its outcome cannot be determined; running
      *     again is safe
      * @throws PinfoldException if the change fails
@@ -121,10 +127,20 @@ public final class Migrations {
     }
 
     private CompletableFuture<Void> prepare(AsyncClient async) {
-        CompletableFuture<Void> made = IdempotentWrite.repeat(
-                        () -> async.create(path, new byte[0], CreateOptions.PERSISTENT.withParents()))
-                .thenApply(created -> null);
+        // Steps can create znodes below the missing parents, so those must not be open below a protected znode.
+        CompletableFuture<Void> made = Failures.onRefusal(
+                createDirectory(async, CreateOptions.PERSISTENT),
+                ErrorCode.NO_NODE,
+                () -> new InheritedAcls(client, async, "Cannot create " + path + ", so no step has run")
+                        .belowNearest(ZnodePath.parent(path))
+                        .thenCompose(acl -> createDirectory(
+                                async, CreateOptions.PERSISTENT.withAcl(acl).withParents())));
         return Failures.ifRefused(made, ErrorCode.NODE_EXISTS, null);
+    }
+
+    private CompletableFuture<Void> createDirectory(AsyncClient async, CreateOptions options) {
+        return IdempotentWrite.repeat(() -> async.create(path, new byte[0], options))
+                .thenApply(_ -> null);
     }
 
     /** Reads the markers of all finished steps at once, and adds the name of each step that this call makes to {@code made}. */
@@ -171,10 +187,15 @@ public final class Migrations {
         String marker = ZnodePath.child(path, name);
         String print = Fingerprint.of(changes);
         String mine = print + '\n' + client.runtime().newGuid();
-        List<Op> ops = new ArrayList<>();
-        ops.add(Op.create(marker, mine.getBytes(UTF_8)));
-        ops.addAll(changes);
-        return send(async, name, ops).thenCompose(sent -> {
+        String consequence = "The step " + name + " has not run, and earlier steps remain in effect";
+        CompletableFuture<Boolean> sending = new InheritedAcls(client, async, consequence)
+                .applyTo(changes)
+                .thenCompose(withAcls -> {
+                    List<Op> ops = new ArrayList<>(withAcls);
+                    ops.addFirst(Op.create(marker, mine.getBytes(UTF_8)));
+                    return send(async, name, ops);
+                });
+        return sending.thenCompose(sent -> {
             if (sent) {
                 return CompletableFuture.completedFuture(true);
             }
