@@ -13,7 +13,7 @@ public class FollowSettings {
                 ConfigTree config = ConfigTree.at(client, "/config/shop")) {
             config.awaitReady(Duration.ofSeconds(30)); // the settings are in memory
             ConfigValue<Integer> limit = config.value("cart/limit", Codec.INT_TEXT, 50, n -> n > 0); // 50 if not set
-            System.out.println("Limit: " + limit.get()); // never blocks
+            System.out.println("Limit: " + limit.get()); // from memory
             limit.onChange((old, now) -> System.out.println("New limit: " + now));
             new CountDownLatch(1).await(); // until the thread is interrupted
         }

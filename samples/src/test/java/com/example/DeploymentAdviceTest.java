@@ -73,7 +73,7 @@ class DeploymentAdviceTest {
     }
 
     @SimulatedTest
-    void refusalsShowThatANewInstanceWouldUseTheDefault(SimulatedEnsemble ensemble, PinfoldClient a, PinfoldClient b)
+    void refusalsShowThatANewInstanceDependsOnARunningOne(SimulatedEnsemble ensemble, PinfoldClient a, PinfoldClient b)
             throws Exception {
         ConfigTree config = ConfigTree.at(a, "/config");
         ConfigValue<Integer> running = limitOf(config);
@@ -83,7 +83,13 @@ class DeploymentAdviceTest {
 
         assertEquals(1, config.refusals().size());
         assertEquals(60, running.get());
-        assertEquals(50, limitOf(ConfigTree.at(b, "/config")).get());
+        ConfigTree started = ConfigTree.at(b, "/config");
+        assertEquals(60, limitOf(started).get());
+
+        config.close();
+        started.close();
+        ensemble.advance(WAIT);
+        assertThrows(IllegalStateException.class, limitOf(ConfigTree.at(b, "/config"))::get);
     }
 
     @SimulatedTest

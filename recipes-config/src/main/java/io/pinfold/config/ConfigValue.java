@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
  * A value that follows one key of a {@link ConfigTree}. A read costs as much as reading a field.
  *
  * <p>Data that cannot be decoded or are not valid do not become the value. The last valid value remains: the one of
- * this process, otherwise the one in the {@linkplain ConfigTree.Builder#lastGood file}, otherwise the one that another
- * process still has, otherwise the fallback. {@link #problem()} returns the reason, the log has a warning, and {@link
+ * this tree, otherwise the one in the {@linkplain ConfigTree.Builder#lastGood file}, otherwise the one that another
+ * process still has. The fallback applies only if the key was created with the invalid data, or if a value of this tree
+ * saw it missing. Otherwise {@link #get()} throws. {@link #problem()} returns the reason, the log has a warning, and {@link
  * ConfigTree#refusals()} reports it to the publisher. When the key is deleted, the value becomes the fallback.
  *
  * <p>A value without listeners need not be closed: it is garbage-collected when the application no longer refers to it.
@@ -52,8 +53,12 @@ public final class ConfigValue<T> implements AutoCloseable {
 
     private volatile T value;
     private volatile @Nullable String problem;
-    /** The source of the value; null for the fallback. */
-    private volatile @Nullable ConfigEntry good;
+    /** The source of the value. */
+    private volatile LastValid lastValid = new LastValid.Unknown();
+    /** Set while the data are invalid and the last valid ones are unknown, so that {@code value} must not be returned. */
+    private volatile @Nullable LastValidQuery query;
+    /** Whether a reader got an exception instead of the value. Listeners then learn of the next value even if it is equal. */
+    private volatile boolean hasThrown;
 
     private volatile @Nullable ConfigEntry seen;
     /** A separate object, so that the report can be withdrawn after this value has been garbage-collected. */
@@ -80,8 +85,8 @@ public final class ConfigValue<T> implements AutoCloseable {
         this.asking = new BackgroundWork(client, tree.root(), following);
         this.listeners = new Listeners<>(following, client.runtime().callbackExecutor());
         boolean isKnown = tree.isKnown();
-        take(tree.atFirst());
-        take(tree.snapshot());
+        take(tree.atFirst(), false);
+        take(tree.snapshot(), isKnown);
         if (isKnown) {
             loaded.complete(null);
         }
@@ -98,7 +103,7 @@ public final class ConfigValue<T> implements AutoCloseable {
 
     void update(ConfigSnapshot snapshot) {
         following.execute(() -> {
-            take(snapshot);
+            take(snapshot, true);
             loaded.complete(null);
             values.review(this);
         });
@@ -109,9 +114,32 @@ public final class ConfigValue<T> implements AutoCloseable {
         return key;
     }
 
-    /** {@return the last valid value} Does not block. */
+    /**
+     * {@return the last valid value} Does not block, unless this process has seen only invalid data, as after a restart. It
+     * then waits once for the value of another process, at most for the client's operation timeout.
+     *
+     * @throws IllegalStateException if the last valid value is still unknown, until the key is corrected or deleted
+     */
     public T get() {
-        return value;
+        LastValidQuery asked = query;
+        return asked == null ? value : awaitOtherProcesses(asked);
+    }
+
+    /** Decodes the answer itself, because the caller may occupy the only thread that could adopt it. */
+    private T awaitOtherProcesses(LastValidQuery asked) {
+        Optional<T> theirs = asked.await()
+                .map(this::read)
+                .filter(decoded -> !decoded.isCompletedExceptionally())
+                .map(CompletableFuture::join);
+        if (query == null) {
+            return value;
+        }
+        return theirs.orElseThrow(() -> {
+            hasThrown = true;
+            return new IllegalStateException("The setting " + key + " of " + tree.root() + " is invalid, and no process"
+                    + " has reported its last valid value. Correct it, or delete it to use the default. Reason: "
+                    + asked.reason());
+        });
     }
 
     /** {@return why the current data of the key are not used, or empty if they are} Does not block. */
@@ -156,6 +184,16 @@ public final class ConfigValue<T> implements AutoCloseable {
         return loaded.isDone() && seen == null && problem == null;
     }
 
+    LastValid lastValid() {
+        return lastValid;
+    }
+
+    /** {@return the latest data that this value has seen; null if the key was missing} */
+    @Nullable
+    ConfigEntry seen() {
+        return seen;
+    }
+
     CompletableFuture<Void> loaded() {
         return loaded;
     }
@@ -177,11 +215,15 @@ public final class ConfigValue<T> implements AutoCloseable {
 
     /** {@return the data to save for the key: the current ones, or the last valid ones} */
     ConfigEntry goodOne(ConfigEntry now) {
-        ConfigEntry last = good;
+        ConfigEntry last = good();
         return last != null && read(now).isCompletedExceptionally() ? last : now;
     }
 
-    private void take(ConfigSnapshot snapshot) {
+    private @Nullable ConfigEntry good() {
+        return lastValid instanceof LastValid.Data(ConfigEntry entry) ? entry : null;
+    }
+
+    private void take(ConfigSnapshot snapshot, boolean isFromServer) {
         ConfigEntry now = tree.entryOf(snapshot, key).orElse(null);
         ConfigEntry last = seen;
         if (now == null && snapshot.isUnreadable(key)) {
@@ -190,17 +232,20 @@ public final class ConfigValue<T> implements AutoCloseable {
         }
         if (closed || (now == null ? last == null : last != null && last.isSame(now))) {
             problem = last == null ? null : problem;
+            if (!closed && isFromServer && lastValid instanceof LastValid.Unknown && query == null) {
+                lastValid = new LastValid.Fallback(); // the server confirms that the key is missing, or is new
+            }
             return;
         }
         seen = now;
         if (now == null) {
-            accept(null, fallback);
+            accept(new LastValid.Fallback(), fallback);
         } else {
             read(now).whenComplete((found, failure) -> {
                 if (failure == null) {
-                    accept(now, found);
+                    accept(new LastValid.Data(now), found);
                 } else {
-                    refuse(now, failure);
+                    refuse(now, failure, snapshot.entry(key).orElse(now), isFromServer);
                 }
             });
         }
@@ -210,57 +255,92 @@ public final class ConfigValue<T> implements AutoCloseable {
         return UserCode.call(() -> Objects.requireNonNull(reading.apply(entry.data()), "The codec returned null"));
     }
 
-    private void accept(@Nullable ConfigEntry entry, T next) {
+    private void accept(LastValid source, T next) {
         problem = null;
         withdraw(refusal);
-        become(entry, next);
+        become(source, next);
     }
 
-    private void become(@Nullable ConfigEntry entry, T next) {
+    private void become(LastValid source, T next) {
         T old = value;
-        good = entry;
+        lastValid = source;
         value = next;
+        query = null;
         boolean same = UserCode.call(() -> Objects.equals(next, old))
                 .exceptionally(broken -> false)
                 .join();
-        if (!same) {
+        if (!same || hasThrown) {
+            hasThrown = false;
             listeners.publish(new Change<>(old, next));
         }
     }
 
-    private void refuse(ConfigEntry entry, Throwable failure) {
+    /** @param published the key's own data, which differ from the refused ones in a rollout */
+    private void refuse(ConfigEntry entry, Throwable failure, ConfigEntry published, boolean isFromServer) {
         String message = failure.getMessage();
         String reason = failure instanceof IllegalArgumentException && message != null ? message : failure.toString();
         problem = reason;
         LOG.warn("config-rejected root={} key={} reason={}", tree.root(), key, reason);
+        if (!loaded.isDone() || lastValid instanceof LastValid.Unknown) {
+            adoptFromTree(entry);
+        }
+        if (good() == null && !published.isSame(entry)) {
+            adopt(published);
+        }
+        boolean isNewKey = entry.version() == 0 && published.version() == 0;
+        if (isNewKey && lastValid instanceof LastValid.Unknown) {
+            // The file's data may be outdated, so they do not vouch for the fallback after the server's first snapshot.
+            become(isFromServer ? new LastValid.Fallback() : lastValid, fallback);
+        }
         withdraw(refusal);
         refusal.set(
-                tree.refusalReports().report(new Refusal(key, client.runtime().processName(), reason), entry, good));
-        askElsewhere();
+                tree.refusalReports().report(new Refusal(key, client.runtime().processName(), reason), entry, good()));
+        if (good() == null) {
+            CompletableFuture<Optional<ConfigEntry>> answer =
+                    tree.refusalReports().goodOne(key);
+            if (!isNewKey && lastValid instanceof LastValid.Unknown) {
+                query = new LastValidQuery(client, reason, answer);
+            }
+            adoptWhenAnswered(answer);
+        }
     }
 
-    /** Asks for the valid data of other processes if this one has none, however long an outage lasts. */
-    private void askElsewhere() {
-        if (good != null || problem == null) {
-            return;
+    /** An application may create a value for each read, and other values of the tree know more than the file. */
+    private void adoptFromTree(ConfigEntry refused) {
+        switch (values.lastValid(refused)) {
+            case LastValid.Data(ConfigEntry entry) -> adopt(entry);
+            case LastValid.Fallback source -> become(source, fallback);
+            case LastValid.Unknown _ -> {}
         }
-        tree.refusalReports()
-                .goodOne(key)
-                .whenComplete((found, failure) -> following.execute(() -> {
-                    if (failure == null) {
-                        asking.succeeded();
-                        found.ifPresent(this::adoptFromElsewhere);
-                    } else if (Failures.mayPass(Failures.causeOf(failure))) {
-                        asking.tryAgain(failure, this::askElsewhere);
-                    }
-                }));
+    }
+
+    private void adopt(ConfigEntry entry) {
+        var _ = read(entry).thenAccept(found -> become(new LastValid.Data(entry), found));
+    }
+
+    /** Asks for the valid data of other processes again if this one still has none, however long an outage lasts. */
+    private void askAgain() {
+        if (good() == null && problem != null) {
+            adoptWhenAnswered(tree.refusalReports().goodOne(key));
+        }
+    }
+
+    private void adoptWhenAnswered(CompletableFuture<Optional<ConfigEntry>> answer) {
+        var _ = answer.whenComplete((found, failure) -> following.execute(() -> {
+            if (failure == null) {
+                asking.succeeded();
+                found.ifPresent(this::adoptFromElsewhere);
+            } else if (Failures.mayPass(Failures.causeOf(failure))) {
+                asking.tryAgain(failure, this::askAgain);
+            }
+        }));
     }
 
     /** The valid data of another process are the ones that this process would have if it had run at that time. */
     private void adoptFromElsewhere(ConfigEntry entry) {
-        if (good == null && problem != null) {
+        if (good() == null && problem != null) {
             read(entry).thenAccept(found -> {
-                become(entry, found);
+                become(new LastValid.Data(entry), found);
                 RefusalReports.Reporting report = refusal.get();
                 if (report != null) { // the other process may be the next one to end
                     report.offer(entry);

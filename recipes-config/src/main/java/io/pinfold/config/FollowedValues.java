@@ -5,10 +5,12 @@ import java.lang.ref.WeakReference;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -27,11 +29,22 @@ import java.util.stream.Stream;
  *   <li>the last value of each key that was closed with a problem, which still knows the last valid data.
  * </ul>
  *
- * <p>Thread-safe: its collections are, and a lock keeps {@code firstOfKey} and {@code missing} consistent.
+ * <p>Thread-safe: its collections are, or are guarded by the lock.
  */
 final class FollowedValues {
     /** An application may look for a key for each of its users. The earliest ones stay, as they are likely its settings. */
     private static final int MAX_MISSING = 1_000;
+
+    /** The number of keys for which the state of a closed value is remembered. */
+    private static final int MAX_CLOSED = 1_000;
+
+    /** What a value knew when it was closed, and the latest data that it had seen. */
+    private record Closed(LastValid lastValid, ConfigEntry seen) {
+        /** {@return whether the value has missed no change before these data} Such a change might have been valid. */
+        boolean appliesTo(ConfigEntry refused) {
+            return seen.createdAt() == refused.createdAt() && refused.version() - seen.version() <= 1;
+        }
+    }
 
     private final Function<Consumer<ConfigSnapshot>, Subscription> snapshots;
     private final Set<Entry> open = Collections.synchronizedSet(new LinkedHashSet<>());
@@ -39,6 +52,9 @@ final class FollowedValues {
     private final Map<String, ConfigValue<?>> firstOfKey = new HashMap<>();
     /** The values in {@code firstOfKey} whose keys are known not to exist. */
     private final Set<ConfigValue<?>> missing = new HashSet<>();
+
+    /** By key, the most recently closed last. An application may close its value after each read. */
+    private final SequencedMap<String, Closed> lastClosed = new LinkedHashMap<>();
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<String, ConfigValue<?>> closedWithProblem = new ConcurrentHashMap<>();
@@ -89,6 +105,38 @@ final class FollowedValues {
         return entry;
     }
 
+    /** {@return what the values of the tree know of the last valid state of a key whose current data are invalid} */
+    LastValid lastValid(ConfigEntry refused) {
+        lock.lock();
+        try {
+            ConfigValue<?> first = firstOfKey.get(refused.key());
+            LastValid known = first == null ? new LastValid.Unknown() : first.lastValid();
+            Closed closed = lastClosed.get(refused.key());
+            return known instanceof LastValid.Unknown && closed != null && closed.appliesTo(refused)
+                    ? closed.lastValid()
+                    : known;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void remember(ConfigValue<?> closing) {
+        ConfigEntry seen = closing.seen();
+        LastValid lastValid = closing.lastValid();
+        if (seen == null || lastValid instanceof LastValid.Unknown) {
+            return;
+        }
+        lock.lock();
+        try {
+            lastClosed.putLast(closing.key(), new Closed(lastValid, seen));
+            if (lastClosed.size() > MAX_CLOSED) {
+                lastClosed.pollFirstEntry();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Applies the limit for missing keys to a value that has taken a snapshot. */
     void review(ConfigValue<?> value) {
         lock.lock();
@@ -125,6 +173,7 @@ final class FollowedValues {
 
     void close(Entry entry, ConfigValue<?> value) {
         entry.changes.close();
+        remember(value);
         release(value);
         if (value.problem().isPresent()) {
             closedWithProblem.put(value.key(), value);

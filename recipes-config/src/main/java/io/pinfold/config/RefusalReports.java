@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -199,25 +200,27 @@ final class RefusalReports {
 
     /** {@return all current refusals} */
     CompletableFuture<List<Refusal>> all() {
-        return reports()
+        return reports(new SerialExecutor(client.runtime().callbackExecutor()))
                 .thenApply(reports -> reports.stream()
                         .map(Report::refusal)
                         .sorted(Comparator.comparing(Refusal::key).thenComparing(Refusal::process))
                         .toList());
     }
 
-    /** {@return the latest valid data of a key that another process still has} */
+    /**
+     * {@return the latest valid data of a key that another process still has} Completes on the client's I/O thread, because a
+     * callback may be waiting for it.
+     */
     CompletableFuture<Optional<ConfigEntry>> goodOne(String key) {
-        return reports()
+        return reports(Runnable::run)
                 .thenApply(reports -> reports.stream()
                         .filter(report -> report.refusal().key().equals(key))
                         .flatMap(report -> Optional.ofNullable(report.good()).stream())
                         .max(Comparator.comparingLong(ConfigEntry::changedAt)));
     }
 
-    private CompletableFuture<List<Report>> reports() {
-        AsyncClient async = client.async(new SerialExecutor(client.runtime().callbackExecutor()));
-
+    private CompletableFuture<List<Report>> reports(Executor completions) {
+        AsyncClient async = client.async(completions);
         CompletableFuture<List<Report>> reports = SyncedRead.children(async, directory)
                 .thenApply(children -> children.names().stream()
                         .filter(name -> name.startsWith(PREFIX))

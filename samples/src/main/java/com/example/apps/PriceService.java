@@ -42,7 +42,7 @@ public final class PriceService {
         log("To change the discount, run: ./pinfold set " + ROOT + "/" + DISCOUNT + " 25");
 
         while (true) { // Stands in for the requests that your service handles.
-            log(quote(discount.get())); // Reads from memory, and never blocks.
+            log(quote(discount.get())); // Reads from memory.
             discount.problem().ifPresent(problem -> log("Ignoring an invalid discount: " + problem));
             if (!config.freshness().live()) {
                 log("The settings may be out of date. Using the last known values.");
