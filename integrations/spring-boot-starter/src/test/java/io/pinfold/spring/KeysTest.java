@@ -8,7 +8,6 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.EventObject;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -91,7 +90,7 @@ class KeysTest {
                 new Order(),
                 new Invoice(),
                 new EventObject(new Order()),
-                Optional.of(new Text(new Order() + " of Ada")),
+                new Text(new Order() + " of Ada"),
                 new Text("digest=[B@1b6d3586"));
 
         withOrders(orders -> Stream.<Consumer<Object>>of(
