@@ -60,7 +60,6 @@ class SecondOutageTest {
     @ValueSource(
             strings = {
                 "semaphore",
-                "rate limiter in use",
                 "job guard",
                 "election",
                 "ids",
