@@ -58,6 +58,16 @@ final class RateFleet {
             });
         }
 
+        /** From now on, the process runs only once in this time, like one that is throttled or far away. */
+        void slowDown(Duration time) {
+            ensemble.start("throttle", () -> {
+                while (true) {
+                    ensemble.faults().pause(client, time);
+                    ensemble.advance(time.plusNanos(50_000));
+                }
+            });
+        }
+
         /** Starts a call in each interval, whether or not the earlier ones have ended. */
         void keepTrying(Duration interval, Duration timeout) {
             var _ = limiter.tryAcquireAsync(timeout).thenAccept(isGranted -> permits += isGranted ? 1 : 0);

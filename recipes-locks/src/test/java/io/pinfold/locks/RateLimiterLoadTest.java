@@ -35,12 +35,12 @@ class RateLimiterLoadTest {
         RateFleet fleet = new RateFleet(ensemble, 1, SECOND);
         Instance fast = fleet.start();
         Instance slow = fleet.start();
-        ensemble.faults().delayCallbacks(slow.client, Duration.ofMillis(20));
+        slow.slowDown(Duration.ofMillis(10));
         fast.keepAcquiring();
         slow.keepAcquiring();
 
-        assertBetween(180, 200, fleet.permitsIn(Duration.ofSeconds(200)));
-        assertBetween(40, 160, slow.permits);
+        assertBetween(90, 100, fleet.permitsIn(Duration.ofSeconds(100)));
+        assertBetween(10, 90, slow.permits);
     }
 
     @SimulatedTest(members = 1, seeds = 2)
@@ -53,9 +53,14 @@ class RateLimiterLoadTest {
             ensemble.advance(Duration.ofMillis(100));
         }
 
-        int all = fleet.permitsIn(SECOND.multipliedBy(2));
+        Instance slow = fleet.start();
+        slow.slowDown(Duration.ofMillis(15));
+        slow.keepAcquiring();
 
-        processes.forEach(process -> assertBetween(Math.max(20, all / 4), all / 2, process.permits));
+        int all = fleet.permitsIn(SECOND.multipliedBy(5));
+
+        assertBetween(15, all, slow.permits);
+        processes.forEach(process -> assertBetween(all / 5, all / 2, process.permits));
     }
 
     @SimulatedTest(members = 1)
@@ -87,6 +92,7 @@ class RateLimiterLoadTest {
     void callsEndAtTheirTimeoutWithATinyPeriod(SimulatedEnsemble ensemble) throws Exception {
         Instance process = new RateFleet(ensemble, 1, Duration.ofMillis(1)).start();
         process.limiter.acquire();
+        process.slowDown(Duration.ofMillis(10));
 
         List<CompletableFuture<Boolean>> calls = Stream.generate(
                         () -> process.limiter.tryAcquireAsync(Duration.ofMillis(50)))

@@ -3,7 +3,6 @@ package io.pinfold.locks;
 import static io.pinfold.locks.RateFleet.MINUTE;
 import static io.pinfold.locks.RateFleet.SECOND;
 import static io.pinfold.locks.RateFleet.assertBetween;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +12,6 @@ import io.pinfold.testing.OpType;
 import io.pinfold.testing.junit.SimulatedTest;
 import io.pinfold.testing.kit.SimulatedEnsemble;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -48,11 +46,7 @@ class RateSweepTest {
         process.keepAcquiring(); // its new name starts the sweep
         int duringSweep = fleet.permitsIn(creation);
 
-        List<String> left = IntStream.range(0, 2_000)
-                .mapToObj(i -> fleet.pathOf("tenant-" + i))
-                .filter(name -> ensemble.read(name).isPresent())
-                .toList();
-        assertEquals(List.of(), left);
+        assertBetween(4, 1 + 256 + 2, process.client.countDescendants(RateFleet.PATH)); // empty buckets leave later
         int afterSweep = fleet.permitsIn(creation);
         assertBetween(Math.max(10, afterSweep / 2), 2L * afterSweep, duringSweep);
     }
@@ -80,21 +74,24 @@ class RateSweepTest {
     void pausedSweepDeletesNoNameInUse(SimulatedEnsemble ensemble) throws Exception {
         RateFleet fleet = new RateFleet(ensemble, 1, MINUTE);
         Instance user = fleet.start();
-        for (int nth = 1; nth <= 14; nth++) {
+        boolean wasPaused = true;
+        for (int nth = 1; wasPaused; nth++) {
             user.limiter.acquire();
             ensemble.advance(IDLE);
             Instance sweeper = fleet.start();
-            var _ = ensemble.faults()
+            CompletableFuture<Void> pause = ensemble.faults()
                     .onRequest(sweeper.client, OpType.ANY, nth)
                     .thenRun(() -> ensemble.faults().pause(sweeper.client, SECOND));
             var _ = sweeper.limiter.named("new-" + nth).acquireAsync();
             ensemble.advance(SECOND.dividedBy(2));
 
+            wasPaused = pause.isDone();
             assertTrue(user.limiter.tryAcquire());
             ensemble.advance(SECOND);
 
             Instance fresh = fleet.start();
             assertFalse(fresh.limiter.tryAcquire(), "paused at request " + nth);
+            assertTrue(nth < 100, "The sweep has no last request");
             fresh.client.close();
             sweeper.client.close();
         }
