@@ -387,6 +387,7 @@ final class BlockingCalls {
     private static void config(PinfoldClient client) throws Exception {
         try (ConfigTree tree = ConfigTree.at(client, "/config");
                 ConfigCache cache = ConfigCache.bounded(client, "/config", 1000)) {
+            tree.value("missing", Codec.TEXT, "").get();
             tree.awaitReady(LONG);
             tree.publish(Map.of("undone", DATA)).undo();
             int version = tree.update("key", Codec.TEXT, "", _ -> "first").version();
